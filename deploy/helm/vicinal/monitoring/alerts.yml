@@ -41,9 +41,9 @@ groups:
           description: >-
             Shards without a majority take no writes. Start the stopped nodes with their own data
             directories, and empty none: it may hold the only copy of a write. If a majority of the
-            disks is lost, keep the remaining nodes running and copy their records by a scan: they
-            may be newer than any backup. Then restore on a new cluster with other disks. If the
-            nodes are running, check the key and the network of Prometheus.
+            disks is lost, stop the remaining nodes and run 'vicinal cluster recover' on their
+            directories: they may be newer than any backup. If the nodes are running, check the
+            key and the network of Prometheus.
 
       - alert: VicinalNotScraped
         expr: absent(up{vicinal_cluster!=""})
@@ -223,9 +223,29 @@ groups:
           description: >-
             Either all replicas of a shard are down, or a file is damaged, which the node's log then
             names. In a cluster, do not drop or restore the collection: other nodes have replicas.
-            While they are all ready, stop this node, move its data directory aside and start it
-            with an empty one. On a standalone node, put the file back from a copy, or restore a
-            backup under another name.
+            Start the nodes that are down. On a standalone node, put the file back from a copy, or
+            restore a backup under another name.
+
+      - alert: VicinalReplicaDamaged
+        expr: vicinal_replicas_damaged{vicinal_cluster!=""} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value }} damaged replicas."
+          description: >-
+            `vicinal cluster scrub` names the files, and the node's log says what the repair waits
+            for. Do not drop or restore the collection: that deletes its sound replicas. Back up a
+            standalone node before you restart it.
+
+      - alert: VicinalScrubFoundFaults
+        expr: vicinal_scrub_last_pass_faults{vicinal_cluster!=""} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The scrub on {{ $labels.instance }} found damaged or unreadable files."
+          description: >-
+            `vicinal cluster scrub` names them, and says whether they are repaired by now. Check the
+            node's disk.
 
       - alert: VicinalLogFailed
         expr: vicinal_logs_failed{vicinal_cluster!=""} > 0

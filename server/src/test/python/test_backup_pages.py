@@ -78,34 +78,37 @@ def flip_a_bit(cluster: ProcessCluster, node: str) -> Path:
     return rows
 
 
-def test_a_damaged_leader_steps_aside_and_is_rebuilt(cluster: ProcessCluster) -> None:
+def test_a_damaged_leader_is_repaired_while_its_node_answers(cluster: ProcessCluster) -> None:
     damaged = leader(cluster)
-    sound = NODES.replace(damaged, "")
     rows = flip_a_bit(cluster, damaged)
 
-    errors = [
-        refusal(cluster, damaged, "/v1/cluster/backups", {"name": "failed"}),
-        refusal(cluster, damaged, f"{BOOKS}/scan", {}),
-        cluster.shell("bin/vicinal collections drop books", damaged, FAILED),
-    ]
+    # The backup finds the damage, and reads another replica.
+    cluster.rest("/v1/cluster/backups", {"name": "despite-damage"}, damaged)
 
-    for error in errors:
-        assert "collection 'books'" in error and str(rows) in error
-        assert f"other replicas are on the nodes [{', '.join(sound)}]" in error
-    assert "damaged" in refusal(cluster, damaged, "/readyz")
-    await_value(lambda: "'books'" in cluster.rest("/v1/cluster", node=damaged), False)
-    write(cluster, {0: "meanwhile"}, sound[0])
-    assert texts(cluster, sound[1]) == TEXTS | {0: "meanwhile"}
-
-    cluster.await_ready(sound)
-    cluster.kill(damaged)
-    [check] = commands("operations/check.md", "Checking a data directory for corruption")
-    assert "other replicas" in cluster.shell(check, damaged, FAILED)
-    [move_aside] = commands("operations/check.md", "Recovering a damaged replica")
-    cluster.shell(move_aside, damaged)
-    cluster.start(damaged)
+    assert str(rows) in cluster.output(damaged)
+    assert cluster.rest("/readyz", node=damaged) == "ready\n"
+    write(cluster, {0: "meanwhile"}, damaged)
+    assert texts(cluster, damaged) == TEXTS | {0: "meanwhile"}
+    [status] = commands("operations/runbooks.md", "A replica is damaged")
+    repaired = "damaged now: 0\nrepaired since the start: 1"
+    await_value(lambda: repaired in cluster.shell(status, damaged), True)
     assert texts(cluster, damaged) == TEXTS | {0: "meanwhile"}
     write(cluster, {0: TEXTS[0]})
+    cluster.shell("bin/vicinal backup cluster delete despite-damage", damaged)
+
+
+@pytest.mark.slow  # It restarts a node.
+def test_a_node_with_a_damaged_catalog_is_rebuilt(cluster: ProcessCluster) -> None:
+    cluster.kill("c")
+    cluster.path("c", DATA).joinpath("catalog.json").write_text("{}")
+
+    [check] = commands("operations/check.md", "Checking a data directory for corruption")
+    assert "catalog.json" in cluster.shell(check, "c", FAILED)
+    [move_aside] = commands("operations/runbooks.md", "A node does not start because of damage")
+    cluster.shell(move_aside, "c")
+    cluster.start("c")
+
+    assert texts(cluster, "c") == TEXTS
 
 
 def test_a_collection_is_backed_up_and_restored(cluster: ProcessCluster) -> None:

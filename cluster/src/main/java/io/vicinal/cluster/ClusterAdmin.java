@@ -6,9 +6,11 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.assembly.NodeParts;
 import io.vicinal.cluster.collection.OpenCollection;
 import io.vicinal.cluster.job.Jobs;
+import io.vicinal.cluster.job.Purges;
 import io.vicinal.cluster.metadata.Aliases;
 import io.vicinal.cluster.raft.LogMember;
 import io.vicinal.cluster.rebalance.Rebalancer;
+import io.vicinal.cluster.rebalance.ReplacementPolicy;
 import io.vicinal.cluster.transaction.StagedUse;
 import io.vicinal.cluster.transaction.TransactionMaintenance;
 import io.vicinal.core.catalog.CatalogEntry;
@@ -149,6 +151,21 @@ public final class ClusterAdmin {
     rebalancer().nodes().mark(node, ClusterNode::undrain);
   }
 
+  /** Has the replicas of unavailable nodes replaced, whenever this node leads the metadata. */
+  public void replaceLostReplicas(ReplacementPolicy policy) {
+    rebalancer().replacement().follow(policy);
+  }
+
+  /** Keeps a node's replicas however long it is unavailable, and gives it no replacements. */
+  public void beginMaintenance(String node) {
+    rebalancer().nodes().mark(node, ClusterNode::beginMaintenance);
+  }
+
+  /** Takes back {@link #beginMaintenance}. */
+  public void endMaintenance(String node) {
+    rebalancer().nodes().mark(node, ClusterNode::endMaintenance);
+  }
+
   /** Lets a new node come, which can be started then. */
   public void addNode(LogMember node) {
     rebalancer().nodes().add(node);
@@ -172,6 +189,22 @@ public final class ClusterAdmin {
   /** The other names of collections; also of a node alone. */
   public Aliases aliases() {
     return new Aliases(parts.metadata());
+  }
+
+  /** See {@link ShardedCollection#compact}. */
+  public int compact(String collection) {
+    purges().requireShards(collection);
+    return new ShardedCollection(parts.lifecycle().find(collection), this::catchUp).compact();
+  }
+
+  /** Removes deleted values from the files of all nodes; also of a node alone. */
+  public Purges purges() {
+    return parts.purges();
+  }
+
+  /** How this node is doing. */
+  public DatabaseStatus status() {
+    return new DatabaseStatus(parts);
   }
 
   /** The long work of all nodes. */

@@ -3,9 +3,11 @@ package io.vicinal.cluster;
 import io.vicinal.cluster.assembly.NodeParts;
 import io.vicinal.cluster.collection.OpenCollection;
 import io.vicinal.cluster.collection.OpenCollections;
+import io.vicinal.cluster.collection.ReplicaDamage;
 import io.vicinal.cluster.metadata.MetadataLog;
 import io.vicinal.cluster.raft.LogStatus;
 import io.vicinal.cluster.raft.LogStorage;
+import io.vicinal.cluster.scrub.ScrubPass;
 import io.vicinal.cluster.search.CacheUse;
 import io.vicinal.cluster.transaction.StagedUse;
 import io.vicinal.cluster.upgrade.ClusterVersions;
@@ -53,6 +55,26 @@ public final class DatabaseStatus {
   /** The collections that exist and could not be opened, each with the reason. */
   public List<UnopenedCollection> unopened() {
     return collections.unopened();
+  }
+
+  /** The replicas of open collections that are damaged, or are being repaired. */
+  public List<ReplicaDamage> damagedReplicas() {
+    return collections.damagedReplicas();
+  }
+
+  /** The last pass that the scrub has completed since the start. */
+  public Optional<ScrubPass> lastScrub() {
+    return parts.scrub().lastPass();
+  }
+
+  /** What the scrub has read since the start. */
+  public long scrubbedBytes() {
+    return parts.scrub().bytesRead();
+  }
+
+  /** How many damaged replicas this node has replaced since its start. */
+  public long repairs() {
+    return collections.repairs();
   }
 
   /** How the logs are doing: that of the metadata first, then those of the shards. */

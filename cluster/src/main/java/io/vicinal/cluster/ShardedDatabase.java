@@ -25,6 +25,7 @@ import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.rebalance.Rebalancer;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.replica.ShardContext;
+import io.vicinal.cluster.scrub.Scrub;
 import io.vicinal.core.backup.Backup;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.engine.ExpirySweeper;
@@ -56,6 +57,7 @@ import org.apache.arrow.memory.BufferAllocator;
  * catalog.json                       which collections there are
  * collection-ID/shard-N/             the files of a shard, as an embedded database has them
  * collection-ID/shard-N/log.json     how far its log went
+ * collection-ID/damaged-N/           a damaged replica, until its copy has caught up
  * restored-UUID/shard-N/             the same of a collection that is being restored or split
  * raft/GROUP/                        the log of a shard, or of the metadata
  * begun/GROUP                        says that a shard has been complete
@@ -115,7 +117,7 @@ public final class ShardedDatabase implements VectorDatabase {
   public static ShardedDatabase open(
       Path path, ShardedOptions options, Membership membership, BufferAllocator allocator) {
     Path absolute = path.toAbsolutePath().normalize();
-    StorageDirectory home = FileSystemDirectory.open(absolute);
+    StorageDirectory home = FileSystemDirectory.openPrivate(absolute);
     NodeAssembly assembly = new NodeAssembly(options, membership, DatabaseThreads.start(options));
     return new ShardedDatabase(
         assembly.start(home, allocator, node -> assembly.startLogs(absolute, node)));
@@ -233,6 +235,11 @@ public final class ShardedDatabase implements VectorDatabase {
   @Override
   public void dropCollection(String name) {
     lifecycle.drop(name);
+  }
+
+  /** Verifies the files of this node's replicas, once it is started. */
+  public Scrub scrub() {
+    return parts.scrub();
   }
 
   /** How it is doing. */

@@ -10,6 +10,7 @@ import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.admission.Admission;
 import io.vicinal.cluster.job.LocalJobs;
 import io.vicinal.cluster.membership.Membership;
+import io.vicinal.cluster.membership.OtherNodeException;
 import io.vicinal.cluster.metadata.ApiKeys;
 import io.vicinal.cluster.raft.LogStatus;
 import io.vicinal.cluster.raft.LogStorage;
@@ -27,6 +28,7 @@ import io.vicinal.server.access.Gate;
 import io.vicinal.server.access.GuardedDatabase;
 import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.NodeVersion;
+import io.vicinal.server.config.Replacement;
 import io.vicinal.server.federation.Federations;
 import io.vicinal.server.federation.RemoteClusters;
 import io.vicinal.server.flight.FlightOptions;
@@ -229,8 +231,12 @@ public final class Node implements AutoCloseable {
     NodeMembership link = NodeMembership.open(configuration, this::requireNotStopping);
     cluster = link;
     Encryption encryption = openBackups(configuration.keys().resolve(System.getenv()));
+    if (link.membership().members().size() > 1) {
+      readiness.needsMajority();
+    }
     ShardedDatabase opened = recoverDatabase(encryption, link.membership());
     database = opened;
+    replaceLostReplicas(opened.admin());
     configuration.keys().key().ifPresent(place -> watch(place, encryption));
     requireNotStopping();
     BatchDatabase all = withExternals(opened);
@@ -249,6 +255,16 @@ public final class Node implements AutoCloseable {
         .run(opened, key -> listenPrivately(all, key));
     requireNotStopping();
     readiness.serving();
+    NodeConfiguration.Scrubbing scrub = configuration.engine().scrub();
+    scrub.period().ifPresent(period -> opened.scrub().start(period, scrub.bytesPerSecond()));
+  }
+
+  private void replaceLostReplicas(ClusterAdmin admin) {
+    Replacement replacement = configuration.cluster().replacement();
+    if (!configuration.cluster().members().isEmpty()
+        && replacement.isOnFor(admin.dataDirectories())) {
+      admin.replaceLostReplicas(replacement.policy());
+    }
   }
 
   private BatchDatabase withExternals(ShardedDatabase opened) {
@@ -256,7 +272,7 @@ public final class Node implements AutoCloseable {
     attachments = attached;
     metrics.observeLake(attached::status, attached::cacheStatistics);
     return new ExternalDatabase(
-        new ShardedBatches(opened, models),
+        new ShardedBatches(opened, models, started(backups).stores()),
         opened.externals(),
         new Federations(opened.externals(), remotes, models),
         attached);
@@ -354,6 +370,8 @@ public final class Node implements AutoCloseable {
           configuration.engine().within(budget).withEncryption(encryption),
           membership,
           DatabaseMemory.newAllocator());
+    } catch (OtherNodeException e) {
+      throw e;
     } catch (VicinalException e) {
       // In a cluster it may as well be about the members.
       if (e.code() == ErrorCode.INVALID_CONFIGURATION && configuration.keys().key().isPresent()) {

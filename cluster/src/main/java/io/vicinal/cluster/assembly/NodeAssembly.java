@@ -6,6 +6,7 @@ import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.collection.OpenCollections;
 import io.vicinal.cluster.job.Jobs;
 import io.vicinal.cluster.job.LocalJobs;
+import io.vicinal.cluster.job.Purges;
 import io.vicinal.cluster.membership.ClusterKey;
 import io.vicinal.cluster.membership.JoinHandshake;
 import io.vicinal.cluster.membership.Membership;
@@ -26,6 +27,7 @@ import io.vicinal.cluster.rebalance.Rebalancer;
 import io.vicinal.cluster.replica.ShardContext;
 import io.vicinal.cluster.replica.ShardMode;
 import io.vicinal.cluster.replica.StateOffers;
+import io.vicinal.cluster.scrub.Scrub;
 import io.vicinal.cluster.search.remote.ShardRequestHandler;
 import io.vicinal.cluster.split.SplitCoordinator;
 import io.vicinal.cluster.split.SplitParticipant;
@@ -180,6 +182,8 @@ public final class NodeAssembly {
     agreeOnVersion(storage.versions(), collections);
     threads.repeat(() -> agreeOnVersion(storage.versions(), collections));
     rebalancer.ifPresent(present -> present.nodes().announceZone());
+    Scrub scrub = new Scrub(collections, logs, lifecycle.metadata().cluster());
+    closer.add(scrub::close);
     return new NodeParts(
         key,
         storage.context(),
@@ -191,6 +195,8 @@ public final class NodeAssembly {
         backups,
         staged,
         jobs,
+        scrub,
+        new Purges(requests.purges(), jobs),
         storage::dataDirectories,
         threads,
         closer);
@@ -262,7 +268,8 @@ public final class NodeAssembly {
 
   /** A node whose new release cannot open a collection stays able to go back to the former one. */
   private static void agreeOnVersion(VersionAgreement versions, OpenCollections collections) {
-    if (versions.takesPart() || collections.unopened().isEmpty()) {
+    if (versions.takesPart()
+        || (collections.unopened().isEmpty() && collections.damagedReplicas().isEmpty())) {
       versions.advance();
     }
   }

@@ -5,12 +5,14 @@ import io.vicinal.cluster.backup.StagedCollections;
 import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.collection.OpenCollections;
 import io.vicinal.cluster.job.Jobs;
+import io.vicinal.cluster.job.Purges;
 import io.vicinal.cluster.membership.ClusterKey;
 import io.vicinal.cluster.metadata.MetadataLog;
 import io.vicinal.cluster.node.Closer;
 import io.vicinal.cluster.node.DatabaseThreads;
 import io.vicinal.cluster.rebalance.Rebalancer;
 import io.vicinal.cluster.replica.ShardContext;
+import io.vicinal.cluster.scrub.Scrub;
 import io.vicinal.cluster.split.SplitCoordinator;
 import io.vicinal.cluster.upgrade.VersionAgreement;
 import java.util.Optional;
@@ -37,6 +39,8 @@ public record NodeParts(
     BackupRestore backups,
     StagedCollections staged,
     Jobs jobs,
+    Scrub scrub,
+    Purges purges,
     Supplier<Set<UUID>> dataDirectories,
     DatabaseThreads threads,
     Closer closer) {

@@ -5,6 +5,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.collection.OpenCollections;
 import io.vicinal.cluster.job.Jobs;
+import io.vicinal.cluster.job.LocalPurges;
 import io.vicinal.cluster.membership.JoinHandshake;
 import io.vicinal.cluster.metadata.MetadataLog;
 import io.vicinal.cluster.peer.OfferedState.Part;
@@ -13,6 +14,7 @@ import io.vicinal.cluster.peer.PeerLog;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.VersionMessage;
 import io.vicinal.cluster.raft.Applied;
+import io.vicinal.cluster.rebalance.DiskUse;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.replica.PreparedFiles;
 import io.vicinal.cluster.replica.SnapshotCopy;
@@ -54,6 +56,10 @@ final class PeerRequestHandler implements PeerHandler {
       return request.group().equals(lifecycle.metadata().cluster())
           ? lifecycle.metadata().answer(request)
           : shard(request.group()).answer(request);
+    }
+
+    private LocalPurges purges() {
+      return new LocalPurges(lifecycle, collections, offers);
     }
 
     private LocalShard shard(UUID group) {
@@ -128,6 +134,12 @@ final class PeerRequestHandler implements PeerHandler {
           opened().lead(request).thenApply(Applied::encode);
       case OFFER_STATE ->
           done(opened().offers().offer(opened().shard(request.group()), request.body()).encode());
+      case OFFER_APPLIED_STATE ->
+          done(opened().offers().offerApplied(opened().shard(request.group())).encode());
+      case PREPARE_NEW_LOG -> {
+        opened().shard(request.group()).prepareNewLogOfPeer();
+        yield done(NOTHING);
+      }
       case READ_STATE -> done(opened().offers().read(Part.decode(request.body())));
       case END_OFFER -> {
         opened().offers().end(Part.decode(request.body()).offer());
@@ -157,12 +169,19 @@ final class PeerRequestHandler implements PeerHandler {
         opened().lifecycle().catchUp();
         yield done(NOTHING);
       }
+      case PURGE_STATE -> done(opened().purges().answer(request.group()));
+      case DISK_USE -> done(DiskUse.of(keys.files(), opened().collections()).encode());
       case JOBS -> done(opened().jobs().answer(request.body()));
       case CATALOG -> done(started(metadata).sendCatalog(request));
       case VERSIONS -> done(versions.answer(VersionMessage.decode(request.body())).encode());
       case INTRODUCE -> done(handshake.answer(request).encode());
       case DATA_KEYS -> done(StandardCharsets.UTF_8.encode(keys.share()));
     };
+  }
+
+  /** The purges of this node, once the database is open. */
+  LocalPurges purges() {
+    return opened().purges();
   }
 
   private Opened opened() {

@@ -8,9 +8,11 @@ import io.vicinal.api.StagedName;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.collection.CollectionLayout;
 import io.vicinal.cluster.collection.CollectionLifecycle;
+import io.vicinal.cluster.collection.ReplicaDamage;
 import io.vicinal.cluster.metadata.ApiKeys;
 import io.vicinal.cluster.metadata.ExternalCollections;
 import io.vicinal.cluster.metadata.MetadataLog;
+import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.cluster.snapshot.ShardedSnapshots;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.backup.BackupStore;
@@ -72,7 +74,8 @@ public final class ClusterBackups {
    * @param name as that of a snapshot
    * @throws VicinalException {@link ErrorCode#SNAPSHOT_EXISTS} when a backup or a snapshot has the
    *     name, {@link ErrorCode#UNAVAILABLE} when a shard has no leader or the catalog changes just
-   *     then
+   *     then, {@link ErrorCode#DAMAGED_FILE} when collections are damaged: the backup is then made
+   *     without those, if there are others
    */
   public ClusterBackup create(String name) {
     Snapshot wanted =
@@ -80,8 +83,11 @@ public final class ClusterBackups {
     backupRestore.requireClusterBackups(name);
     store.clusters().requireFree(name);
     Contents contents = contents();
-    List<CollectionLayout> all =
-        contents.collections().keySet().stream().map(lifecycle::find).toList();
+    SortedMap<String, VicinalException> damaged = new TreeMap<>();
+    List<CollectionLayout> all = new ArrayList<>();
+    for (String collection : contents.collections().keySet()) {
+      unlessDamaged(collection, damaged, () -> all.add(readable(collection)));
+    }
     List<Snapshot> snapshots =
         ShardedSnapshots.createTogether(
             all.stream().map(CollectionLayout::snapshots).toList(),
@@ -107,14 +113,70 @@ public final class ClusterBackups {
       }
       store.clusters().begin(backup);
       for (int i = 0; i < all.size(); i++) {
-        backupRestore.backUp(all.get(i), snapshots.get(i), store);
+        CollectionLayout collection = all.get(i);
+        Snapshot snapshot = snapshots.get(i);
+        unlessDamaged(collection.spec().name(), damaged, () -> copy(collection, snapshot));
       }
-      store.clusters().add(backup);
-      return backup;
+      return complete(backup.without(damaged.keySet()), damaged);
     } finally {
       all.forEach(collection -> deleteSnapshot(collection, name));
       end(backup);
     }
+  }
+
+  private CollectionLayout readable(String name) {
+    CollectionLayout collection = lifecycle.find(name);
+    collection.followWith(layout -> ShardAccess.awaitLatest(layout.shards()));
+    return collection;
+  }
+
+  /** A replica that proves damaged is withdrawn, and the next attempt reads another. */
+  private void copy(CollectionLayout collection, Snapshot snapshot) {
+    for (int attempt = 0; ; attempt++) {
+      List<ShardAccess> read = List.copyOf(collection.shards());
+      try {
+        backupRestore.backUp(collection, snapshot, store);
+        return;
+      } catch (VicinalException e) {
+        if (e.code() != ErrorCode.DAMAGED_FILE
+            || attempt == read.size()
+            || lifecycle.find(collection.spec().name()).shards().equals(read)) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private static void unlessDamaged(
+      String collection, Map<String, VicinalException> damaged, Runnable step) {
+    try {
+      step.run();
+    } catch (VicinalException e) {
+      if (!ReplicaDamage.isCauseOf(e)) {
+        throw e;
+      }
+      damaged.put(collection, e);
+    }
+  }
+
+  /** Keeps what was copied, and fails if that is not all. */
+  private ClusterBackup complete(
+      ClusterBackup backup, SortedMap<String, VicinalException> damaged) {
+    if (damaged.isEmpty()) {
+      store.clusters().add(backup);
+      return backup;
+    }
+    VicinalException first = damaged.values().iterator().next();
+    if (backup.collections().isEmpty()) {
+      throw first;
+    }
+    store.clusters().add(backup);
+    throw new VicinalException(
+        ErrorCode.DAMAGED_FILE,
+        "Cluster backup '%s' is incomplete: it lacks the damaged collections %s, and has %s. %s"
+            .formatted(
+                backup.name(), backup.missing(), backup.collections().keySet(), first.getMessage()),
+        first);
   }
 
   private void end(ClusterBackup backup) {

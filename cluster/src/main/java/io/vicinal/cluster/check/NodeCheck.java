@@ -80,8 +80,7 @@ public final class NodeCheck {
             path(DataDirectory.NODE_FILE), NodeFile.REMEDY, () -> NodeFile.read(directory));
     boolean isShared = node.filter(file -> file.members().size() > 1).isPresent();
     if (isShared) {
-      examination.adviseForAllDamage(
-          DamageRemedy.ofReplica(node.orElseThrow().node(), "other nodes"));
+      examination.adviseForAllDamage(DamageRemedy.ofReplica("other nodes"));
     }
     examination.count(directory, MembersFile.FILE);
     examination.verify(

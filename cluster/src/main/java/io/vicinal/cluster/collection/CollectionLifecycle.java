@@ -304,7 +304,7 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
     return found.orElseThrow(
         () ->
             Placement.isOf(metadata.entries(), group)
-                ? new VicinalException(ErrorCode.UNAVAILABLE, "log " + group + " is not open here")
+                ? new VicinalException(ErrorCode.UNAVAILABLE, collections.whyNotOpen(group))
                 : new VicinalException(
                     ErrorCode.UNKNOWN_COLLECTION, "the collection of log " + group + " is gone"));
   }

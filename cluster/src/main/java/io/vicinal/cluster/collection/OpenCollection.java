@@ -22,7 +22,9 @@ import io.vicinal.core.io.StorageDirectory;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
@@ -50,6 +52,9 @@ public final class OpenCollection {
 
   /** Those that are here, also to join or to leave, by their numbers. */
   private final Map<Integer, Replica> here = new ConcurrentSkipListMap<>();
+
+  /** Why other nodes answer for replicas of this one, until these are repaired. */
+  private final Map<Integer, String> withdrawn = new ConcurrentHashMap<>();
 
   private final List<ObservedEntries> seen;
   private volatile CatalogEntry entry;
@@ -117,7 +122,7 @@ public final class OpenCollection {
   /** The way to a shard, be it the present one. */
   private ShardAccess access(ShardLocation home, @Nullable ShardAccess present) {
     Replica replica = here.get(home.shard());
-    if (home.isHere() && replica != null) {
+    if (home.isHere() && replica != null && !isWithdrawn(home.shard())) {
       return replica.shard();
     }
     if (present instanceof LocalShard former) {
@@ -148,20 +153,71 @@ public final class OpenCollection {
     return Optional.ofNullable(here.get(number)).map(Replica::shard);
   }
 
-  /** Why it has to be closed, if one of them is known to be damaged. */
+  /** Why it has to be closed, if one of them is damaged and has no other replica. */
   Optional<UnopenedCollection> damage() {
     for (Map.Entry<Integer, Replica> each : here.entrySet()) {
       Optional<DamagedFileException> found = each.getValue().shard().engine().damage().first();
-      if (found.isPresent()) {
+      if (found.isPresent() && home(each.getKey()).others().isEmpty()) {
         return found.map(home(each.getKey())::closedBy);
       }
     }
     return Optional.empty();
   }
 
-  /** Does what keeps the logs of these short. */
+  /** Withdraws the replicas that were found damaged, if there are others. */
+  void withdrawDamaged() {
+    here.forEach(
+        (number, replica) -> {
+          Optional<DamagedFileException> found = replica.shard().engine().damage().first();
+          if (found.isPresent() && !isWithdrawn(number) && !home(number).others().isEmpty()) {
+            withdraw(number, found.get());
+          }
+        });
+  }
+
+  /** Sends the requests for a shard to other nodes, until it is {@linkplain #readmit repaired}. */
+  void withdraw(int number, RuntimeException damage) {
+    withdraw(number, String.valueOf(damage.getMessage()));
+  }
+
+  synchronized void withdraw(int number, String problem) {
+    if (!closed) {
+      withdrawn.put(number, problem);
+      update(home(number));
+    }
+  }
+
+  /** Undoes {@link #withdraw}. */
+  synchronized void readmit(int number) {
+    if (withdrawn.remove(number) != null && !closed) {
+      update(home(number));
+    }
+  }
+
+  boolean isWithdrawn(int number) {
+    return withdrawn.containsKey(number);
+  }
+
+  /** The replicas that are withdrawn, or have latent damage. */
+  List<ReplicaDamage> damagedReplicas() {
+    Map<Integer, String> problems = new TreeMap<>(withdrawn);
+    here.forEach(
+        (number, replica) ->
+            replica
+                .shard()
+                .engine()
+                .damage()
+                .latent()
+                .ifPresent(why -> problems.putIfAbsent(number, String.valueOf(why.getMessage()))));
+    return problems.entrySet().stream()
+        .map(each -> new ReplicaDamage(entry.spec().name(), each.getKey(), each.getValue()))
+        .toList();
+  }
+
+  /** Does what keeps the logs of these short, and advances their purges. */
   void maintainLogs(long now) {
     here.values().forEach(each -> each.log().run(now));
+    here.values().forEach(each -> each.shard().purge().run(now));
   }
 
   /** Begins what committers have left undone. */
@@ -180,7 +236,7 @@ public final class OpenCollection {
   }
 
   /** The shards of which this node is to keep the log, and has not opened it. */
-  List<ShardLocation> missing() {
+  public List<ShardLocation> missing() {
     return homes().stream()
         .filter(home -> home.isWanted() && !here.containsKey(home.shard()))
         .toList();
@@ -189,7 +245,7 @@ public final class OpenCollection {
   /** Whether each shard that this node answers for is here, has caught up, and has a leader. */
   boolean isCaughtUp() {
     return homes().stream()
-        .filter(ShardLocation::isHere)
+        .filter(home -> home.isHere() && !isWithdrawn(home.shard()))
         .map(home -> shard(home.shard()))
         .allMatch(
             shard ->

@@ -10,6 +10,7 @@ import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.placement.Placement;
 import io.vicinal.cluster.raft.ReplicatedLogs;
+import io.vicinal.cluster.replica.DamagedReplica;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.replica.ShardContext;
 import io.vicinal.cluster.replica.ShardLocation;
@@ -39,8 +40,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The collections that are open on this node, which follow the catalog: after a change of it, and
  * after a start, {@link #follow} opens and drops until both agree. Whatever was interrupted before,
- * the next call completes. A collection of which a shard cannot be opened, or is found damaged, is
- * closed as a whole, because answers without a shard would be wrong ones; the others are open.
+ * the next call completes. A damaged replica is repaired while other nodes answer for it. If there
+ * are none, or a shard cannot be opened for another reason, its collection is closed as a whole,
+ * because answers without a shard would be wrong ones.
  *
  * <p>Changes hold the monitor; readers see the collections of before or after one.
  */
@@ -74,6 +76,7 @@ public final class OpenCollections {
   public Optional<OpenCollection> find(String name) {
     // In this order, since one that is closed becomes unopened before it stops being open.
     Optional<OpenCollection> found = Optional.ofNullable(open.get(name));
+    found.ifPresent(OpenCollection::withdrawDamaged);
     UnopenedCollection broken = found.flatMap(OpenCollection::damage).orElse(unopened.get(name));
     if (broken != null) {
       throw broken.error();
@@ -119,6 +122,28 @@ public final class OpenCollections {
         }
       }
     }
+  }
+
+  /** The replicas of open collections that are damaged, or are being repaired. */
+  public List<ReplicaDamage> damagedReplicas() {
+    return open.values().stream().flatMap(each -> each.damagedReplicas().stream()).toList();
+  }
+
+  /** How many damaged replicas were replaced since the start. */
+  public long repairs() {
+    return recovery.repairs();
+  }
+
+  /** Why the shard with that log is not open, in words for another node. */
+  String whyNotOpen(UUID group) {
+    for (OpenCollection each : open.values()) {
+      for (ReplicaDamage damage : each.damagedReplicas()) {
+        if (each.home(damage.shard()).group().equals(group)) {
+          return damage.refusal(context.membership().node());
+        }
+      }
+    }
+    return "log " + group + " is not open here";
   }
 
   /** The open shard with that log. */
@@ -216,7 +241,8 @@ public final class OpenCollections {
     opening
         .opened()
         .forEach(
-            (entry, shards) -> next.put(entry.spec().name(), opened(entry, shards, logs.peers())));
+            (entry, shards) ->
+                next.put(entry.spec().name(), opened(entry, shards, logs.peers(), opening)));
     opening.unopened().forEach(each -> broken.put(each.name(), each));
     dropped.stream()
         .filter(each -> howEnded(each.entry(), catalog) == CloseReason.SPLIT)
@@ -354,10 +380,17 @@ public final class OpenCollections {
     return open.values().stream().flatMap(each -> each.shards().stream()).toList();
   }
 
-  private OpenCollection opened(CatalogEntry entry, Map<Integer, LocalShard> shards, Peers peers) {
+  private OpenCollection opened(
+      CatalogEntry entry, Map<Integer, LocalShard> shards, Peers peers, ShardOpener opening) {
     StorageDirectory home = directory.subdirectory(entry.directory());
     SegmentUpload.deleteAll(home);
     OpenCollection opened = new OpenCollection(entry, home, context, mode, options, peers, shards);
+    for (ShardLocation shard : opened.homes()) {
+      if (shards.containsKey(shard.shard()) && new DamagedReplica(shard).hasRemains()) {
+        opened.withdraw(shard.shard(), "its repair was interrupted, and it has not caught up yet");
+      }
+      opening.damage(shard).ifPresent(damage -> opened.withdraw(shard.shard(), damage));
+    }
     mode.afterOpening(opened);
     return opened;
   }
@@ -375,6 +408,9 @@ public final class OpenCollections {
     try {
       dropped.end(how);
       Futures.forEach(dropped.shards(), shard -> shard.drop(logs, how), context.openers());
+      dropped.missing().stream()
+          .filter(home -> dropped.isWithdrawn(home.shard()))
+          .forEach(home -> logs.delete(home.group()));
       directory.deleteSubdirectory(dropped.entry().directory());
       if (how == CloseReason.DROPPED) {
         logDrop(dropped.entry().spec().name());

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens this node's shards of some collections in parallel: all local shards of a collection, or
- * none. Shards whose initial state has yet to come from another node are left out. Used once, by
- * one thread.
+ * none. Shards whose initial state has yet to come from another node are left out, and so are
+ * damaged ones that have other replicas. Used once, by one thread.
  */
 public final class ShardOpener {
   private static final Logger logger = LoggerFactory.getLogger(ShardOpener.class);
@@ -37,6 +38,7 @@ public final class ShardOpener {
   private final BiConsumer<ShardLocation, String> lacking;
   private final Map<ShardLocation, LocalShard> shards = new ConcurrentHashMap<>();
   private final Map<ShardLocation, RuntimeException> failures = new ConcurrentHashMap<>();
+  private final Map<UUID, RuntimeException> damaged = new ConcurrentHashMap<>();
   private final Map<CatalogEntry, Map<Integer, LocalShard>> opened = new LinkedHashMap<>();
   private final List<UnopenedCollection> unopened = new ArrayList<>();
 
@@ -83,6 +85,11 @@ public final class ShardOpener {
     return opened;
   }
 
+  /** The damage for which a shard was left out, if it was. */
+  Optional<RuntimeException> damage(ShardLocation home) {
+    return Optional.ofNullable(damaged.get(home.group()));
+  }
+
   /** The collections that could not be opened. */
   public List<UnopenedCollection> unopened() {
     return unopened;
@@ -112,7 +119,12 @@ public final class ShardOpener {
         shards.put(home, context.mode().open(home, logs, leader -> lacking.accept(home, leader)));
       }
     } catch (RuntimeException e) {
-      failures.put(home, e);
+      if (home.isRepairableAfter(e)) {
+        logger.error("{}", home.closedBy(e).error().getMessage());
+        damaged.put(home.group(), e);
+      } else {
+        failures.put(home, e);
+      }
     }
   }
 

@@ -27,7 +27,8 @@ import org.slf4j.event.Level;
 /**
  * Makes the shards on this node match the catalog. It copies from other nodes the shards that move
  * here, that were restored elsewhere, or whose log lacks trimmed entries. It deletes shards that
- * have moved away, and reopens those that a full disk had stopped.
+ * have moved away, and reopens those that a full disk had stopped. {@link ShardRepair} replaces
+ * damaged ones.
  *
  * <p>It works in the background, on one task at a time for each shard, so that no files are
  * replaced under an open shard. The next call retries what failed. Thread safe.
@@ -41,6 +42,7 @@ final class ShardRecovery implements AutoCloseable {
   private final ExecutorService threads =
       Executors.newCachedThreadPool(DatabaseThreads.named("copy"));
   private final Semaphore copies = new Semaphore(COPIES);
+  private final ShardRepair repair = new ShardRepair(copies);
   private final Set<UUID> underWay = ConcurrentHashMap.newKeySet();
 
   /** The nodes that have what logs lack, by the groups of these. */
@@ -51,8 +53,10 @@ final class ShardRecovery implements AutoCloseable {
 
   /** Begins what is to be done for the shards of a collection, and is not under way. */
   void follow(OpenCollection collection, ReplicatedLogs logs) {
+    collection.withdrawDamaged();
     for (ShardLocation home : collection.homes()) {
-      if (isDue(collection, home, logs) && underWay.add(home.group())) {
+      boolean isDue = isDue(collection, home, logs) || repair.isDue(collection, home);
+      if (isDue && underWay.add(home.group())) {
         threads.execute(() -> follow(collection, collection.home(home.shard()), logs));
       }
     }
@@ -61,7 +65,13 @@ final class ShardRecovery implements AutoCloseable {
   private boolean isDue(OpenCollection collection, ShardLocation home, ReplicatedLogs logs) {
     Optional<LocalShard> shard = collection.shard(home.shard());
     if (home.isGone()) {
-      return shard.isPresent() || unfinished.contains(home.group());
+      return shard.isPresent()
+          || unfinished.contains(home.group())
+          || collection.isWithdrawn(home.shard());
+    }
+    if (shard.isEmpty() && collection.isWithdrawn(home.shard())) {
+      // Only a repair may touch its files.
+      return false;
     }
     if (shard.isEmpty()) {
       unfinished.add(home.group());
@@ -78,6 +88,9 @@ final class ShardRecovery implements AutoCloseable {
       Optional<LocalShard> present = collection.shard(home.shard());
       if (collection.removeIf(home.shard(), ShardLocation::isGone)) {
         discard(home, present, logs);
+        collection.readmit(home.shard());
+      } else if (repair.isDue(collection, home)) {
+        repair.advance(collection, home, logs, () -> open(collection, home, logs));
       } else if (collection.removeIf(home.shard(), now -> isDue(collection, now, logs))) {
         unfinished.add(home.group());
         present.ifPresent(LocalShard::close);
@@ -112,9 +125,21 @@ final class ShardRecovery implements AutoCloseable {
       if (!copy(home, logs.peers())) {
         return;
       }
-      lacking.remove(home.group());
     }
     home.incoming().settle();
+    try {
+      open(collection, home, logs);
+    } catch (VicinalException e) {
+      if (home.isRepairableAfter(e)) {
+        collection.withdraw(home.shard(), e);
+      }
+      throw e;
+    }
+  }
+
+  private void open(OpenCollection collection, ShardLocation home, ReplicatedLogs logs) {
+    // The log says it again if it still lacks entries.
+    lacking.remove(home.group());
     // The copy may name schemas that have come meanwhile.
     LocalShard shard =
         home.context()
@@ -132,6 +157,11 @@ final class ShardRecovery implements AutoCloseable {
    */
   void lacksEntries(ShardLocation home, String leader) {
     lacking.put(home.group(), leader);
+  }
+
+  /** How many damaged replicas were replaced since the start. */
+  long repairs() {
+    return repair.completed();
   }
 
   /** Whether the state came from one of the others. */

@@ -47,6 +47,10 @@ public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
     WRITE_CONDITIONALLY(2),
     /** To keep the state of a shard as it is and say what it consists of: {@link OfferedState}. */
     OFFER_STATE(3),
+    /** As {@link #OFFER_STATE}, of what the asked node has applied; it needs no leader. */
+    OFFER_APPLIED_STATE(60),
+    /** To catch up with a log and not to lead it, so that the asking node may forget its own. */
+    PREPARE_NEW_LOG(61),
     /** To send a {@linkplain OfferedState.Part part} of it; the answer is bytes of the file. */
     READ_STATE(4),
     /** To keep it no longer; the body is as that of {@link #READ_STATE}. */
@@ -88,11 +92,15 @@ public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
     CUT(24),
     /** To send the catalog; the body has the members of its log, sorted, with commas between. */
     CATALOG(25),
+    /** To say how much room its disk has, and how large its shards are: {@code DiskUse}. */
+    DISK_USE(50),
     /** To list or cancel jobs of the asked node; {@code Jobs} says more. */
     JOBS(40),
 
     /** To follow the latest catalog. Nodes know it that know the ids of schemas. */
     FOLLOW_CATALOG(41),
+    /** To say how far the purge of a collection is, whose UUID is in place of the group. */
+    PURGE_STATE(55),
     /**
      * To write batches without patches and conditions, all or none; the body is an entry of them.
      * Nodes know it that know {@link #WITH_WRITE_ALL}.

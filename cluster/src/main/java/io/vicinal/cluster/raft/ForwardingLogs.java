@@ -2,8 +2,10 @@ package io.vicinal.cluster.raft;
 
 import io.vicinal.cluster.peer.PeerHandler;
 import io.vicinal.cluster.peer.Peers;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.LongConsumer;
 
 /** Passes every call on to other logs, for decorators that change some calls. Thread safe. */
 public abstract class ForwardingLogs implements ReplicatedLogs {
@@ -27,6 +29,11 @@ public abstract class ForwardingLogs implements ReplicatedLogs {
   @Override
   public void requireRoom(int more) {
     logs.requireRoom(more);
+  }
+
+  @Override
+  public Optional<StoredLog> inspect(UUID group, LongConsumer pace) {
+    return logs.inspect(group, pace);
   }
 
   @Override

@@ -3,8 +3,10 @@ package io.vicinal.cluster.raft;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.cluster.peer.PeerHandler;
 import io.vicinal.cluster.peer.Peers;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.LongConsumer;
 
 /** The replicated logs that have a replica on this node. Thread safe. */
 public interface ReplicatedLogs extends AutoCloseable {
@@ -31,6 +33,17 @@ public interface ReplicatedLogs extends AutoCloseable {
    */
   default void requireRoom(int logs) {
     // Logs that are not on a disk need none.
+  }
+
+  /**
+   * Reads all files of a log, and changes none. Those of an open log may change meanwhile, which
+   * can look like a fault.
+   *
+   * @param pace is told the length of each file before it is read
+   * @return empty where logs have no files
+   */
+  default Optional<StoredLog> inspect(UUID group, LongConsumer pace) {
+    return Optional.empty();
   }
 
   /** How many logs hibernate, and take back their threads and files with their next entry. */

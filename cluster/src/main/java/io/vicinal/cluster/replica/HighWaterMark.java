@@ -89,6 +89,14 @@ public final class HighWaterMark {
         : settled;
   }
 
+  /** As {@link #settled}, after reading the file; throws if that is damaged or gone. */
+  synchronized OptionalLong verified() {
+    if (settled.isPresent() && !closed) {
+      HighWaterMark unused = read(directory, log);
+    }
+    return settled();
+  }
+
   /** Whether it has begun. */
   synchronized boolean hasBegun() {
     return settled.isPresent();

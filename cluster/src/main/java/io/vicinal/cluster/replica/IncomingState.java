@@ -20,7 +20,7 @@ import java.util.UUID;
  * @param shard the number of the shard
  */
 public record IncomingState(StorageDirectory collection, int shard) {
-  private static final String PREFIX = "incoming-";
+  public static final String PREFIX = "incoming-";
 
   /**
    * Copies everything that a member has of the shard, but the segments that the present state has
@@ -32,10 +32,7 @@ public record IncomingState(StorageDirectory collection, int shard) {
    */
   public void fetch(Peers peers, String node, UUID group) {
     StorageDirectory target = collection.subdirectory(PREFIX + shard);
-    // The manifest first, and durably: beside it the rest would pass for complete.
-    target.list().stream().filter(ManifestStore::isName).forEach(target::delete);
-    target.sync();
-    target.list().forEach(target::delete);
+    StateDownload.prepare(target);
     Optional<StorageDirectory> present =
         Optional.of(ShardLocation.PREFIX + shard)
             .filter(collection.subdirectories()::contains)
@@ -80,10 +77,12 @@ public record IncomingState(StorageDirectory collection, int shard) {
 
   /** That of the newest manifest in a directory, if there is one, and it was written to its end. */
   private Optional<LogPosition> position(String name) {
-    if (!collection.subdirectories().contains(name)) {
-      return Optional.empty();
-    }
-    StorageDirectory directory = collection.subdirectory(name);
+    return collection.subdirectories().contains(name)
+        ? position(collection.subdirectory(name))
+        : Optional.empty();
+  }
+
+  static Optional<LogPosition> position(StorageDirectory directory) {
     List<Long> versions = ManifestStore.versions(directory);
     try {
       return versions.isEmpty()

@@ -1,6 +1,8 @@
 package io.vicinal.cluster.replica;
 
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.LastWrite;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaRef;
@@ -29,6 +31,7 @@ import io.vicinal.core.engine.search.ShardSearcher;
 import io.vicinal.core.transaction.CommitRange;
 import io.vicinal.core.transaction.PendingCommit;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.apache.arrow.memory.BufferAllocator;
@@ -53,11 +56,13 @@ public abstract sealed class LocalShard implements ServedShard
   private final CollectionEngine engine;
   private final ShardStateMachine machine;
   private final ReplicatedLog log;
+  private final HighWaterMark mark;
   private final InitializedShards initialized;
   private final ShardReadiness readiness;
   private final GroupCommit writes;
   private final ReplicaSearches searches;
   private final ShardLeader asLeader;
+  private final ShardPurge purge;
   private volatile ObservedEntries observed = new ObservedEntries();
   private volatile @Nullable CloseReason ending;
   private volatile boolean continues;
@@ -79,6 +84,7 @@ public abstract sealed class LocalShard implements ServedShard
     this.machine = replica.machine();
     this.log = replica.log();
     engine.countLog(() -> replica.log().storage().bytes());
+    this.mark = replica.mark();
     this.initialized = context.begun();
     this.readiness = readiness;
     this.writes =
@@ -86,6 +92,7 @@ public abstract sealed class LocalShard implements ServedShard
     this.searches = new ReplicaSearches(context.cache(), node, log);
     SegmentAdmission room = context.room().counting(engine);
     this.asLeader = new ShardLeader(name, engine, log, writes, machine.freeze(), participant, room);
+    this.purge = new ShardPurge(this, engine);
   }
 
   /** Has it become ready as soon as its log is. */
@@ -112,7 +119,8 @@ public abstract sealed class LocalShard implements ServedShard
     readiness.advanceHighWaterMark();
   }
 
-  String name() {
+  /** What it is called in messages. */
+  public String name() {
     return name;
   }
 
@@ -161,6 +169,30 @@ public abstract sealed class LocalShard implements ServedShard
     awaitEntry(entry);
   }
 
+  /** Waits until everything that any member has acknowledged is applied here. */
+  void catchUp() {
+    try {
+      latest().run();
+    } catch (VicinalException e) {
+      // A frozen shard says so after it has caught up, and may need the other member to thaw.
+      if (!Freeze.isCauseOf(e)) {
+        throw e;
+      }
+    }
+  }
+
+  /**
+   * Returns when this replica has every acknowledged write and does not lead, so that another one
+   * may forget its log; see {@link DamagedReplica}.
+   */
+  public void prepareNewLogOfPeer() {
+    catchUp();
+    log.resign();
+    if (isLeader()) {
+      throw new VicinalException(ErrorCode.UNAVAILABLE, "no other node leads " + name + " yet");
+    }
+  }
+
   ObservedEntries observed() {
     return observed;
   }
@@ -174,6 +206,12 @@ public abstract sealed class LocalShard implements ServedShard
     if (entry > engine.appliedSequence()) {
       Futures.require(log.applied(entry), "the log of " + name);
     }
+  }
+
+  /** An entry that its log must have on the disk; throws if the file that says so is damaged. */
+  public OptionalLong highWaterMark() {
+    advanceHighWaterMark();
+    return mark.verified();
   }
 
   /** Its Raft log. */
@@ -281,6 +319,11 @@ public abstract sealed class LocalShard implements ServedShard
   public void flush() {
     engine.checkpoint();
     log.trim();
+  }
+
+  /** Removes deleted values from the files of this replica. */
+  public ShardPurge purge() {
+    return purge;
   }
 
   /** What keeps the log short, to be called from time to time. */

@@ -79,6 +79,8 @@ record ShardLeader(
               .thenApply(freeze::latest);
       case FREEZE -> freeze.submit(request.body(), log);
       case OFFER_STATE,
+          OFFER_APPLIED_STATE,
+          PREPARE_NEW_LOG,
           READ_STATE,
           END_OFFER,
           INTRODUCE,
@@ -92,6 +94,7 @@ record ShardLeader(
           DISCARD_PREPARED,
           JOBS,
           FOLLOW_CATALOG,
+          PURGE_STATE,
           PREPARE_SPLIT,
           DIVIDE,
           HAS_LOG ->

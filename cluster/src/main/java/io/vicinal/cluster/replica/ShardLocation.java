@@ -1,5 +1,6 @@
 package io.vicinal.cluster.replica;
 
+import io.vicinal.api.ErrorCode;
 import io.vicinal.cluster.placement.Placement;
 import io.vicinal.cluster.raft.LogGroup;
 import io.vicinal.core.catalog.CatalogEntry;
@@ -89,12 +90,22 @@ public record ShardLocation(
   public String damageRemedy() {
     return others().isEmpty()
         ? DamageRemedy.ONLY_COPY
-        : DamageRemedy.ofReplica(context.membership().node(), "the nodes " + others());
+        : DamageRemedy.ofReplica("the nodes " + others());
   }
 
   /** Its collection, closed because of this replica. */
   public UnopenedCollection closedBy(RuntimeException cause) {
     return new UnopenedCollection(entry, name(), cause, damageRemedy());
+  }
+
+  /** Whether a failure to open it is due to damage. */
+  public boolean isDamagedBy(RuntimeException failure) {
+    return closedBy(failure).error().code() == ErrorCode.DAMAGED_FILE;
+  }
+
+  /** Whether it is, and there are other replicas to copy. */
+  public boolean isRepairableAfter(RuntimeException failure) {
+    return !others().isEmpty() && isDamagedBy(failure);
   }
 
   /** The group of its log. */
@@ -114,7 +125,10 @@ public record ShardLocation(
    * @param onDisk the groups of which there is a log here
    */
   public boolean awaitsRecords(Set<UUID> onDisk) {
-    return entry.origin().isPresent() && !hasManifest() && !onDisk.contains(group());
+    return entry.origin().isPresent()
+        && !hasManifest()
+        && !onDisk.contains(group())
+        && !context.begun().contains(group());
   }
 
   public boolean hasManifest() {
@@ -129,6 +143,7 @@ public record ShardLocation(
   /** Deletes its files, also those that are on their way. */
   public void delete() {
     incoming().delete();
+    new DamagedReplica(this).deleteRemains();
     collection.deleteSubdirectory(PREFIX + shard);
   }
 

@@ -29,6 +29,14 @@ import org.slf4j.LoggerFactory;
 public record StateDownload(Peers peers, String node, UUID group) {
   private static final Logger logger = LoggerFactory.getLogger(StateDownload.class);
 
+  /** Empties the target of an interrupted copy, but for its segments. */
+  static void prepare(StorageDirectory target) {
+    // The manifest first, and durably: beside it the rest would pass for complete.
+    target.list().stream().filter(ManifestStore::isName).forEach(target::delete);
+    target.sync();
+    target.list().forEach(target::delete);
+  }
+
   /** Copies a snapshot from the first of some nodes that runs, and has it undamaged. */
   static void fetchFromAny(
       Peers peers, List<String> nodes, UUID group, ByteBuffer what, StorageDirectory target) {
@@ -55,7 +63,27 @@ public record StateDownload(Peers peers, String node, UUID group) {
    * @param former another state, which does not change meanwhile, and whose segments may be shared
    */
   public void fetch(ByteBuffer what, StorageDirectory target, Optional<StorageDirectory> former) {
-    OfferedState offered = OfferedState.decode(ask(Kind.OFFER_STATE, what));
+    fetch(OfferedState.decode(ask(Kind.OFFER_STATE, what)), target, former);
+  }
+
+  /** As {@link #fetch} of the present state, which may lack writes that others have applied. */
+  void fetchApplied(StorageDirectory target, Optional<StorageDirectory> former) {
+    fetch(OfferedState.decode(offerApplied()), target, former);
+  }
+
+  private ByteBuffer offerApplied() {
+    try {
+      return ask(Kind.OFFER_APPLIED_STATE, ByteBuffer.allocate(0));
+    } catch (VicinalException e) {
+      if (!PeerRequest.isUnknownKind(e)) {
+        throw e;
+      }
+      return ask(Kind.OFFER_STATE, ByteBuffer.allocate(0));
+    }
+  }
+
+  private void fetch(
+      OfferedState offered, StorageDirectory target, Optional<StorageDirectory> former) {
     try {
       List<String> names = offered.subdirectories();
       target.subdirectories().stream()

@@ -5,7 +5,6 @@ import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.peer.OfferedState;
 import io.vicinal.cluster.peer.OfferedState.Part;
-import io.vicinal.cluster.shard.Freeze;
 import io.vicinal.core.io.ReadableFile;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.manifest.ManifestStore;
@@ -37,6 +36,9 @@ public final class StateOffers {
   /** When each offer was asked for last. */
   private final Map<UUID, Long> asked = new ConcurrentHashMap<>();
 
+  /** The log of the shard that each offer is of. */
+  private final Map<UUID, UUID> groups = new ConcurrentHashMap<>();
+
   private StateOffers(StorageDirectory directory) {
     this.directory = directory;
   }
@@ -66,19 +68,28 @@ public final class StateOffers {
                   each.name().equals(snapshot.name())
                       && each.createdAt().equals(snapshot.createdAt()))) {
         // Another node may have just made it.
-        awaitLatest(shard);
+        shard.catchUp();
       }
-      return offer(state -> shard.snapshots().copy(snapshot, state, copy.toInherited()));
+      return offer(
+          shard.group(), state -> shard.snapshots().copy(snapshot, state, copy.toInherited()));
     }
     if (shard.appliedSequence() > 0) {
       // Others begin their logs behind it. Before the first entry they need it to have a leader.
-      awaitLatest(shard);
+      shard.catchUp();
     }
-    return offer(state -> shard.engine().copyState(state));
+    return offer(shard.group(), state -> shard.engine().copyState(state));
   }
 
-  private OfferedState offer(Consumer<StorageDirectory> writing) {
+  /** Keeps the state of a shard as far as it is applied here, for a member that has its log. */
+  public OfferedState offerApplied(LocalShard shard) {
+    // The other member is about to give up its own snapshots for these.
+    shard.snapshots().requireAll();
+    return offer(shard.group(), state -> shard.engine().copyState(state));
+  }
+
+  private OfferedState offer(UUID group, Consumer<StorageDirectory> writing) {
     UUID offer = UUID.randomUUID();
+    groups.put(offer, group);
     asked.put(offer, System.nanoTime());
     try {
       StorageDirectory state = directory.subdirectory(PREFIX + offer);
@@ -87,17 +98,6 @@ public final class StateOffers {
     } catch (RuntimeException e) {
       end(offer);
       throw e;
-    }
-  }
-
-  private static void awaitLatest(LocalShard shard) {
-    try {
-      shard.latest().run();
-    } catch (VicinalException e) {
-      // A frozen shard says so after it has caught up, and may need the other member to thaw.
-      if (!Freeze.isCauseOf(e)) {
-        throw e;
-      }
     }
   }
 
@@ -141,7 +141,13 @@ public final class StateOffers {
   public void end(UUID offer) {
     if (asked.remove(offer) != null) {
       delete(PREFIX + offer);
+      groups.remove(offer);
     }
+  }
+
+  /** Whether an offer keeps files of the shard of a log, which may have replaced them since. */
+  public boolean keepsFilesOf(UUID group) {
+    return groups.containsValue(group);
   }
 
   /** Ends the offers that nobody has asked for in a while. */

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -27,6 +28,7 @@ import java.util.TreeMap;
  * @param keys what was known of the API keys
  * @param aliases each with the name of its collection
  * @param externals the definitions of federations and attached directories
+ * @param missing the collections that it lacks because they were damaged
  */
 public record ClusterBackup(
     String name,
@@ -34,19 +36,45 @@ public record ClusterBackup(
     Map<String, Instant> collections,
     List<ApiKey> keys,
     Map<String, String> aliases,
-    List<ExternalEntry> externals) {
+    List<ExternalEntry> externals,
+    List<String> missing) {
   /** The first version with API keys that are not {@linkplain ApiKey#isPlain plain}. */
   private static final int WITH_KEY_LIMITS = 2;
 
   private static final int WITH_ATTACHMENTS = 3;
-  private static final FormatVersions VERSIONS = new FormatVersions(1, WITH_ATTACHMENTS);
+
+  /** Earlier releases must not take such a backup for complete. */
+  private static final int WITH_MISSING = 4;
+
+  private static final FormatVersions VERSIONS = new FormatVersions(1, WITH_MISSING);
 
   /** Copies, and sorts by name. */
   public ClusterBackup {
     collections = Collections.unmodifiableMap(new TreeMap<>(collections));
     keys = List.copyOf(keys);
+    missing = missing.stream().sorted().toList();
     externals = List.copyOf(externals);
     aliases = Collections.unmodifiableMap(new TreeMap<>(aliases));
+  }
+
+  /** One that lacks nothing. */
+  public ClusterBackup(
+      String name,
+      Instant createdAt,
+      Map<String, Instant> collections,
+      List<ApiKey> keys,
+      Map<String, String> aliases,
+      List<ExternalEntry> externals) {
+    this(name, createdAt, collections, keys, aliases, externals, List.of());
+  }
+
+  /** The same with some collections {@link #missing}, and without their aliases. */
+  public ClusterBackup without(Set<String> damaged) {
+    Map<String, Instant> rest = new TreeMap<>(collections);
+    rest.keySet().removeAll(damaged);
+    Map<String, String> usable = new TreeMap<>(aliases);
+    usable.values().removeAll(damaged);
+    return new ClusterBackup(name, createdAt, rest, keys, usable, externals, List.copyOf(damaged));
   }
 
   /** The backups of its collections. */
@@ -67,10 +95,16 @@ public record ClusterBackup(
     // Earlier releases need the key, even if it is empty.
     json.putArray("federations");
     ExternalEntry.writeAll(externals, json);
+    if (!missing.isEmpty()) {
+      missing.forEach(json.putObject("missing")::putObject);
+    }
     return json;
   }
 
   private int version() {
+    if (!missing.isEmpty()) {
+      return WITH_MISSING;
+    }
     if (externals.stream().anyMatch(AttachmentEntry.class::isInstance)) {
       return WITH_ATTACHMENTS;
     }
@@ -89,6 +123,7 @@ public record ClusterBackup(
         collections,
         json.list("apiKeys").stream().map(ApiKeyJson::read).toList(),
         json.object("aliases").texts(),
-        ExternalEntry.readAll(json));
+        ExternalEntry.readAll(json),
+        json.node().has("missing") ? List.copyOf(json.objects("missing").keySet()) : List.of());
   }
 }

@@ -57,11 +57,10 @@ public final class DamageRemedy {
    *
    * @param others where the rest are, as in "the nodes [b, c]"
    */
-  public static String ofReplica(String node, String others) {
-    return ("other replicas are on %s, so do not drop or restore the collection. While all other"
-            + " nodes are ready, stop node '%s', move its data directory aside, and start it with"
-            + " an empty one: it copies its shards from them")
-        .formatted(others, node);
+  public static String ofReplica(String others) {
+    return ("other replicas are on %s, so do not drop or restore the collection. They answer"
+            + " instead, and a running node replaces its damaged replica with a copy of theirs")
+        .formatted(others);
   }
 
   /** The error for a request to something damaged, such as "collection 'books', shard 0". */

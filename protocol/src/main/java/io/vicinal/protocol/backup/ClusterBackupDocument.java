@@ -12,15 +12,26 @@ import org.jspecify.annotations.Nullable;
  * @param createdAt when it was made, as ISO 8601 writes it
  * @param collections the names of those in it
  * @param keys the names of the API keys in it
+ * @param missing the collections that it lacks because they were damaged; absent if there are none
  */
 public record ClusterBackupDocument(
-    String name, String createdAt, List<String> collections, List<String> keys) {
+    String name,
+    String createdAt,
+    List<String> collections,
+    List<String> keys,
+    @Nullable List<String> missing) {
   /** Refuses a document that lacks something. */
   public ClusterBackupDocument {
     name = Required.present(name, "name");
     createdAt = Required.present(createdAt, "createdAt");
     collections = Required.elements(collections, "collections");
     keys = Required.elements(keys, "keys");
+  }
+
+  /** One that lacks nothing. */
+  public ClusterBackupDocument(
+      String name, String createdAt, List<String> collections, List<String> keys) {
+    this(name, createdAt, collections, keys, null);
   }
 
   /** Names one: {@code {"name": "monday"}}. */
@@ -34,8 +45,8 @@ public record ClusterBackupDocument(
   /**
    * Those that a node has.
    *
-   * @param backups the complete ones, the oldest first
-   * @param unreadable others, which can be deleted only
+   * @param backups the oldest first; those that lack collections only if details were asked for
+   * @param unreadable others, which retention must not count
    * @param details absent unless they were asked for
    */
   public record Listing(

@@ -40,6 +40,7 @@ public final class NewestBackups {
       ofCollections = Map.copyOf(found);
       ofCluster =
           store.clusters().list().whole().stream()
+              .filter(backup -> backup.missing().isEmpty())
               .map(ClusterBackup::createdAt)
               .max(Comparator.naturalOrder())
               .orElse(Instant.EPOCH);

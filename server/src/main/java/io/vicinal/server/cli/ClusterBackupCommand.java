@@ -1,6 +1,7 @@
 package io.vicinal.server.cli;
 
 import io.vicinal.api.VicinalException;
+import io.vicinal.protocol.backup.BackupDetails;
 import io.vicinal.protocol.backup.ClusterBackupDocument;
 import io.vicinal.protocol.backup.ClusterBackupDocument.Listing;
 import io.vicinal.protocol.backup.ClusterBackupDocument.Reference;
@@ -10,6 +11,7 @@ import io.vicinal.server.cli.BackupPruning.Candidate;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -47,11 +49,12 @@ final class ClusterBackupCommand extends CommandGroup {
 
   private static String line(ClusterBackupDocument backup) {
     return String.join(
-        "  ",
-        backup.name(),
-        backup.createdAt(),
-        "collections " + backup.collections(),
-        "keys " + backup.keys());
+            "  ",
+            backup.name(),
+            backup.createdAt(),
+            "collections " + backup.collections(),
+            "keys " + backup.keys())
+        + (backup.missing() == null ? "" : "  INCOMPLETE: lacks " + backup.missing());
   }
 
   private static void prune(
@@ -62,7 +65,13 @@ final class ClusterBackupCommand extends CommandGroup {
     pruning
         .retention()
         .check(target, BackupPruning.copies(candidates), "cluster backups", " in the store");
-    pruning.prune(target, store, candidates, BackupCommand.known(all.details()), verified);
+    BackupDetails details = BackupCommand.known(all.details());
+    List<String> uncounted = new ArrayList<>(details.damaged());
+    all.backups().stream()
+        .filter(backup -> backup.missing() != null)
+        .forEach(backup -> uncounted.add(backup.name()));
+    pruning.prune(
+        target, store, candidates, new BackupDetails(uncounted, details.foreign()), verified);
   }
 
   private static Candidate candidate(ClusterBackupDocument backup) {

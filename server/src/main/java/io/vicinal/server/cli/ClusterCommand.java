@@ -43,6 +43,7 @@ import picocli.CommandLine.Parameters;
       ClusterCommand.Balance.class,
       ClusterCommand.Drain.class,
       ClusterCommand.Undrain.class,
+      ClusterCommand.Maintenance.class,
       ClusterCommand.Add.class,
       ClusterCommand.Remove.class,
       RecoverCommand.class
@@ -265,6 +266,40 @@ final class ClusterCommand extends CommandGroup {
     }
   }
 
+  /** Keeps the replicas of a node that is stopped on purpose. */
+  @Command(
+      name = "maintenance",
+      description = {
+        "Puts a node under maintenance: its replicas are not replaced, however long it is",
+        "unavailable, and it gets no replacements. Moves that have begun go on."
+      },
+      mixinStandardHelpOptions = true,
+      versionProvider = Vicinal.Version.class,
+      footerHeading = "%nExamples:%n",
+      footer = {"  vicinal cluster maintenance a", "  vicinal cluster maintenance a --end"})
+  static final class Maintenance implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final AnswerFormat format = new AnswerFormat();
+
+    @Parameters(paramLabel = "NODE", description = "The name of the node.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    private String node;
+
+    @Option(names = "--end", description = "End its maintenance.")
+    private boolean end;
+
+    @Override
+    public void run() {
+      String route = path(node) + "/maintenance";
+      NodeReference answer =
+          end
+              ? target.client().delete(route, NodeReference.class)
+              : target.client().post(route, Map.of(), NodeReference.class);
+      String state = end ? " is no longer under maintenance" : " is under maintenance";
+      format.print(target, answer, List.of("node " + node + state));
+    }
+  }
+
   /** Lets a node come. */
   @Command(
       name = "add",
@@ -356,7 +391,8 @@ final class ClusterCommand extends CommandGroup {
             + "  "
             + node.address()
             + (node.zone() == null ? "" : "  zone " + node.zone())
-            + (node.drained() == null ? "" : "  drained");
+            + (node.drained() == null ? "" : "  drained")
+            + (node.maintenance() == null ? "" : "  under maintenance");
     if (node.self()) {
       return line + "  this node";
     }

@@ -232,6 +232,7 @@ public record NodeConfiguration(
    * @param searchCacheBytes what the answers to repeated searches may take of it; 0 for no cache
    * @param warmUp how long a starting node may search its own data before it is ready
    * @param models a directory with the folders of embedding models
+   * @param scrub how files are verified in the background
    */
   public record Engine(
       long mergeBytesPerSecond,
@@ -239,7 +240,8 @@ public record NodeConfiguration(
       OptionalLong filterBytes,
       OptionalLong searchCacheBytes,
       Duration warmUp,
-      Optional<Path> models) {
+      Optional<Path> models,
+      Scrubbing scrub) {
 
     /** An engine without a warm-up. */
     public Engine(
@@ -253,7 +255,8 @@ public record NodeConfiguration(
           filterBytes,
           searchCacheBytes,
           Duration.ZERO,
-          Optional.empty());
+          Optional.empty(),
+          Scrubbing.of(Settings.of()));
     }
 
     /** The options of a node with that memory. */
@@ -264,6 +267,19 @@ public record NodeConfiguration(
           .withSnapshotMemory(snapshotBytes.orElse(usual.storage().snapshotBytes()))
           .withFilterMemory(filterBytes.orElse(usual.storage().filterBytes()))
           .withSearchCache(searchCacheBytes.orElse(usual.searchCacheBytes()));
+    }
+  }
+
+  /**
+   * The scrub.
+   *
+   * @param period from one pass to the next; empty for none
+   * @param bytesPerSecond how fast it reads; {@link Long#MAX_VALUE} is no limit
+   */
+  public record Scrubbing(Optional<Duration> period, long bytesPerSecond) {
+    private static Scrubbing of(Settings settings) {
+      return new Scrubbing(
+          settings.value(Options.SCRUB_PERIOD), settings.value(Options.SCRUB_PACE));
     }
   }
 
@@ -303,6 +319,7 @@ public record NodeConfiguration(
    * @param host where this one listens for them; empty for its host among the members
    * @param authorities who signed the certificates that they show each other; without them they
    *     talk in clear text
+   * @param replacement of the replicas of unavailable nodes
    */
   public record Cluster(
       String name,
@@ -311,10 +328,20 @@ public record NodeConfiguration(
       int replicas,
       String zone,
       Optional<String> host,
-      Optional<Path> authorities) {
+      Optional<Path> authorities,
+      Replacement replacement) {
+
     /** A node without others. */
     public static final Cluster NONE =
-        new Cluster("", "", List.of(), 0, "", Optional.empty(), Optional.empty());
+        new Cluster(
+            "",
+            "",
+            List.of(),
+            0,
+            "",
+            Optional.empty(),
+            Optional.empty(),
+            Replacement.of(Settings.of()));
 
     /** Finds a node by the first label of its host, which is all that a pod knows of itself. */
     public Cluster {
@@ -453,7 +480,8 @@ public record NodeConfiguration(
                 settings.value(Options.FILTER_MEMORY),
                 settings.value(Options.SEARCH_CACHE),
                 settings.value(Options.SEARCH_WARM_UP),
-                settings.value(Options.EMBEDDING_MODELS)),
+                settings.value(Options.EMBEDDING_MODELS),
+                Scrubbing.of(settings)),
             new Rest(
                 settings.value(Options.REST_HOST),
                 settings.value(Options.REST_PORT),
@@ -468,7 +496,8 @@ public record NodeConfiguration(
                 settings.value(Options.CLUSTER_REPLICAS),
                 settings.value(Options.CLUSTER_ZONE),
                 settings.value(Options.CLUSTER_HOST),
-                settings.value(Options.CLUSTER_AUTHORITIES)),
+                settings.value(Options.CLUSTER_AUTHORITIES),
+                Replacement.of(settings)),
             new Federation(settings.value(Options.FEDERATION_CLUSTERS_FILE)),
             Lake.of(settings),
             new Log(

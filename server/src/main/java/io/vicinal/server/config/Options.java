@@ -169,6 +169,22 @@ public final class Options {
           "64MiB",
           "Bytes per second that compaction writes, over all collections, or unlimited.");
 
+  /** How often all files are verified. */
+  public static final Option<Optional<Duration>> SCRUB_PERIOD =
+      new Option<>(
+          "scrub.period",
+          ValueType.periodOrNone(),
+          "24h",
+          "How often the checksums of all files are verified in the background, or none.");
+
+  /** How fast they are read for that. */
+  public static final Option<Long> SCRUB_PACE =
+      new Option<>(
+          "scrub.pace",
+          ValueType.pace(),
+          "16MiB",
+          "Bytes per second that the scrub reads, or unlimited.");
+
   /** What opened snapshots take of the memory. */
   public static final Option<OptionalLong> SNAPSHOT_MEMORY =
       new Option<>(
@@ -270,6 +286,31 @@ public final class Options {
           "0",
           "Replication factor of new collections, 3 to 99. 0, or more than"
               + " there are nodes, means all.");
+
+  /** Whether the replicas of unavailable nodes are replaced. */
+  public static final Option<Replacement.Mode> REPLACEMENT_MODE =
+      new Option<>(
+          "cluster.replacement.mode",
+          ValueType.oneOf(Replacement.Mode.class),
+          "auto",
+          "Whether the replicas of an unavailable node are made anew on others: always, never, or"
+              + " auto, which does so unless a release before 0.3 made the cluster.");
+
+  /** After how long they are. */
+  public static final Option<Duration> REPLACEMENT_AFTER =
+      new Option<>(
+          "cluster.replacement.after",
+          ValueType.period(),
+          "30m",
+          "How long a node must be unavailable before its replicas are replaced.");
+
+  /** How many at a time. */
+  public static final Option<Integer> REPLACEMENT_COPIES =
+      new Option<>(
+          "cluster.replacement.copies",
+          ValueType.integer(1, 1000),
+          "2",
+          "No replacement begins while this many replicas are being copied in the cluster.");
 
   /** The failure domain of this node. */
   public static final Option<String> CLUSTER_ZONE =
@@ -459,6 +500,8 @@ public final class Options {
           BACKUPS_S3_CREDENTIALS_FILE,
           BACKUPS_S3_ATTEMPTS,
           MERGE_PACE,
+          SCRUB_PERIOD,
+          SCRUB_PACE,
           SNAPSHOT_MEMORY,
           FILTER_MEMORY,
           SEARCH_CACHE,
@@ -477,6 +520,9 @@ public final class Options {
           CLUSTER_ZONE,
           CLUSTER_HOST,
           CLUSTER_AUTHORITIES,
+          REPLACEMENT_MODE,
+          REPLACEMENT_AFTER,
+          REPLACEMENT_COPIES,
           FEDERATION_CLUSTERS_FILE,
           LAKE_LOCATIONS,
           LAKE_POLL_INTERVAL,

@@ -235,6 +235,23 @@ public record ValueType<T>(
                 .filter(parsed -> parsed.isPresent() || text.equals("none")));
   }
 
+  /** A duration that is not zero. */
+  static ValueType<Duration> period() {
+    ValueType<Duration> any = duration();
+    return new ValueType<>(
+        any.expected() + ", more than 0",
+        text -> any.parse().apply(text).filter(period -> !period.isZero()));
+  }
+
+  /** How often something is repeated, if at all. Zero could mean either always or never. */
+  static ValueType<Optional<Duration>> periodOrNone() {
+    ValueType<Optional<Duration>> any = durationOrNone();
+    return new ValueType<>(
+        duration().expected() + ", more than 0, or none",
+        text ->
+            any.parse().apply(text).filter(period -> period.filter(Duration::isZero).isEmpty()));
+  }
+
   private static Optional<Long> measure(String text, Function<String, Long> factors) {
     Matcher matcher = MEASURE.matcher(text);
     if (!matcher.matches()) {

@@ -246,6 +246,7 @@ public final class NodeMetrics {
   /** Adds the cluster as the node of a name sees it, as soon as the database is open. */
   public void observeCluster(String self, Supplier<Optional<DatabaseStatus>> status) {
     registry.register(new ClusterMetrics(self, status));
+    new ScrubMetrics(registry, status).register();
   }
 
   /** Reports how the cache of repeated searches is doing. */

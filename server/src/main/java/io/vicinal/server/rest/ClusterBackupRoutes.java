@@ -7,6 +7,7 @@ import io.vicinal.cluster.metadata.ApiKeys;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.backup.ClusterBackup;
 import io.vicinal.core.backup.ClusterShelf;
+import io.vicinal.protocol.backup.BackupDetails;
 import io.vicinal.protocol.backup.ClusterBackupDocument;
 import io.vicinal.protocol.backup.ClusterBackupDocument.Listing;
 import io.vicinal.protocol.backup.ClusterBackupDocument.Reference;
@@ -48,12 +49,18 @@ final class ClusterBackupRoutes {
     List<UnreadableBackup> unreadable = new ArrayList<>();
     all.unreadable()
         .forEach((name, why) -> unreadable.add(new UnreadableBackup(name, "" + why.getMessage())));
-    exchange.answer(
-        200,
-        new Listing(
-            all.whole().stream().map(ClusterBackupRoutes::document).toList(),
-            unreadable,
-            requests.details(exchange, names, SnapshotAddress::snapshot)));
+    BackupDetails details = requests.details(exchange, names, SnapshotAddress::snapshot);
+    List<ClusterBackupDocument> backups = new ArrayList<>();
+    for (ClusterBackup backup : all.whole()) {
+      if (details == null && !backup.missing().isEmpty()) {
+        // The command line of an earlier release would prune complete ones in its favour.
+        unreadable.add(
+            new UnreadableBackup(backup.name(), "it lacks the collections " + backup.missing()));
+      } else {
+        backups.add(document(backup));
+      }
+    }
+    exchange.answer(200, new Listing(backups, unreadable, details));
   }
 
   private Job create(Exchange exchange, BackupJobs jobs) {
@@ -95,6 +102,7 @@ final class ClusterBackupRoutes {
         backup.name(),
         backup.createdAt().toString(),
         List.copyOf(backup.collections().keySet()),
-        backup.keys().stream().map(ApiKey::name).toList());
+        backup.keys().stream().map(ApiKey::name).toList(),
+        backup.missing().isEmpty() ? null : backup.missing());
   }
 }

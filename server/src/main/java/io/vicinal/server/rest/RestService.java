@@ -91,12 +91,14 @@ public final class RestService implements AutoCloseable {
             new AliasRoutes(() -> served.admin().get().aliases(), served.keys()).routes(),
             new ClusterBackupRoutes(served.backups(), served.keys()).routes(),
             new JobRoutes(() -> served.admin().get().jobs()).routes(),
+            new PurgeRoutes(served.database(), served.admin(), served.backups()).routes(),
             new SampleRoutes(served.database()).routes(),
             new WriterRoutes(served.database(), served.admin()).routes(),
             new RecallRoutes(served.database(), () -> metrics.observedRecall()).routes(),
             ConsoleRoutes.routes(),
             new KeyRoutes(served.keys(), () -> served.admin().get().aliases()).routes(),
             new ClusterRoutes(served.cluster(), served.admin()).routes(),
+            new ScrubRoutes(() -> served.admin().get().status()).routes(),
             new OperationRoutes(readiness, metrics, served.flightPort()).routes())
         .flatMap(List::stream)
         .toList();

@@ -131,6 +131,8 @@ final class Cluster implements AutoCloseable {
         machines(fault).forEach(machine -> machine.fillDisk(random));
         unseatLeaders();
       }
+      case FLIPPED_BIT -> new FileDamage(processes(fault).get(0), random).flipBit();
+      case DELETED_FILE -> new FileDamage(processes(fault).get(0), random).deleteFile();
       case MEMORY_FULL -> Ballast.fill(members.get(0), random);
       case SLOW_FSYNC -> machines(fault).forEach(machine -> machine.delaySyncs(SYNC_DELAY));
       case CLOCK_JUMP -> machines(fault).forEach(machine -> machine.shiftClock(jump(random)));
@@ -187,7 +189,7 @@ final class Cluster implements AutoCloseable {
         }
       }
       case MEMORY_FULL -> Ballast.drop(members.get(0));
-      case ROLLING_RESTART -> {
+      case ROLLING_RESTART, FLIPPED_BIT, DELETED_FILE -> {
         // It has ended.
       }
       case ISOLATION, SPLIT, DEAFNESS, SILENCE, LATENCY, RESETS, LOSS -> network.heal();

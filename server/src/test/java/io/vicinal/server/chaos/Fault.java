@@ -56,7 +56,11 @@ record Fault(Kind kind, List<Integer> nodes, Duration length, boolean patient) {
     /** The disks of nodes take long to sync. */
     SLOW_FSYNC,
     /** The time of day jumps ahead or back on nodes, and returns in the end. */
-    CLOCK_JUMP;
+    CLOCK_JUMP,
+    /** A bit changes in a segment or a manifest of a node, which has to repair that. */
+    FLIPPED_BIT,
+    /** A file of a segment is deleted under a node, which has to repair that. */
+    DELETED_FILE;
 
     /** Whether it takes a {@link Machine}. */
     boolean isOfMachine() {
@@ -65,7 +69,9 @@ record Fault(Kind kind, List<Integer> nodes, Duration length, boolean patient) {
 
     /** Whether it takes a {@link ProcessMember}. */
     boolean isOfProcess() {
-      return isOfMachine() || EnumSet.of(KILL, POWER_FAILURE, PAUSE, MEMORY_FULL).contains(this);
+      return isOfMachine()
+          || EnumSet.of(KILL, POWER_FAILURE, PAUSE, MEMORY_FULL, FLIPPED_BIT, DELETED_FILE)
+              .contains(this);
     }
 
     /** Its name on the command line. */
@@ -120,7 +126,7 @@ record Fault(Kind kind, List<Integer> nodes, Duration length, boolean patient) {
           switch (kind) {
             case KILL, STOP, PAUSE, ISOLATION, DISK_FULL, SLOW_FSYNC, CLOCK_JUMP -> minority;
             case SPLIT -> (nodes - 1) / 2;
-            case DEAFNESS, SILENCE -> 1;
+            case DEAFNESS, SILENCE, FLIPPED_BIT, DELETED_FILE -> 1;
             case POWER_FAILURE, ROLLING_RESTART, ALL_DISKS_FULL -> nodes;
             case LATENCY, RESETS, LOSS, MEMORY_FULL -> 0;
           };

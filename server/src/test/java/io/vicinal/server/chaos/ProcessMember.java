@@ -63,9 +63,9 @@ final class ProcessMember implements Member {
     Path hosts = Files.write(folder.resolve("hosts"), network.hosts(number));
     ProcessBuilder builder = new ProcessBuilder(command(hosts)).redirectErrorStream(true);
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log()));
-    // An older build would refuse the option.
+    // An older build would refuse the options.
     if (classPath.equals(System.getProperty("java.class.path"))) {
-      builder.command().add("--set=search.warm-up=0s");
+      builder.command().addAll(List.of("--set=search.warm-up=0s", "--set=scrub.period=3s"));
     }
     machine.ifPresent(own -> own.host(builder));
     network.attach(number);

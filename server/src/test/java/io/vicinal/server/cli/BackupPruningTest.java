@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -96,6 +97,37 @@ final class BackupPruningTest {
       assertThat(deleted(node, "backup cluster create thursday --keep-last=2"))
           .containsExactly("monday", "tuesday");
       assertThat(s3.keys()).noneMatch(key -> key.contains("damaged-"));
+    }
+  }
+
+  @Test
+  void backsUpTheOtherCollectionsBesideADamagedOneAndKeepsTheLastCompleteBackup()
+      throws IOException {
+    try (TestNode node = start("data")) {
+      succeed(node, BOOKS.replace("books", "albums"));
+      succeed(node, BOOKS);
+      write(node, 1);
+      succeed(node, "backup cluster create complete");
+      try (Stream<Path> files = Files.walk(folder.resolve("data"))) {
+        Files.delete(files.filter(file -> file.endsWith("rows.arrow")).findAny().orElseThrow());
+      }
+
+      // The first finds the damage, and the second a closed collection.
+      for (String name : List.of("first", "second")) {
+        Outcome failed = Outcome.on(node, "backup cluster create --keep-last=1 " + name);
+        assertThat(failed.code()).isEqualTo(ExitCodes.DAMAGED);
+        assertThat(failed.err()).contains("lacks the damaged collections [books]", "rows.arrow");
+        succeed(node, "backup cluster verify " + name);
+      }
+
+      assertThat(succeed(node, "backup cluster list").out()).contains("INCOMPLETE: lacks [books]");
+      assertThat(succeed(node, "cluster scrub").out()).contains("damaged now: 1", "rows.arrow");
+      assertThat(deleted(node, "backup cluster prune --keep-last=1")).isEmpty();
+      assertThat(succeed(node, "backup cluster restore second --replace").out())
+          .contains("restored the collections [albums]");
+      succeed(node, "backup cluster restore complete --replace");
+      assertThat(deleted(node, "backup cluster create third --keep-last=1"))
+          .containsExactly("complete", "first", "second");
     }
   }
 

@@ -39,6 +39,7 @@ import io.vicinal.protocol.cluster.NewNode;
 import io.vicinal.protocol.cluster.NodeDocument;
 import io.vicinal.protocol.cluster.NodeReference;
 import io.vicinal.protocol.cluster.ReplicasDocument;
+import io.vicinal.protocol.cluster.ScrubDocument;
 import io.vicinal.protocol.cluster.SplitDocument;
 import io.vicinal.protocol.cluster.VersionsDocument;
 import io.vicinal.protocol.collection.AliasDocument;
@@ -48,8 +49,10 @@ import io.vicinal.protocol.collection.AttachmentDocument;
 import io.vicinal.protocol.collection.CollectionDefinition;
 import io.vicinal.protocol.collection.CollectionDescription;
 import io.vicinal.protocol.collection.CollectionDocument;
+import io.vicinal.protocol.collection.CompactionDocument;
 import io.vicinal.protocol.collection.FederationDocument;
 import io.vicinal.protocol.collection.FederationMemberDocument;
+import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.records.ChangeDocument;
 import io.vicinal.protocol.records.DeleteDocument;
@@ -135,6 +138,11 @@ class OpenApiTest {
           Map.entry("ClusterBackupListing", ClusterBackupDocument.Listing.class),
           Map.entry("ClusterBackupRestore", ClusterBackupDocument.Restore.class),
           Map.entry("ClusterBackupRestored", ClusterBackupDocument.Restored.class),
+          Map.entry("Compaction", CompactionDocument.class),
+          Map.entry("Purge", PurgeDocument.class),
+          Map.entry("StoredBackup", PurgeDocument.StoredBackup.class),
+          Map.entry("Scrub", ScrubDocument.class),
+          Map.entry("ScrubPass", ScrubDocument.Pass.class),
           Map.entry("Job", JobDocument.class),
           Map.entry("JobProgress", JobDocument.Progress.class),
           Map.entry("JobFailure", JobDocument.Failure.class),

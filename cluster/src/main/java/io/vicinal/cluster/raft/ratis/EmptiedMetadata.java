@@ -49,7 +49,7 @@ final class EmptiedMetadata {
   /**
    * Refuses an empty file in a log of several members.
    *
-   * @throws DamagedFileException saying how the node comes back
+   * @throws DamagedFileException naming it
    */
   static void refuse(Path directory) {
     try {
@@ -59,8 +59,7 @@ final class EmptiedMetadata {
             file.get().toString(),
             0,
             "the term and the vote of this node",
-            "an empty file, as a full disk leaves it. While all other nodes are ready, move the"
-                + " data aside and start the node with an empty data directory");
+            "an empty file, as a full disk leaves it");
       }
     } catch (IOException e) {
       throw failed(directory, e);

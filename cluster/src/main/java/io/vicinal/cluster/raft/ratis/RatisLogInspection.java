@@ -2,6 +2,7 @@ package io.vicinal.cluster.raft.ratis;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.raft.StoredLog;
 import io.vicinal.core.io.DamagedFileException;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 
 /**
@@ -51,9 +53,14 @@ public record RatisLogInspection(
    * @param logs the directory of all logs
    */
   public static RatisLogInspection of(Path logs, UUID group) {
+    return of(logs, group, bytes -> {});
+  }
+
+  /** As above, and tells {@code pace} the length of each file before it is read. */
+  static RatisLogInspection of(Path logs, UUID group, LongConsumer pace) {
     Path directory = logs.resolve(group.toString()).resolve("current");
     try {
-      return read(directory);
+      return read(directory, pace);
     } catch (IOException | DirectoryIteratorException e) {
       throw new VicinalException(
           ErrorCode.STORAGE_FAILURE, "cannot read the log in " + directory, e);
@@ -83,14 +90,25 @@ public record RatisLogInspection(
     return GROUP.matcher(name).matches() ? Optional.of(UUID.fromString(name)) : Optional.empty();
   }
 
-  private static RatisLogInspection read(Path directory) throws IOException {
+  /** The same without what is particular to Ratis. A forgotten vote is a fault. */
+  StoredLog summary() {
+    List<VicinalException> all = new ArrayList<>(faults);
+    emptied.ifPresent(
+        file ->
+            all.add(new DamagedFileException(file.toString(), 0, "a term and a vote", "nothing")));
+    return new StoredLog(directory.toString(), first, last, !torn.isEmpty(), all);
+  }
+
+  private static RatisLogInspection read(Path directory, LongConsumer pace) throws IOException {
     List<LogFile> files = LogFile.all(directory);
     List<Long> lengths = new ArrayList<>();
     List<Path> torn = new ArrayList<>();
     List<VicinalException> faults = new ArrayList<>();
     long last = -1;
     for (LogFile file : files) {
-      lengths.add(Files.size(file.path()));
+      long length = Files.size(file.path());
+      lengths.add(length);
+      pace.accept(length);
       try {
         requireFollows(file, last);
         boolean isLast = lengths.size() == files.size();

@@ -10,6 +10,7 @@ import io.vicinal.cluster.raft.LogMember;
 import io.vicinal.cluster.raft.ReplicatedLog;
 import io.vicinal.cluster.raft.ReplicatedLogs;
 import io.vicinal.cluster.raft.ReplicatedStateMachine;
+import io.vicinal.cluster.raft.StoredLog;
 import io.vicinal.cluster.tls.ReloadingCredentials;
 import io.vicinal.core.io.DirectoryLock;
 import io.vicinal.core.io.FileSystemDirectory;
@@ -26,6 +27,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -275,6 +277,11 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
   public void requireRoom(int logs) {
     // And for the files beside them.
     requireRoom(directory, logs + 1);
+  }
+
+  @Override
+  public Optional<StoredLog> inspect(UUID group, LongConsumer pace) {
+    return Optional.of(RatisLogInspection.of(directory, group, pace).summary());
   }
 
   /** See {@link Leadership#openQuestions}. */

@@ -75,7 +75,7 @@ class EmptiedMetadataTest {
         ErrorCode.DAMAGED_FILE,
         () -> EmptiedMetadata.refuse(directory),
         file.toString(),
-        "start the node with an empty data directory");
+        "the term and the vote of this node");
     assertThat(file).isEmptyFile();
   }
 

@@ -6,6 +6,7 @@ import io.vicinal.core.engine.search.FilterCache;
 import io.vicinal.core.engine.search.RecallMonitor;
 import io.vicinal.core.engine.search.SearchObserver;
 import io.vicinal.core.engine.snapshot.Checkpoints;
+import io.vicinal.core.engine.snapshot.FileVerifier;
 import io.vicinal.core.engine.snapshot.SnapshotReader;
 import io.vicinal.core.engine.snapshot.SnapshotViews;
 import io.vicinal.core.engine.view.EngineView;
@@ -16,6 +17,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongConsumer;
 
 /** Creates, lists, reads and deletes the snapshots of one engine. Thread safe. */
 public final class EngineSnapshots {
@@ -159,6 +161,12 @@ public final class EngineSnapshots {
   void verifyPresent() {
     state.requireOpen();
     stored.files().verifyPresent();
+  }
+
+  /** Reads every file of the present state and of the snapshots; see {@link FileVerifier#scrub}. */
+  public Optional<VicinalException> scrub(LongConsumer pace) {
+    state.requireOpen();
+    return stored.files().scrub(pace);
   }
 
   long memoryBytes() {

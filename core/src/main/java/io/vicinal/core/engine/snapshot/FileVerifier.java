@@ -1,9 +1,11 @@
 package io.vicinal.core.engine.snapshot;
 
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.engine.view.KnownDamage;
 import io.vicinal.core.engine.write.EngineState;
 import io.vicinal.core.io.DamagedFileException;
+import io.vicinal.core.io.MeteredReads;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.manifest.DeletesFile;
 import io.vicinal.core.manifest.Manifest;
@@ -15,9 +17,15 @@ import io.vicinal.core.manifest.Tombstones;
 import io.vicinal.core.manifest.TombstonesFile;
 import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.segment.SegmentFiles;
+import io.vicinal.core.transaction.StagedChunk;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 
 /**
  * Verifies the files of an open engine, and tells {@link KnownDamage} what it finds. It takes no
@@ -36,6 +44,88 @@ public record FileVerifier(StorageDirectory directory, ManifestStore manifests, 
     }
     Optional<DamagedFileException> unused =
         manifests.current().tombstones().flatMap(this::damageBesidePresent);
+  }
+
+  /**
+   * Reads every file of the present state and of all snapshots, each once.
+   *
+   * @param pace is told the bytes of each read before it; what it throws ends the work
+   * @return the first damage to a file that reads of the present state do not need
+   * @throws VicinalException for damage to a file that they do need
+   */
+  public Optional<VicinalException> scrub(LongConsumer pace) {
+    LongConsumer whileOpen = pace.andThen(bytes -> state.requireOpen());
+    FileVerifier paced = new FileVerifier(new MeteredReads(directory, whileOpen), manifests, state);
+    paced.verifyPresent();
+    // What has come since was just written; what has gone may be a snapshot's.
+    Set<ManifestSegment> verified = new HashSet<>(manifests.current().segments());
+    try {
+      paced.verifyManifests();
+      manifests.snapshots().values().forEach(each -> paced.verifyKept(each, verified));
+    } catch (DamagedFileException e) {
+      state.requireOpen();
+      return Optional.of(e);
+    }
+    return manifests.unreadableSnapshots().values().stream()
+        .filter(cause -> cause.code() == ErrorCode.DAMAGED_FILE)
+        .findFirst();
+  }
+
+  /** With the staged chunks of the newest. An open engine has their content in memory. */
+  private void verifyManifests() {
+    Manifest newest = manifests.current();
+    Set<Long> versions = new TreeSet<>(ManifestStore.versions(directory));
+    versions.add(newest.version());
+    for (long version : versions) {
+      unlessGone(
+          () -> ManifestStore.read(directory, version),
+          () ->
+              version != manifests.current().version()
+                  && !directory.exists(ManifestStore.name(version)));
+    }
+    for (StagedChunk chunk : newest.transactions().pieces()) {
+      unlessGone(
+          () -> chunk.checksum().verifyFramed(directory, chunk.file()),
+          () -> !manifests.current().transactions().pieces().contains(chunk));
+    }
+  }
+
+  private void verifyKept(SavedSnapshot snapshot, Set<ManifestSegment> verified) {
+    String name = snapshot.description().name();
+    unlessGone(
+        () -> {
+          SavedSnapshot unused = SavedSnapshot.read(directory, SavedSnapshot.file(name));
+          for (ManifestSegment entry : snapshot.manifest().segments()) {
+            boolean hasSoundFiles = verified.stream().anyMatch(each -> each.id() == entry.id());
+            if (!hasSoundFiles) {
+              damageBesidePresent(entry)
+                  .ifPresent(
+                      found -> {
+                        throw found.damage();
+                      });
+            } else if (!verified.contains(entry) && entry.deletes().isPresent()) {
+              ManifestDeletes deletes = entry.deletes().get();
+              deletes.checksum().verifyFramed(directory, deletes.file());
+            }
+            verified.add(entry);
+          }
+          snapshot
+              .manifest()
+              .tombstones()
+              .ifPresent(each -> each.checksum().verifyFramed(directory, each.file()));
+        },
+        () -> !snapshot.equals(manifests.snapshots().get(name)));
+  }
+
+  /** A file that was deleted rightly while it was read is not damaged. */
+  private static void unlessGone(Runnable verification, BooleanSupplier isGone) {
+    try {
+      verification.run();
+    } catch (DamagedFileException e) {
+      if (!isGone.getAsBoolean()) {
+        throw e;
+      }
+    }
   }
 
   /**

@@ -31,6 +31,7 @@ public final class KnownDamage {
   private final Map<FileChecksum, DamagedFileException> ofFormerSegments =
       new ConcurrentHashMap<>();
 
+  private volatile Optional<VicinalException> latent = Optional.empty();
   private volatile Runnable listener = () -> {};
   private volatile String subject = "the collection";
   private volatile Supplier<String> remedy = () -> DamageRemedy.ONLY_COPY;
@@ -56,6 +57,16 @@ public final class KnownDamage {
   /** The first damage that was found in the present state. */
   public Optional<DamagedFileException> first() {
     return Optional.ofNullable(ofPresent.get());
+  }
+
+  /** Damage that reads of the present state do not meet, as in a snapshot or a log. */
+  public Optional<VicinalException> latent() {
+    return latent;
+  }
+
+  /** Records what a verification of all files has found of such damage. */
+  public void recordLatent(Optional<VicinalException> damage) {
+    latent = damage;
   }
 
   /** Throws {@link ErrorCode#DAMAGED_FILE} if the present state is known to be damaged. */
@@ -106,8 +117,9 @@ public final class KnownDamage {
     return inSnapshot(damage);
   }
 
-  /** The error for damage to a file that the present state does not need. */
+  /** Records damage, and returns its error, for a file that the present state does not need. */
   public VicinalException inSnapshot(DamagedFileException damage) {
+    latent = Optional.of(damage);
     return DamageRemedy.error(
         "an earlier state of " + subject,
         damage,

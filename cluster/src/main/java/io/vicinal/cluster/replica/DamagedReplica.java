@@ -1,0 +1,188 @@
+package io.vicinal.cluster.replica;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.peer.PeerRequest;
+import io.vicinal.cluster.peer.PeerRequest.Kind;
+import io.vicinal.cluster.peer.Peers;
+import io.vicinal.cluster.raft.ReplicatedLogs;
+import io.vicinal.cluster.raft.StoredLog;
+import io.vicinal.core.engine.FutureValue;
+import io.vicinal.core.io.DamagedFileException;
+import io.vicinal.core.io.StorageDirectory;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Replaces the files of a closed, damaged replica with a copy of a sound one. Nothing is moved or
+ * deleted before the copy is complete and verified.
+ *
+ * <p><b>A sound Raft log stays</b>, so the replica forgets neither a vote nor an entry. Any state
+ * from which that log goes on will do, and one other replica is enough, even without a leader.
+ *
+ * <p><b>A damaged log is given up</b> as that of an emptied node is, and only in this order:
+ *
+ * <ol>
+ *   <li>Every other member catches up with a leader. So no election is open in which the forgotten
+ *       vote counts, and no member goes by a term before the forgotten one.
+ *   <li>The leader resigns, so that none counts the entries that this replica has acknowledged.
+ *   <li>The state is copied with every committed entry, hence with all that needed this replica.
+ * </ol>
+ *
+ * <p>A crash before the last rename leaves a damaged replica or one without a manifest, which is
+ * repaired again. For one thread at a time.
+ */
+public record DamagedReplica(ShardLocation home) {
+  /** The directory of the copy. It is not {@link IncomingState}, which a start puts in place. */
+  private static final String COPY = "repair-";
+
+  /** The directory of the damaged files, until the copy has caught up. */
+  private static final String SET_ASIDE = "damaged-";
+
+  /** An empty file: the log counts as damaged, whatever is left of it. */
+  private static final String LOST_LOG = "lost-log-";
+
+  /**
+   * Puts the state of another replica in place.
+   *
+   * @return the node that it came from
+   * @throws VicinalException if that is not possible yet; the replica's files are unchanged then
+   */
+  public String replace(ReplicatedLogs logs) {
+    Optional<StoredLog> log = soundLog(logs);
+    if (log.isEmpty()) {
+      askAllOthers(logs.peers(), Kind.HAS_LOG);
+      askAllOthers(logs.peers(), Kind.PREPARE_NEW_LOG);
+    }
+    String source = copyFromAny(logs.peers(), log);
+    // From here on, a replica without files must not pass for a new one.
+    home.context().begun().add(home.group());
+    setAside();
+    if (log.isEmpty()) {
+      distrustLog();
+      logs.delete(home.group());
+    }
+    home.collection().renameSubdirectory(name(COPY), name(ShardLocation.PREFIX));
+    home.collection().delete(name(LOST_LOG));
+    return source;
+  }
+
+  /** Throws unless every other replica is open. */
+  public void requireAllOthers(Peers peers) {
+    askAllOthers(peers, Kind.HAS_LOG);
+  }
+
+  /** Has the next {@link #replace} give up the log. */
+  public void distrustLog() {
+    home.collection().writeAtomically(name(LOST_LOG), ByteBuffer.allocate(0));
+  }
+
+  /** Whether a repair has left files. */
+  public boolean hasRemains() {
+    List<String> present = home.collection().subdirectories();
+    return present.contains(name(COPY)) || present.contains(name(SET_ASIDE));
+  }
+
+  /** Deletes them, for a replica that has caught up or has moved away. */
+  public void deleteRemains() {
+    home.collection().delete(name(LOST_LOG));
+    home.collection().deleteSubdirectory(name(COPY));
+    home.collection().deleteSubdirectory(name(SET_ASIDE));
+  }
+
+  /** The log, if it has its vote and every entry that it is known to have had. */
+  private Optional<StoredLog> soundLog(ReplicatedLogs logs) {
+    if (home.collection().exists(name(LOST_LOG))) {
+      return Optional.empty();
+    }
+    return logs.inspect(home.group(), bytes -> {}).filter(this::isSound);
+  }
+
+  private boolean isSound(StoredLog log) {
+    try {
+      log.requireSound();
+    } catch (DamagedFileException e) {
+      return false;
+    }
+    OptionalLong mark = highWaterMark();
+    // Without a mark, a torn write cannot be told from damage to acknowledged entries.
+    return log.last() >= Math.max(position(home.directory()), mark.orElse(0))
+        && (mark.isPresent() || !log.isTorn());
+  }
+
+  private OptionalLong highWaterMark() {
+    try {
+      return HighWaterMark.open(home.directory(), home.group()).settled();
+    } catch (DamagedFileException e) {
+      return OptionalLong.empty();
+    }
+  }
+
+  private void askAllOthers(Peers peers, Kind kind) {
+    ByteBuffer request = new PeerRequest(kind, home.group(), ByteBuffer.allocate(0)).encode();
+    for (String node : home.nodes().members()) {
+      if (!node.equals(home.context().membership().node())) {
+        try {
+          FutureValue.of(peers.ask(node, request.duplicate()));
+        } catch (VicinalException e) {
+          throw new VicinalException(
+              ErrorCode.UNAVAILABLE,
+              "it needs all other replicas, and node " + node + " says: " + e.getMessage(),
+              e);
+        }
+      }
+    }
+  }
+
+  private String copyFromAny(Peers peers, Optional<StoredLog> log) {
+    List<String> refusals = new ArrayList<>();
+    for (String node : home.others()) {
+      try {
+        copy(new StateDownload(peers, node, home.group()), log);
+        return node;
+      } catch (VicinalException e) {
+        refusals.add("node " + node + ": " + e.getMessage());
+      }
+    }
+    throw new VicinalException(ErrorCode.UNAVAILABLE, "no sound copy came: " + refusals);
+  }
+
+  private void copy(StateDownload download, Optional<StoredLog> log) {
+    StorageDirectory copy = home.collection().subdirectory(name(COPY));
+    StateDownload.prepare(copy);
+    // Its sound segments need not be sent.
+    Optional<StorageDirectory> damaged = Optional.of(home.directory());
+    if (log.isEmpty()) {
+      download.fetch(ByteBuffer.allocate(0), copy, damaged);
+    } else {
+      download.fetchApplied(copy, damaged);
+      if (position(copy) + 1 < log.get().first()) {
+        throw new VicinalException(
+            ErrorCode.UNAVAILABLE,
+            "its state ends with entry %d, and the log here begins with entry %d"
+                .formatted(position(copy), log.get().first()));
+      }
+    }
+  }
+
+  private void setAside() {
+    home.incoming().delete();
+    if (home.collection().subdirectories().contains(name(SET_ASIDE))) {
+      // The original is there. This is a former copy that never caught up, or nothing.
+      home.collection().deleteSubdirectory(name(ShardLocation.PREFIX));
+    } else {
+      home.collection().renameSubdirectory(name(ShardLocation.PREFIX), name(SET_ASIDE));
+    }
+  }
+
+  private static long position(StorageDirectory state) {
+    return IncomingState.position(state).map(each -> each.sequenceNumber()).orElse(0L);
+  }
+
+  private String name(String prefix) {
+    return prefix + home.shard();
+  }
+}

@@ -1,0 +1,232 @@
+package io.vicinal.cluster;
+
+import static io.vicinal.cluster.TestCluster.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.vicinal.api.RecordId;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.cluster.node.ShardedOptions;
+import io.vicinal.cluster.replica.LocalShard;
+import io.vicinal.cluster.scrub.ScrubPass;
+import io.vicinal.core.memory.MemoryBudget;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three nodes with a replica each of one shard, whose files are damaged. */
+class RepairIT {
+  private static final List<String> NODES = List.of("a", "b", "c");
+  private static final String ROWS = "shard-0/segment-\\d+/rows.arrow";
+  private static final String MANIFEST = "shard-0/manifest-\\d+.json";
+
+  private final Path folder;
+  private final TestCluster cluster;
+  private final Map<RecordId, VectorRecord> expected = new TreeMap<>();
+  private String log = "";
+
+  RepairIT(@TempDir Path folder) {
+    this.folder = folder;
+    this.cluster =
+        new TestCluster(
+            folder, ShardedOptions.within(MemoryBudget.ofHeap(1 << 30)).withThreads(1, 1));
+  }
+
+  @BeforeEach
+  void fill() {
+    ShardedCollection created = cluster.node("a").createCollection(Points.spec(1));
+    log = ((LocalShard) Layouts.shards(created).get(0)).group() + "/current/";
+    write("a");
+    NODES.forEach(this::flush);
+    write("b");
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void theScrubFindsAFlippedBitOnTheLeaderWhichIsRepairedWhileItsNodeAnswers() throws IOException {
+    String node = cluster.leader();
+    cluster.awaitCaughtUp(node);
+    assertThat(scrub(node).damage()).isEmpty();
+    Path rows = flip(file(node, ROWS));
+
+    assertThat(scrub(node).damage()).singleElement().asString().contains(rows.toString());
+
+    assertHasAll(node);
+    assertThat(cluster.node(node).status().isCaughtUp()).isTrue();
+    write(node);
+    awaitRepair(node);
+  }
+
+  @Test
+  @Tag("slow")
+  void anyFileThatIsDamagedOrDeletedAtAStartIsReplaced() throws IOException {
+    for (String name : List.of(ROWS, MANIFEST, log + "log_.*", log + "raft-meta")) {
+      for (boolean isDeleted : List.of(false, true)) {
+        cluster.stop("c");
+        Path file = file("c", name);
+        if (isDeleted) {
+          // With an older manifest left, the log might bring back all that is missing.
+          for (Path each : name.equals(MANIFEST) ? files("c", name) : List.of(file)) {
+            Files.delete(each);
+          }
+        } else {
+          flip(file, name.endsWith("raft-meta") ? 1 : 40);
+        }
+        write("a");
+        cluster.start("c");
+
+        assertHasAll("c");
+        awaitRepair("c");
+        write("c");
+        flush("c");
+      }
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void damageThatNoReadMeetsIsRepairedToo() throws IOException {
+    points("a").createSnapshot("before", Optional.empty());
+    Map<RecordId, VectorRecord> before = Map.copyOf(expected);
+    long repairs = 0;
+    for (String name :
+        List.of("shard-0/snapshot-before.json", MANIFEST, "shard-0/log.json", log + "log_.*")) {
+      write("a");
+      assertHasAll("b");
+      assertThat(scrub("b").damage()).isEmpty();
+      Path file = flip(file("b", name), 40);
+
+      assertThat(scrub("b").damage()).singleElement().asString().contains("" + file.getParent());
+      long wanted = ++repairs;
+      await().atMost(PATIENCE).until(() -> cluster.node("b").status().repairs() == wanted);
+      awaitRepair("b");
+    }
+    assertThat(Points.all(cluster.node("b").collection("points@before"))).isEqualTo(before);
+  }
+
+  @Test
+  @Tag("slow")
+  void nothingIsDeletedWhileAllAreDamagedAndOneSoundReplicaRepairsTwo() throws IOException {
+    NODES.forEach(this::assertHasAll);
+    cluster.close();
+    Map<Path, byte[]> damaged = new TreeMap<>();
+    for (String node : NODES) {
+      Path rows = flip(file(node, ROWS));
+      damaged.put(rows, Files.readAllBytes(rows));
+    }
+    cluster.start("a", "b", "c");
+
+    assertThatThrownBy(() -> points("a").upsert(Points.points(0, 1)))
+        .hasMessageContaining("is damaged");
+
+    cluster.close();
+    damaged.forEach((file, bytes) -> assertThat(file).hasBinaryContent(bytes));
+    flip(file("c", ROWS));
+    cluster.start("a", "b", "c");
+    awaitRepair("a");
+    awaitRepair("b");
+  }
+
+  /** Node b and the damaged log of c are the majority that has the last write. */
+  @Test
+  @Tag("slow")
+  void aDamagedLogIsKeptWhileAnotherReplicaIsDown() throws IOException {
+    cluster.stop("a");
+    write("b");
+    assertHasAll("c");
+    cluster.close();
+    Path entries = flip(file("c", log + "log_.*"), 40);
+    byte[] damaged = Files.readAllBytes(entries);
+    cluster.start("a", "c");
+
+    assertThatThrownBy(() -> points("a").awaitLatest()).hasMessageContaining("points");
+    assertThat(entries).hasBinaryContent(damaged);
+
+    cluster.start("b");
+    awaitRepair("c");
+    NODES.forEach(this::assertHasAll);
+  }
+
+  private void awaitRepair(String node) throws IOException {
+    DatabaseStatus status = cluster.node(node).status();
+    await()
+        .atMost(PATIENCE)
+        .until(() -> status.repairs() > 0 && status.damagedReplicas().isEmpty());
+    assertHasAll(node);
+    assertThat(Layouts.shards(points(node))).allMatch(LocalShard.class::isInstance);
+    assertThat(scrub(node).damage()).isEmpty();
+    assertThat(files(node, "(damaged|repair|lost-log)-0.*")).isEmpty();
+  }
+
+  private ScrubPass scrub(String node) {
+    return cluster.node(node).scrub().run(Long.MAX_VALUE);
+  }
+
+  private ShardedCollection points(String node) {
+    return cluster.node(node).collection("points");
+  }
+
+  private void write(String node) {
+    List<VectorRecord> more = Points.points(expected.size(), expected.size() + 50);
+    points(node).upsert(more);
+    more.forEach(each -> expected.put(each.id(), each));
+  }
+
+  private void flush(String node) {
+    points(node).awaitLatest();
+    points(node).flush();
+  }
+
+  private void assertHasAll(String node) {
+    points(node).awaitLatest();
+    assertThat(Points.all(points(node))).isEqualTo(expected);
+  }
+
+  /** The newest of a node's files whose path ends as a pattern says. */
+  private Path file(String node, String pattern) throws IOException {
+    return files(node, pattern).stream()
+        .max(
+            Comparator.comparing((Path each) -> each.toString().length())
+                .thenComparing(each -> each))
+        .orElseThrow();
+  }
+
+  private List<Path> files(String node, String pattern) throws IOException {
+    try (Stream<Path> all = Files.walk(folder.resolve(node))) {
+      return all.filter(each -> each.toString().replace('\\', '/').matches(".*/" + pattern))
+          .toList();
+    }
+  }
+
+  private static Path flip(Path file) throws IOException {
+    return flip(file, (int) Files.size(file) / 2);
+  }
+
+  /** In place, as a disk does it. */
+  private static Path flip(Path file, int offset) throws IOException {
+    try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+      open.seek(offset);
+      int value = open.read();
+      open.seek(offset);
+      open.write(value ^ 1);
+    }
+    return file;
+  }
+}
