@@ -1,5 +1,6 @@
 package io.vicinal.api;
 
+import io.vicinal.api.internal.PurgeRules;
 import io.vicinal.api.internal.TombstoneRules;
 import java.util.List;
 
@@ -39,6 +40,7 @@ public record CollectionSpec(String name, CollectionSchema schema, int shards) {
     Names.checkCollection(name);
     schema.vectorFields().forEach(field -> field.hnsw().checkNew());
     TombstoneRules.checkProperty(schema);
+    PurgeRules.checkProperty(schema);
     Expiry.in(schema);
   }
 

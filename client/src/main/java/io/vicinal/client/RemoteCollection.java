@@ -72,6 +72,7 @@ import io.vicinal.protocol.collection.CollectionUuid;
 import io.vicinal.protocol.collection.CompactionDocument;
 import io.vicinal.protocol.collection.FederationMemberDocument;
 import io.vicinal.protocol.collection.NewAttributes;
+import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.collection.ReadColumns;
 import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.protocol.json.Json;
@@ -552,6 +553,20 @@ public final class RemoteCollection implements VectorCollection {
     byte[] answer =
         connection.attempt(Effect.NONE, () -> connection.longAction(Actions.COMPACT, body));
     return Json.read(answer, CompactionDocument.class, "answer").merges();
+  }
+
+  /**
+   * Removes deleted and replaced values and dropped columns from the files of every replica, and
+   * waits for that. It needs a key that administers all collections.
+   *
+   * @return what may still hold such values
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} of a snapshot or a federation
+   */
+  public PurgeDocument purge() {
+    byte[] body = Json.write(new CollectionReference(name()));
+    byte[] answer =
+        connection.attempt(Effect.NONE, () -> connection.longAction(Actions.PURGE, body));
+    return Json.read(answer, PurgeDocument.class, "answer");
   }
 
   /** As {@link RemoteDatabase#addAttributes}; this handle keeps its schema. */

@@ -2,14 +2,16 @@ package io.vicinal.core;
 
 import io.vicinal.core.engine.TimeSource;
 import io.vicinal.core.engine.collection.CollectionEngine;
+import io.vicinal.core.engine.collection.EnginePurge;
+import io.vicinal.core.engine.memory.DatabaseMemory;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * What becomes due in an embedded collection while nobody calls: writes that have waited long are
- * sealed, expired snapshots deleted, and the space of dead rows is taken back. For one thread at a
- * time.
+ * sealed, expired snapshots deleted, the space of dead rows is taken back, and purges are made. For
+ * one thread at a time.
  */
 final class CollectionUpkeep {
   private static final Logger logger = LoggerFactory.getLogger(CollectionUpkeep.class);
@@ -17,6 +19,7 @@ final class CollectionUpkeep {
   private final String name;
   private final CollectionEngine engine;
   private final LoggedWrites writes;
+  private final DatabaseMemory memory;
   private final TimeSource clock;
   private final Duration maxAge;
   private long sealed;
@@ -24,10 +27,15 @@ final class CollectionUpkeep {
   private long cut;
 
   CollectionUpkeep(
-      String name, CollectionEngine engine, LoggedWrites writes, DatabaseOptions options) {
+      String name,
+      CollectionEngine engine,
+      LoggedWrites writes,
+      DatabaseMemory memory,
+      DatabaseOptions options) {
     this.name = name;
     this.engine = engine;
     this.writes = writes;
+    this.memory = memory;
     this.clock = options.storage().clock();
     this.maxAge = options.maxGrowingAge();
     this.sealed = engine.durableSequence();
@@ -42,6 +50,7 @@ final class CollectionUpkeep {
       engine.maintenance().recoverSpace(now);
       sealWhatIsOld(now);
       cutLog();
+      purgeIfDue();
       engine.maintenance().balanceMemory();
     } catch (RuntimeException | Error e) {
       if (engine.hasEnded()) {
@@ -49,6 +58,13 @@ final class CollectionUpkeep {
       } else {
         logger.error("maintenance of collection '{}' failed and will be retried", name, e);
       }
+    }
+  }
+
+  private void purgeIfDue() {
+    EnginePurge purge = engine.maintenance().purge();
+    if (!writes.isPurging() && (purge.isPending() || purge.isDue())) {
+      purge.runLater(() -> writes.purge(memory));
     }
   }
 

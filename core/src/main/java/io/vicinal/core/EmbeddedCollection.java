@@ -375,6 +375,18 @@ public final class EmbeddedCollection implements VectorCollection {
     return engine.maintenance().compact();
   }
 
+  /**
+   * Removes deleted and replaced values and dropped columns from the collection's files. Reads and
+   * writes go on meanwhile. Snapshots and backups stay as they are.
+   *
+   * @return the names of the snapshots that may still hold such values, sorted
+   */
+  public List<String> purge() {
+    requireChangeable();
+    writes.purge(memory);
+    return engine.maintenance().purge().snapshotsWithOwnValues().stream().sorted().toList();
+  }
+
   CollectionUpkeep upkeep() {
     return upkeep;
   }

@@ -112,7 +112,7 @@ public final class EmbeddedDatabase implements VectorDatabase {
    *     when it is not encrypted as the options say
    */
   public static EmbeddedDatabase open(Path path, DatabaseOptions options) {
-    return open(FileSystemDirectory.open(path), options);
+    return open(FileSystemDirectory.openPrivate(path), options);
   }
 
   /** As above, for any storage directory. */

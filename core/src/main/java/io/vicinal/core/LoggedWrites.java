@@ -5,6 +5,8 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.core.engine.CloseReason;
 import io.vicinal.core.engine.collection.CollectionEngine;
+import io.vicinal.core.engine.collection.EnginePurge;
+import io.vicinal.core.engine.memory.DatabaseMemory;
 import io.vicinal.core.engine.write.BatchOutcome;
 import io.vicinal.core.engine.write.EntryBatch;
 import io.vicinal.core.engine.write.EntryBatchFormat;
@@ -18,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.vector.VectorSchemaRoot;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,8 +40,8 @@ import org.slf4j.LoggerFactory;
  *       another writer before.
  * </ol>
  *
- * <p>Lock order: {@code applyLock} before {@code appendLock}. A batch is used only while its writer
- * is in {@link #write}.
+ * <p>Lock order: {@code purgeLock}, {@code applyLock}, {@code appendLock}. A batch is used only
+ * while its writer is in {@link #write}.
  */
 final class LoggedWrites {
   private static final Logger logger = LoggerFactory.getLogger(LoggedWrites.class);
@@ -48,6 +51,7 @@ final class LoggedWrites {
   private final WriteAheadLog log;
   private final ReentrantLock appendLock = new ReentrantLock();
   private final ReentrantLock applyLock = new ReentrantLock();
+  private final ReentrantLock purgeLock = new ReentrantLock();
   private final Queue<PendingWrite> queue = new ArrayDeque<>();
   private long truncated;
   private boolean logClosed;
@@ -127,6 +131,35 @@ final class LoggedWrites {
     } finally {
       applyLock.unlock();
     }
+  }
+
+  /** Removes what is deleted by now from the engine's files and from the log. */
+  void purge(DatabaseMemory memory) {
+    EnginePurge purge = engine.maintenance().purge();
+    if (!memory.tryRetain()) {
+      throw CloseReason.CLOSED.error(location);
+    }
+    purgeLock.lock();
+    try {
+      long entry = purge.begin();
+      log.endFileBefore(Long.MAX_VALUE);
+      // Behind this write the closed files are applied, and the engine is in the current schema.
+      int schemaId = engine.schemas().history().current().id();
+      try (VectorSchemaRoot empty =
+          engine.schemas().batches(schemaId).encode(List.of(), memory.allocator())) {
+        write(EntryBatch.of(empty).inSchema(schemaId));
+      }
+      purge.rewrite(entry);
+      cutLog();
+      purge.finish(entry);
+    } finally {
+      purgeLock.unlock();
+      memory.release();
+    }
+  }
+
+  boolean isPurging() {
+    return purgeLock.isLocked();
   }
 
   /** Cuts the log behind what was sealed, also where no further write comes to do that. */

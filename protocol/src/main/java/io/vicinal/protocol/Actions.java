@@ -15,6 +15,7 @@ import io.vicinal.protocol.collection.CollectionUuid;
 import io.vicinal.protocol.collection.CompactionDocument;
 import io.vicinal.protocol.collection.FederationDocument;
 import io.vicinal.protocol.collection.NewName;
+import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.collection.SchemaUpdate;
 import io.vicinal.protocol.records.DeleteDocument;
 import io.vicinal.protocol.records.PatchDocument;
@@ -115,6 +116,9 @@ public final class Actions {
 
   /** {@link CollectionReference} to {@link CompactionDocument}. */
   public static final String COMPACT = "compact";
+
+  /** {@link CollectionReference} to {@link PurgeDocument}. */
+  public static final String PURGE = "purge";
 
   /** {@link CollectionReference} to {@link ShardList}. */
   public static final String LIST_SHARDS = "list-shards";

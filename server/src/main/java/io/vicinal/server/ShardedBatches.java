@@ -14,12 +14,17 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.api.internal.QueryEmbedder;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
+import io.vicinal.cluster.job.Job;
 import io.vicinal.cluster.transaction.ShardedStaging;
 import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.protocol.ShardList;
 import io.vicinal.protocol.ShardList.ShardDescription;
+import io.vicinal.protocol.collection.PurgeDocument;
+import io.vicinal.protocol.json.Json;
+import io.vicinal.server.backup.ConfiguredStore;
+import io.vicinal.server.backup.PurgeJobs;
 import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
 import io.vicinal.server.flight.scan.BatchSource;
@@ -35,8 +40,10 @@ import org.apache.arrow.vector.VectorSchemaRoot;
 final class ShardedBatches implements BatchDatabase {
   private final ShardedDatabase database;
   private final QueryEmbedder embedder;
+  private final List<ConfiguredStore> stores;
 
-  ShardedBatches(ShardedDatabase database, QueryEmbedder embedder) {
+  ShardedBatches(ShardedDatabase database, QueryEmbedder embedder, List<ConfiguredStore> stores) {
+    this.stores = stores;
     this.database = database;
     this.embedder = embedder;
   }
@@ -53,10 +60,11 @@ final class ShardedBatches implements BatchDatabase {
 
   @Override
   public BatchCollection collection(String name) {
-    return new Batches(database.collection(name).embeddingWith(embedder), database);
+    return new Batches(database.collection(name).embeddingWith(embedder), database, stores);
   }
 
-  private record Batches(ShardedCollection sharded, ShardedDatabase cluster)
+  private record Batches(
+      ShardedCollection sharded, ShardedDatabase cluster, List<ConfiguredStore> stores)
       implements BatchCollection {
     @Override
     public VectorCollection collection() {
@@ -65,7 +73,7 @@ final class ShardedBatches implements BatchDatabase {
 
     @Override
     public BatchCollection reading(ReadOptions options) {
-      return new Batches(sharded.reading(options), cluster);
+      return new Batches(sharded.reading(options), cluster, stores);
     }
 
     @Override
@@ -80,7 +88,7 @@ final class ShardedBatches implements BatchDatabase {
 
     @Override
     public BatchCollection atSchema(int id) {
-      return new Batches(sharded.atSchema(id), cluster);
+      return new Batches(sharded.atSchema(id), cluster, stores);
     }
 
     @Override
@@ -156,6 +164,12 @@ final class ShardedBatches implements BatchDatabase {
     @Override
     public int compact() {
       return sharded.compact();
+    }
+
+    @Override
+    public PurgeDocument purge() {
+      Job job = new PurgeJobs(cluster.admin(), stores).start(sharded.name());
+      return Json.read(job.await(), PurgeDocument.class, "the result of job " + job.id());
     }
   }
 

@@ -71,6 +71,18 @@ final class MetadataTablesTest {
   }
 
   @Test
+  void purgeLeavesNoDeletedRowAndNamesTheSnapshotThatHasOne() {
+    RemoteCollection collection = thinnedOut("purged", 2);
+    collection.createSnapshot("monday", Optional.empty());
+
+    assertThat(spark.rows("CALL vec.system.purge('purged')"))
+        .hasToString("[[snapshot,purged@monday]]");
+
+    assertThat(collection.statistics().deletedRows()).isZero();
+    assertThat(spark.rows("SELECT count(*) FROM vec.purged")).hasToString("[[58]]");
+  }
+
+  @Test
   void theHistoryHasTheSnapshotsAndTheLastCommitOfEachWriter() {
     NumberedRows.create(spark, "remembered");
     RemoteCollection collection = spark.database().collection("remembered");

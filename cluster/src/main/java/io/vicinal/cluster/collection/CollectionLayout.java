@@ -127,6 +127,11 @@ public final class CollectionLayout {
     return firstUuid;
   }
 
+  /** The UUID of these shards, which a split replaces. */
+  public UUID uuid() {
+    return entry.get().uuid();
+  }
+
   /** The shards in their order, local or remote. */
   public List<ShardAccess> shards() {
     return shards;

@@ -168,6 +168,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
               CLAIM,
               APPLY,
               FINISH,
+              PURGE,
               FREEZE,
               THAW ->
               throw new DamagedFileException(

@@ -97,6 +97,16 @@ public abstract class ForwardingLog implements ReplicatedLog {
   }
 
   @Override
+  public void trimRegardless() {
+    log.trimRegardless();
+  }
+
+  @Override
+  public boolean hasEntriesBefore(long entry) {
+    return log.hasEntriesBefore(entry);
+  }
+
+  @Override
   public void roll() {
     log.roll();
   }

@@ -406,6 +406,12 @@ final class HibernatingLog implements ReplicatedLog {
     return ask(ReplicatedLog::trim, () -> true);
   }
 
+  /** A hibernating log does not know. */
+  @Override
+  public boolean hasEntriesBefore(long entry) {
+    return ask(open -> open.hasEntriesBefore(entry), () -> true);
+  }
+
   /** A hibernating log wakes in a new term, which begins a new file. */
   @Override
   public void roll() {

@@ -128,6 +128,16 @@ public interface ReplicatedLog extends AutoCloseable {
    */
   boolean trim();
 
+  /** As {@link #trim}, and keeps nothing for other members: those that lag copy a state. */
+  default void trimRegardless() {
+    trim();
+  }
+
+  /** Whether its files may have an entry before the one of that number. */
+  default boolean hasEntriesBefore(long entry) {
+    return false;
+  }
+
   /**
    * Has the next entry begin a new file, so that {@link #trim} can let go of all before it. The
    * last entry always stays: it is what shows that a log is complete.

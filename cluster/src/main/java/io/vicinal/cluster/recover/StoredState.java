@@ -1,5 +1,6 @@
 package io.vicinal.cluster.recover;
 
+import io.vicinal.cluster.replica.DamagedReplica;
 import io.vicinal.cluster.replica.IncomingState;
 import io.vicinal.cluster.replica.PreparedFiles;
 import io.vicinal.cluster.replica.ShardLocation;
@@ -30,13 +31,14 @@ record StoredState(
 
   /**
    * The states that a survivor has of a shard, whatever the catalog says of its placement: that in
-   * use, one that was copied from another member, and one that a split or a restore has prepared.
+   * use, those copied from other members, and one that a split or a restore has prepared.
    */
   static List<StoredState> find(
       Survivor survivor, CatalogEntry entry, int shard, Consumer<DamagedFileException> damage) {
     List<StoredState> found = new ArrayList<>();
     for (String parent : List.of(entry.directory(), PreparedFiles.name(entry.uuid()))) {
-      for (String prefix : List.of(ShardLocation.PREFIX, IncomingState.PREFIX)) {
+      for (String prefix :
+          List.of(ShardLocation.PREFIX, IncomingState.PREFIX, DamagedReplica.COPY)) {
         try {
           survivor
               .find(parent, prefix + shard)
@@ -93,8 +95,7 @@ record StoredState(
         whole.schemaId(),
         whole.nextSegmentId(),
         whole.segments().stream().filter(each -> !segments.contains(each)).toList(),
-        whole.tombstones(),
-        whole.purge());
+        whole.removals());
   }
 
   /** Copies it into an empty directory. A survivor's files are read-only, so none is linked. */

@@ -93,6 +93,7 @@ record ShardLeader(
           PREPARE_SHARD,
           DISCARD_PREPARED,
           JOBS,
+          DISK_USE,
           FOLLOW_CATALOG,
           PURGE_STATE,
           PREPARE_SPLIT,

@@ -101,7 +101,7 @@ final class ShardStateMachine implements ReplicatedStateMachine {
             ? NO_RESULT
             : apply(position, LogEntry.decode(whole, location), location);
       }
-      case STAGE, DECIDE, CLAIM, APPLY, FINISH -> {
+      case STAGE, DECIDE, CLAIM, APPLY, FINISH, PURGE -> {
         slices.clear();
         yield StepEntries.result(step(position, StepEntries.decode(entry, location)));
       }
@@ -197,6 +197,8 @@ final class ShardStateMachine implements ReplicatedStateMachine {
           mode.awaitSchema(engine.schemas(), part.header().schemaId(), name);
         }
       }
+    } else if (step instanceof Step.Purge purge) {
+      mode.awaitSchema(engine.schemas(), purge.schemaId(), name);
     }
     return engine.applyStep(position, step);
   }

@@ -143,6 +143,8 @@ public record ShardWriter(
     requireOpen.run();
     if (step instanceof Step.Commit commit) {
       requireKept(commit.transaction());
+    } else if (step instanceof Step.Purge) {
+      leader.requireKnown(EntryHeader.WITH_PURGES, "a purge");
     }
     PeerRequest request =
         new PeerRequest(Kind.STEP, group, StepEntries.encode(step.at(now())).encode());

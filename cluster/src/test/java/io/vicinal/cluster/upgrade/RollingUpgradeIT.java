@@ -51,6 +51,7 @@ import io.vicinal.core.access.KeyLimits;
 import io.vicinal.core.access.Role;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.backup.Compression;
+import io.vicinal.core.backup.Progress;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.testkit.Pages;
@@ -120,6 +121,11 @@ class RollingUpgradeIT {
           ErrorCode.INVALID_ARGUMENT,
           () -> points.merge(Points.points(0, 10)),
           "a merge",
+          "needs format version 16");
+      assertRefused(
+          ErrorCode.INVALID_ARGUMENT,
+          () -> database.admin().purges().purge("points", new Progress()),
+          "a purge",
           "needs format version 16");
       assertCommitsHaveOnlyNumbers(points);
 

@@ -83,7 +83,7 @@ public final class BackupStore implements AutoCloseable {
    *     encrypted as is said
    */
   public static BackupStore open(Path path, Compression compression, Encryption encryption) {
-    return open(FileSystemDirectory.open(path), compression, encryption);
+    return open(FileSystemDirectory.openPrivateTree(path), compression, encryption);
   }
 
   /** As above, for any storage directory. */

@@ -17,6 +17,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -29,22 +31,48 @@ public final class FileSystemDirectory implements StorageDirectory {
   private static final boolean DIRECTORIES_CAN_BE_SYNCED =
       !System.getProperty("os.name").toLowerCase(Locale.ROOT).startsWith("windows");
 
+  private static final FileAttribute<?> OWNER_ONLY =
+      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+
   private final Path path;
 
-  private FileSystemDirectory(Path path) {
+  /** Whether its new subdirectories, and theirs, are for the owner alone. */
+  private final boolean createsPrivate;
+
+  private FileSystemDirectory(Path path, boolean createsPrivate) {
+    this.createsPrivate = createsPrivate;
     this.path = path;
   }
 
   /** Opens a directory, creating it and its parents, with durable names, when there is none. */
   public static FileSystemDirectory open(Path path) {
+    return openWith(path);
+  }
+
+  private static FileSystemDirectory openWith(Path path, FileAttribute<?>... attributes) {
     Path absolute = path.toAbsolutePath().normalize();
     return call(
         "create directory",
         absolute,
         () -> {
-          createDurably(absolute);
-          return new FileSystemDirectory(absolute);
+          createDurably(absolute, attributes);
+          return new FileSystemDirectory(absolute, false);
         });
+  }
+
+  /**
+   * As {@link #open}, and a new directory is for its owner alone where the file system has POSIX
+   * permissions. Its parents, and a directory that exists, keep theirs.
+   */
+  public static FileSystemDirectory openPrivate(Path path) {
+    Path absolute = path.toAbsolutePath().normalize();
+    boolean isPosix = absolute.getFileSystem().supportedFileAttributeViews().contains("posix");
+    return isPosix ? openWith(absolute, OWNER_ONLY) : open(absolute);
+  }
+
+  /** As {@link #openPrivate}, also of every directory that is created below it. */
+  public static FileSystemDirectory openPrivateTree(Path path) {
+    return new FileSystemDirectory(openPrivate(path).path, true);
   }
 
   /**
@@ -64,7 +92,7 @@ public final class FileSystemDirectory implements StorageDirectory {
               : "no directory " + absolute + "; expected one that exists");
     }
     return new ReadOnlyView(
-        new FileSystemDirectory(absolute),
+        new FileSystemDirectory(absolute, false),
         () -> call("lock", absolute, () -> FileSystemLock.share(absolute)));
   }
 
@@ -143,7 +171,7 @@ public final class FileSystemDirectory implements StorageDirectory {
 
   @Override
   public StorageDirectory subdirectory(String name) {
-    return open(resolve(name));
+    return createsPrivate ? openPrivateTree(resolve(name)) : open(resolve(name));
   }
 
   @Override
@@ -261,7 +289,8 @@ public final class FileSystemDirectory implements StorageDirectory {
     return file;
   }
 
-  private static void createDurably(Path directory) throws IOException {
+  private static void createDurably(Path directory, FileAttribute<?>... attributes)
+      throws IOException {
     if (Files.isDirectory(directory)) {
       return;
     }
@@ -274,7 +303,7 @@ public final class FileSystemDirectory implements StorageDirectory {
     }
     // Another process may have created it since: then its parent is synced twice.
     try {
-      Files.createDirectories(directory);
+      Files.createDirectories(directory, attributes);
     } catch (NoSuchFileException e) {
       // So answer /proc and the like. There is a parent; a missing file would be called damaged.
       throw new FileSystemException(

@@ -24,7 +24,7 @@ import java.util.Set;
  * @param schemaId the newest schema that an entry up to that one was written in
  * @param nextSegmentId larger than the number of every segment there ever was
  * @param segments those that were merged first
- * @param tombstones the {@link TombstonesFile}, if any delete is remembered
+ * @param removals what it knows of records that are gone
  */
 public record Manifest(
     long version,
@@ -33,14 +33,16 @@ public record Manifest(
     int schemaId,
     long nextSegmentId,
     List<ManifestSegment> segments,
-    Optional<ManifestDeletes> tombstones) {
+    Removals removals) {
   /** A release that would forget the writers must refuse it; without any, it may go on. */
   private static final int WITH_WRITERS = 2;
 
   /** The same of claims, staged parts and commit numbers. */
   private static final int WITH_STAGING = 3;
 
-  /** The same of the ids of schemas, tombstones, and the times and properties of commits. */
+  /**
+   * The same of the ids of schemas, tombstones, purges, and the times and properties of commits.
+   */
   private static final int WITH_SCHEMAS = 4;
 
   private static final FormatVersions VERSIONS = new FormatVersions(1, WITH_SCHEMAS);
@@ -65,12 +67,27 @@ public record Manifest(
    */
   public record ManifestDeletes(String file, int rows, FileChecksum checksum) {}
 
+  /**
+   * What a manifest knows of records that are gone.
+   *
+   * @param tombstones the {@link TombstonesFile}, if any delete is remembered
+   * @param purge the last one
+   */
+  public record Removals(Optional<ManifestDeletes> tombstones, PurgeState purge) {
+    public static final Removals NONE = new Removals(Optional.empty(), PurgeState.NONE);
+
+    /** What a new log begins with, after a split or a restore. */
+    Removals inherited() {
+      return new Removals(tombstones, purge.inherited());
+    }
+  }
+
   /** Copies the segments. */
   public Manifest {
     segments = List.copyOf(segments);
   }
 
-  /** A manifest without tombstones. */
+  /** A manifest without tombstones, of a shard that was never purged. */
   public Manifest(
       long version,
       LogPosition position,
@@ -78,7 +95,12 @@ public record Manifest(
       int schemaId,
       long nextSegmentId,
       List<ManifestSegment> segments) {
-    this(version, position, transactions, schemaId, nextSegmentId, segments, Optional.empty());
+    this(version, position, transactions, schemaId, nextSegmentId, segments, Removals.NONE);
+  }
+
+  /** See {@link Removals#tombstones}. */
+  public Optional<ManifestDeletes> tombstones() {
+    return removals.tombstones();
   }
 
   ObjectNode toJson() {
@@ -104,7 +126,10 @@ public record Manifest(
       putChecksum(entry.putObject("descriptor"), segment.descriptor());
       segment.deletes().ifPresent(deletes -> putDeletes(entry.putObject("deletes"), deletes));
     }
-    tombstones.ifPresent(file -> putDeletes(json.putObject("tombstones"), file));
+    tombstones().ifPresent(file -> putDeletes(json.putObject("tombstones"), file));
+    if (!removals.purge().equals(PurgeState.NONE)) {
+      removals.purge().write(json.putObject("purge"));
+    }
     return json;
   }
 
@@ -131,12 +156,14 @@ public record Manifest(
         Math.toIntExact(json.numberOr("schemaId", 0)),
         json.number("nextSegmentId"),
         segments,
-        json.findObject("tombstones").map(Manifest::deletes));
+        new Removals(
+            json.findObject("tombstones").map(Manifest::deletes),
+            json.findObject("purge").map(PurgeState::read).orElse(PurgeState.NONE)));
   }
 
   private int format() {
     if (schemaId > 0
-        || tombstones.isPresent()
+        || !removals.equals(Removals.NONE)
         || TransactionJson.hasTimes(transactions)
         || transactions.parts().values().stream().anyMatch(part -> part.header().schemaId() > 0)) {
       return WITH_SCHEMAS;
@@ -174,5 +201,13 @@ public record Manifest(
       }
     }
     return named;
+  }
+
+  /** Whether it names a file with keys or values that another manifest does not name. */
+  public boolean hasValuesBeside(Manifest other) {
+    Set<String> shared = namedBy(List.of(other));
+    return tombstones().filter(file -> !shared.contains(file.file())).isPresent()
+        || segments.stream()
+            .anyMatch(each -> !shared.contains(SegmentDescriptor.directory(each.id())));
   }
 }

@@ -8,7 +8,6 @@ import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.log.LogPosition;
-import io.vicinal.core.manifest.Manifest.ManifestDeletes;
 import io.vicinal.core.manifest.Manifest.ManifestSegment;
 import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.transaction.StagedChunk;
@@ -49,6 +48,10 @@ public final class ManifestStore {
   private final SavedSnapshots snapshots;
   private final Set<String> orphans;
   private final long firstSegmentId;
+
+  /** What was found to be of no use, and could not be deleted. */
+  private final Set<String> lingering = new HashSet<>();
+
   private volatile Manifest current;
   private long nextVersion;
 
@@ -170,10 +173,10 @@ public final class ManifestStore {
       int schemaId,
       long nextSegmentId,
       List<ManifestSegment> segments,
-      Optional<ManifestDeletes> tombstones) {
+      Manifest.Removals removals) {
     Manifest next =
         new Manifest(
-            nextVersion++, position, transactions, schemaId, nextSegmentId, segments, tombstones);
+            nextVersion++, position, transactions, schemaId, nextSegmentId, segments, removals);
     // The names of the files of deletes, before the manifest that needs them.
     directory.sync();
     ChecksummedJson.write(directory, name(next.version()), next.toJson());
@@ -257,6 +260,27 @@ public final class ManifestStore {
     }
   }
 
+  /**
+   * Durably deletes the older manifests, and every file that only they or a crash have left. For
+   * the same moments as {@link #deleteOrphans}.
+   *
+   * @throws VicinalException if a file stays, also because an unreadable snapshot may name it
+   */
+  public void deleteAllSuperseded() {
+    deleteManifests(versions(directory).stream().filter(v -> v < current.version()).toList());
+    deleteUnneeded(orphans);
+    deleteUnneeded(Set.copyOf(lingering));
+    deleteSpentPieces();
+    directory.sync();
+    if (needed().isEmpty()) {
+      throw new VicinalException(
+          ErrorCode.DAMAGED_FILE,
+          "Cannot delete the former segments in %s: the snapshots %s cannot be read, and may need"
+                  .formatted(directory.location(), unreadableSnapshots().keySet())
+              + " them; delete those snapshots");
+    }
+  }
+
   private void deleteOldManifests() {
     List<Long> versions = versions(directory);
     deleteManifests(versions.subList(0, Math.max(0, versions.size() - kept)));
@@ -273,7 +297,12 @@ public final class ManifestStore {
 
   /** Deletes those of some files that nothing needs any more. */
   private void deleteUnneeded(Set<String> names) {
-    needed().ifPresent(needed -> delete(name -> names.contains(name) && !needed.contains(name)));
+    lingering.addAll(names);
+    Optional<Set<String>> needed = needed();
+    if (needed.isPresent()) {
+      delete(name -> names.contains(name) && !needed.get().contains(name));
+      lingering.removeAll(names);
+    }
   }
 
   /** What the manifests and snapshots on disk name, if all of them can be read. */

@@ -68,7 +68,7 @@ public final class StateCopier {
             state.schemaId(),
             newest.nextSegmentId(),
             state.segments(),
-            state.tombstones());
+            position.equals(LogPosition.START) ? state.removals().inherited() : state.removals());
     List<Manifest> manifests = new ArrayList<>(List.of(first));
     kept.forEach(each -> manifests.add(each.manifest()));
     for (String name : Manifest.namedBy(manifests)) {

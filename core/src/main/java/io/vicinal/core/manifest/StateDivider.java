@@ -123,7 +123,7 @@ public final class StateDivider {
         whole.schemaId(),
         whole.nextSegmentId(),
         kept,
-        whole.tombstones());
+        whole.removals().inherited());
   }
 
   /** What a part has of a segment, unless that is nothing. */

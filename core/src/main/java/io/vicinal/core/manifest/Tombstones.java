@@ -1,6 +1,11 @@
 package io.vicinal.core.manifest;
 
 import io.vicinal.api.RecordId;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,9 +20,11 @@ import java.util.Optional;
  *
  * <p>They are in runs, each less than half as large as the one before. Adding some merges the last
  * runs, so a tombstone is copied a logarithmic number of times, and a checkpoint takes no copy.
+ *
+ * <p>A purge leaves of each id only a {@link Digest}. That changes no answer of {@link #find}.
  */
 public final class Tombstones {
-  public static final Tombstones NONE = new Tombstones(List.of());
+  public static final Tombstones NONE = new Tombstones(List.of(), Map.of());
 
   private static final long HEAP_BYTES_EACH = 150;
 
@@ -33,6 +40,30 @@ public final class Tombstones {
     }
   }
 
+  /**
+   * The first 128 bits of the SHA-256 of an id: a letter for its type, and then its value as text.
+   */
+  record Digest(long high, long low) {
+    static Digest of(RecordId id) {
+      ByteBuffer hash = ByteBuffer.wrap(sha256().digest(bytes(id))).order(ByteOrder.LITTLE_ENDIAN);
+      return new Digest(hash.getLong(), hash.getLong());
+    }
+
+    private static byte[] bytes(RecordId id) {
+      return id instanceof RecordId.Text text
+          ? ("t" + text.value()).getBytes(StandardCharsets.UTF_8)
+          : ("i" + ((RecordId.Int64) id).value()).getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static MessageDigest sha256() {
+      try {
+        return MessageDigest.getInstance("SHA-256");
+      } catch (NoSuchAlgorithmException e) {
+        throw new IllegalStateException("every Java platform has SHA-256", e);
+      }
+    }
+  }
+
   /** The map never changes. */
   private record Run(Map<RecordId, Tombstone> byId, long expiresAt) {
     static Run of(Map<RecordId, Tombstone> byId) {
@@ -42,8 +73,17 @@ public final class Tombstones {
 
   private final List<Run> runs;
 
-  private Tombstones(List<Run> runs) {
+  /** Older than all runs. The map never changes. */
+  private final Map<Digest, Tombstone> purged;
+
+  private Tombstones(List<Run> runs, Map<Digest, Tombstone> purged) {
     this.runs = List.copyOf(runs);
+    this.purged = purged;
+  }
+
+  /** Takes over the tombstones of a file. */
+  static Tombstones of(Map<RecordId, Tombstone> byId, Map<Digest, Tombstone> purged) {
+    return new Tombstones(List.of(), purged).with(byId, 0);
   }
 
   /** The tombstone of an id, unless it has expired by then. */
@@ -54,7 +94,23 @@ public final class Tombstones {
         return found.expiresAt() > now ? Optional.of(found) : Optional.empty();
       }
     }
-    return Optional.empty();
+    return purged.isEmpty()
+        ? Optional.empty()
+        : Optional.ofNullable(purged.get(Digest.of(id))).filter(each -> each.expiresAt() > now);
+  }
+
+  /** Those that have not expired by then, without their ids; this object if that is no change. */
+  public Tombstones purged(long now) {
+    Map<Digest, Tombstone> all = aliveDigests(now);
+    alive(now).forEach((id, tombstone) -> all.put(Digest.of(id), tombstone));
+    return runs.isEmpty() && all.size() == purged.size() ? this : new Tombstones(List.of(), all);
+  }
+
+  /** Those without an id that have not expired by then, in a map that is the caller's. */
+  Map<Digest, Tombstone> aliveDigests(long now) {
+    Map<Digest, Tombstone> all = new HashMap<>(purged);
+    all.values().removeIf(each -> each.expiresAt() <= now);
+    return all;
   }
 
   /**
@@ -78,10 +134,10 @@ public final class Tombstones {
     if (!last.isEmpty()) {
       next.add(Run.of(last));
     }
-    return new Tombstones(next);
+    return new Tombstones(next, purged);
   }
 
-  /** Those that have not expired by then, in a map that is the caller's. */
+  /** Those with an id that have not expired by then, in a map that is the caller's. */
   Map<RecordId, Tombstone> alive(long now) {
     return alive(runs, now);
   }
@@ -100,6 +156,6 @@ public final class Tombstones {
 
   /** How many are in memory, expired or not. */
   public long size() {
-    return runs.stream().mapToLong(run -> run.byId().size()).sum();
+    return purged.size() + runs.stream().mapToLong(run -> run.byId().size()).sum();
   }
 }

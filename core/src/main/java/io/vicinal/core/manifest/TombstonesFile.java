@@ -9,6 +9,7 @@ import io.vicinal.core.io.FileKind;
 import io.vicinal.core.io.FormatVersions;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.manifest.Manifest.ManifestDeletes;
+import io.vicinal.core.manifest.Tombstones.Digest;
 import io.vicinal.core.manifest.Tombstones.Tombstone;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -23,7 +24,7 @@ import java.util.UUID;
  * <pre>
  * file      = header count:int32 tombstone{count} footer
  * tombstone = version:int64 expiresAt:int64 id
- * id        = -1:int32 value:int64 | length:int32 UTF-8
+ * id        = -1:int32 value:int64 | -2:int32 digest:16 bytes | length:int32 UTF-8
  * </pre>
  */
 public final class TombstonesFile {
@@ -32,6 +33,7 @@ public final class TombstonesFile {
 
   private static final FormatVersions VERSIONS = FormatVersions.only(1);
   private static final int INT64_ID = -1;
+  private static final int DIGEST = -2;
 
   /** Splits and restores share the file, so only the manifest's checksum ties it to a shard. */
   private static final UUID NO_OWNER = new UUID(0, 0);
@@ -42,21 +44,31 @@ public final class TombstonesFile {
   public static Optional<ManifestDeletes> write(
       StorageDirectory directory, String name, Tombstones tombstones, long now) {
     Map<RecordId, Tombstone> alive = tombstones.alive(now);
-    if (alive.isEmpty()) {
+    Map<Digest, Tombstone> purged = tombstones.aliveDigests(now);
+    int count = alive.size() + purged.size();
+    if (count == 0) {
       return Optional.empty();
     }
     directory.delete(name);
     FileHeader header = new FileHeader(FileKind.TOMBSTONES, VERSIONS.newest(), NO_OWNER);
     try (ChecksummedOutput output = ChecksummedOutput.createFramed(directory, name, header)) {
-      output.putInt(alive.size());
+      output.putInt(count);
       alive.forEach(
           (id, tombstone) -> {
             output.putLong(tombstone.version());
             output.putLong(tombstone.expiresAt());
             writeId(id, output);
           });
+      purged.forEach(
+          (digest, tombstone) -> {
+            output.putLong(tombstone.version());
+            output.putLong(tombstone.expiresAt());
+            output.putInt(DIGEST);
+            output.putLong(digest.high());
+            output.putLong(digest.low());
+          });
       output.finish();
-      return Optional.of(new ManifestDeletes(name, alive.size(), output.fileChecksum()));
+      return Optional.of(new ManifestDeletes(name, count, output.fileChecksum()));
     }
   }
 
@@ -85,16 +97,23 @@ public final class TombstonesFile {
     }
     try (ChecksummedInput input = open(directory, expected)) {
       Map<RecordId, Tombstone> all = new HashMap<>();
+      Map<Digest, Tombstone> purged = new HashMap<>();
       for (int left = input.getInt(); left > 0; left--) {
         Tombstone tombstone = new Tombstone(input.getLong(), input.getLong());
-        all.put(readId(input), tombstone);
+        int length = input.getInt();
+        if (length == DIGEST) {
+          purged.put(new Digest(input.getLong(), input.getLong()), tombstone);
+        } else {
+          all.put(readId(input, length), tombstone);
+        }
       }
       input.finish();
-      if (all.size() != expected.rows()) {
+      int count = all.size() + purged.size();
+      if (count != expected.rows()) {
         throw new DamagedFileException(
-            input.location(), FileHeader.LENGTH, expected.rows() + " tombstones", "" + all.size());
+            input.location(), FileHeader.LENGTH, expected.rows() + " tombstones", "" + count);
       }
-      return Tombstones.NONE.with(all, 0);
+      return Tombstones.of(all, purged);
     }
   }
 
@@ -102,8 +121,7 @@ public final class TombstonesFile {
     return ChecksummedInput.open(directory, file.file(), FileKind.TOMBSTONES, VERSIONS);
   }
 
-  private static RecordId readId(ChecksummedInput input) {
-    int length = input.getInt();
+  private static RecordId readId(ChecksummedInput input, int length) {
     if (length == INT64_ID) {
       return RecordId.of(input.getLong());
     }

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 
-/** Represents one step of a two-phase commit, which is one entry in a shard's log. */
+/** Represents one entry of a shard's log that is a step of a two-phase commit, or a purge. */
 public sealed interface Step {
   /** When it commits, in microseconds since 1970; empty if it is no commit, or has no time. */
   default OptionalLong time() {
@@ -32,6 +32,23 @@ public sealed interface Step {
 
   /** Applies those of some consecutive decisions that the shard has not applied yet. */
   record Apply(List<CommitDecision> decisions) implements Step {}
+
+  /**
+   * Has every replica remove from its files what was deleted or replaced before.
+   *
+   * @param schemaId the columns that this schema lacks are removed too
+   */
+  record Purge(int schemaId, OptionalLong time) implements Step {
+    /** A purge that has no time yet. */
+    public Purge(int schemaId) {
+      this(schemaId, OptionalLong.empty());
+    }
+
+    @Override
+    public Purge at(OptionalLong micros) {
+      return new Purge(schemaId, micros);
+    }
+  }
 
   /** A step for the first shard, which changes its transaction state and nothing else. */
   sealed interface Request extends Step {

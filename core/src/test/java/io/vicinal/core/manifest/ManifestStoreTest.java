@@ -46,7 +46,7 @@ class ManifestStoreTest {
     ManifestSegment withDeletes = segment(2, Optional.of(deletes(store, 2)));
     LogPosition position = new LogPosition(7, Long.MAX_VALUE);
     store.publish(
-        position, TransactionState.NONE, 0, 9, List.of(plain, withDeletes), Optional.empty());
+        position, TransactionState.NONE, 0, 9, List.of(plain, withDeletes), Manifest.Removals.NONE);
     Manifest expected =
         new Manifest(2, position, TransactionState.NONE, 0, 9, List.of(plain, withDeletes));
     assertThat(store.current()).isEqualTo(expected);
@@ -63,7 +63,7 @@ class ManifestStoreTest {
           0,
           i + 1,
           List.of(segment(i, Optional.of(deletes(store, i)))),
-          Optional.empty());
+          Manifest.Removals.NONE);
     }
     assertThat(directory.list())
         .containsExactly(
@@ -80,7 +80,7 @@ class ManifestStoreTest {
         0,
         2,
         List.of(segment(1, Optional.empty())),
-        Optional.empty());
+        Manifest.Removals.NONE);
     segment(77, Optional.empty());
     // It was not written to the end, and no manifest names it.
     directory.subdirectory("segment-79").writeAtomically("rows.arrow", ByteBuffer.allocate(9));
@@ -102,8 +102,10 @@ class ManifestStoreTest {
     ManifestStore store = ManifestStore.open(directory, 1);
     // A merge writes a segment while a checkpoint publishes.
     segment(5, Optional.empty());
-    store.publish(LogPosition.of(1), TransactionState.NONE, 0, 6, List.of(), Optional.empty());
-    store.publish(LogPosition.of(2), TransactionState.NONE, 0, 6, List.of(), Optional.empty());
+    store.publish(
+        LogPosition.of(1), TransactionState.NONE, 0, 6, List.of(), Manifest.Removals.NONE);
+    store.publish(
+        LogPosition.of(2), TransactionState.NONE, 0, 6, List.of(), Manifest.Removals.NONE);
     assertThat(directory.subdirectories()).containsExactly("segment-5");
     ManifestStore.open(directory, 1).deleteOrphans();
     assertThat(directory.subdirectories()).isEmpty();
@@ -112,7 +114,7 @@ class ManifestStoreTest {
   @Test
   void aDamagedNewestManifestIsAnErrorAndNeverAnOlderStateInItsPlace() {
     ManifestStore.open(directory, 2)
-        .publish(LogPosition.of(5), TransactionState.NONE, 0, 1, List.of(), Optional.empty());
+        .publish(LogPosition.of(5), TransactionState.NONE, 0, 1, List.of(), Manifest.Removals.NONE);
     byte[] intact = directory.bytes("manifest-2.json");
     for (int bit = 0; bit < intact.length * 8; bit++) {
       byte[] damaged = intact.clone();
@@ -135,14 +137,14 @@ class ManifestStoreTest {
         0,
         2,
         List.of(segment(1, Optional.empty())),
-        Optional.empty());
+        Manifest.Removals.NONE);
     store.publish(
         LogPosition.of(2),
         TransactionState.NONE,
         0,
         3,
         List.of(segment(2, Optional.empty())),
-        Optional.empty());
+        Manifest.Removals.NONE);
     directory.overwrite("manifest-2.json", new byte[20]);
     ManifestStore reopened = ManifestStore.open(directory, 2);
     assertThat(reopened.current()).isEqualTo(store.current());
@@ -154,7 +156,7 @@ class ManifestStoreTest {
         0,
         3,
         List.of(segment(2, Optional.empty())),
-        Optional.empty());
+        Manifest.Removals.NONE);
     assertThat(directory.list()).containsExactly("manifest-3.json", "manifest-4.json");
     ManifestStore.open(directory, 2).deleteOrphans();
     assertThat(directory.subdirectories()).containsExactly("segment-2");
@@ -170,14 +172,14 @@ class ManifestStoreTest {
         0,
         2,
         List.of(segment(1, Optional.empty())),
-        Optional.empty());
+        Manifest.Removals.NONE);
     store.publish(
         LogPosition.of(2),
         TransactionState.NONE,
         0,
         3,
         List.of(segment(2, Optional.empty())),
-        Optional.empty());
+        Manifest.Removals.NONE);
     byte[] newest = directory.bytes("manifest-3.json");
     directory.delete("manifest-3.json");
     assertThat(ManifestStore.open(directory, 2).current().position()).isEqualTo(LogPosition.of(1));
@@ -265,7 +267,7 @@ class ManifestStoreTest {
         0,
         3,
         List.of(segment(1, Optional.empty())),
-        Optional.empty());
+        Manifest.Removals.NONE);
     directory.subdirectory("segment-1").delete("segment.json");
     directory.subdirectory("segment-2").create("rows.arrow").close();
     ManifestStore.open(directory, 2);
@@ -280,7 +282,12 @@ class ManifestStoreTest {
     assertThatThrownBy(
             () ->
                 store.publish(
-                    LogPosition.of(1), TransactionState.NONE, 0, 1, List.of(), Optional.empty()))
+                    LogPosition.of(1),
+                    TransactionState.NONE,
+                    0,
+                    1,
+                    List.of(),
+                    Manifest.Removals.NONE))
         .isInstanceOfSatisfying(
             VicinalException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNKNOWN_OUTCOME));
     assertThat(store.current().version()).isEqualTo(1);
@@ -293,11 +300,17 @@ class ManifestStoreTest {
     assertThatThrownBy(
             () ->
                 store.publish(
-                    LogPosition.of(1), TransactionState.NONE, 0, 1, List.of(), Optional.empty()))
+                    LogPosition.of(1),
+                    TransactionState.NONE,
+                    0,
+                    1,
+                    List.of(),
+                    Manifest.Removals.NONE))
         .isInstanceOfSatisfying(
             VicinalException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.STORAGE_FAILURE));
     assertThat(store.current().version()).isEqualTo(1);
-    store.publish(LogPosition.of(2), TransactionState.NONE, 0, 1, List.of(), Optional.empty());
+    store.publish(
+        LogPosition.of(2), TransactionState.NONE, 0, 1, List.of(), Manifest.Removals.NONE);
     assertThat(store.current().version()).isEqualTo(3);
     assertThat(ManifestStore.open(directory, 2).current()).isEqualTo(store.current());
   }
@@ -306,11 +319,14 @@ class ManifestStoreTest {
   void aManifestStandsAlthoughOldFilesCannotBeDeleted() {
     ManifestStore store = ManifestStore.open(directory, 1);
     directory.failNext(Operation.DELETE, "Input/output error");
-    store.publish(LogPosition.of(1), TransactionState.NONE, 0, 1, List.of(), Optional.empty());
+    store.publish(
+        LogPosition.of(1), TransactionState.NONE, 0, 1, List.of(), Manifest.Removals.NONE);
     directory.failNext(Operation.DELETE, "Input/output error");
-    store.publish(LogPosition.of(2), TransactionState.NONE, 0, 1, List.of(), Optional.empty());
+    store.publish(
+        LogPosition.of(2), TransactionState.NONE, 0, 1, List.of(), Manifest.Removals.NONE);
     assertThat(ManifestStore.open(directory, 1).current().position()).isEqualTo(LogPosition.of(2));
-    store.publish(LogPosition.of(3), TransactionState.NONE, 0, 1, List.of(), Optional.empty());
+    store.publish(
+        LogPosition.of(3), TransactionState.NONE, 0, 1, List.of(), Manifest.Removals.NONE);
     assertThat(directory.list()).containsExactly("manifest-4.json");
   }
 

@@ -6,11 +6,13 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.StagedName;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.WriteResult;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.Role;
 import io.vicinal.server.audit.Refusal;
 import io.vicinal.server.flight.call.CallPermit;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
@@ -128,6 +130,24 @@ public final class Caller implements CallPermit {
     requireValid();
     if (administers.get()) {
       credential.administered("started", body);
+    }
+  }
+
+  /** Runs a delete by filter, which the audit log records before and after. */
+  WriteResult deleting(String collection, Supplier<WriteResult> delete) {
+    credential.deleted("started", collection, OptionalLong.empty());
+    String outcome = ErrorCode.INTERNAL.name();
+    OptionalLong count = OptionalLong.empty();
+    try {
+      WriteResult result = delete.get();
+      outcome = "ok";
+      count = OptionalLong.of(result.deleted());
+      return result;
+    } catch (VicinalException e) {
+      outcome = e.code().name();
+      throw e;
+    } finally {
+      credential.deleted(outcome, collection, count);
     }
   }
 

@@ -8,6 +8,7 @@ import io.vicinal.server.audit.AuditLog;
 import io.vicinal.server.audit.Refusal;
 import io.vicinal.server.flight.call.CallPermit;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /** What one request has shown to a gate. By default it has no rate limit and is not logged. */
@@ -33,4 +34,7 @@ interface Credential {
 
   /** See {@link AuditLog#administered}. */
   default void administered(String outcome, Supplier<JsonNode> body) {}
+
+  /** See {@link AuditLog#deleted}. */
+  default void deleted(String outcome, String collection, OptionalLong count) {}
 }

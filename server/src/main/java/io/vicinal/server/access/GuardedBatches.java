@@ -11,6 +11,7 @@ import io.vicinal.cluster.transaction.ShardedStaging;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.Role;
 import io.vicinal.protocol.ShardList;
+import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.transaction.CommitDocument;
 import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.scan.BatchSource;
@@ -115,6 +116,12 @@ record GuardedBatches(BatchCollection inner, Caller caller) implements BatchColl
   public int compact() {
     requireWritable();
     return inner.compact();
+  }
+
+  @Override
+  public PurgeDocument purge() {
+    caller.requireEverything();
+    return inner.purge();
   }
 
   @Override

@@ -83,7 +83,7 @@ record GuardedCollection(VectorCollection inner, Caller caller) implements Vecto
   @Override
   public WriteResult deleteWhere(Filter filter) {
     caller.require(Role.WRITE, name());
-    return inner.deleteWhere(filter);
+    return caller.deleting(name(), () -> inner.deleteWhere(filter));
   }
 
   @Override

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -233,6 +234,11 @@ final class KeyGate implements Gate {
       if (request.kind() != ClientRequest.Kind.READ) {
         audit.administered(request, keyName(), outcome, body);
       }
+    }
+
+    @Override
+    public void deleted(String outcome, String collection, OptionalLong count) {
+      audit.deleted(request, keyName(), outcome, collection, count);
     }
 
     private @Nullable String keyName() {

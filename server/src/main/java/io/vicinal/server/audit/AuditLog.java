@@ -17,14 +17,15 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes administration, refusals of known keys and anonymous refusals to files of their own, each
- * with a third of the room: no kind pushes out another. Thread safe.
+ * Writes administration, deletes by filter, refusals of known keys and anonymous refusals to files
+ * of their own, each with a quarter of the room: no kind pushes out another. Thread safe.
  *
  * <p>A line that cannot be written goes to the node's log, and the request goes on: a full disk
  * must not keep an operator from revoking a key or dropping a collection.
@@ -62,6 +63,7 @@ public final class AuditLog {
 
   private enum Trail {
     ADMINISTRATION,
+    DELETIONS,
     REFUSALS,
     ANONYMOUS
   }
@@ -124,6 +126,29 @@ public final class AuditLog {
     ObjectNode line = line(outcome, key, request.client().get(), request.action());
     line.put("requestId", text(request.id())).set("parameters", parameters(body.get(), request));
     write(Trail.ADMINISTRATION, line);
+  }
+
+  /**
+   * Logs a step of a delete by filter. The filter stays out, since it may name what is erased.
+   *
+   * @param outcome as in {@link #administered}
+   * @param count of the deleted records, once that is known
+   */
+  public void deleted(
+      ClientRequest request,
+      @Nullable String key,
+      String outcome,
+      String collection,
+      OptionalLong count) {
+    if (files.isEmpty()) {
+      return;
+    }
+    ObjectNode line = line(outcome, key, request.client().get(), request.action());
+    line.put("requestId", text(request.id()))
+        .putObject("parameters")
+        .put("collection", text(collection));
+    count.ifPresent(records -> line.put("count", records));
+    write(Trail.DELETIONS, line);
   }
 
   /** Logs that the admin key file has other keys now. */

@@ -48,6 +48,8 @@ import picocli.CommandLine.Parameters;
       AttachCommand.class,
       AlterCommand.class,
       CollectionsCommand.Rename.class,
+      CompactCommand.class,
+      PurgeCommand.class,
       CollectionsCommand.Drop.class
     })
 final class CollectionsCommand extends CommandGroup {

@@ -95,6 +95,7 @@ final class FlightActions {
           new ActionType(Actions.PATCH_WHERE, "Patches the records that pass a filter."),
           new ActionType(Actions.FLUSH, "Seals what a collection has in memory."),
           new ActionType(Actions.COMPACT, "Merges small segments, and drops deleted rows."),
+          new ActionType(Actions.PURGE, "Removes deleted values from every replica's files."),
           new ActionType(Actions.LIST_SHARDS, "Shows the shards of a collection, with segments."),
           new ActionType(Actions.CREATE_SNAPSHOT, "Keeps the records of a collection as they are."),
           new ActionType(Actions.LIST_SNAPSHOTS, "Shows the snapshots of a collection."),
@@ -195,6 +196,7 @@ final class FlightActions {
         yield reference;
       }
       case Actions.COMPACT -> new CompactionDocument(batches(body).compact());
+      case Actions.PURGE -> batches(body).purge();
       case Actions.LIST_SHARDS -> batches(body).describeShards();
       case Actions.CREATE_SNAPSHOT ->
           createSnapshot(Json.readRequest(body, SnapshotCreation.class, "body"));

@@ -9,6 +9,7 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.WriteResult;
 import io.vicinal.cluster.transaction.ShardedStaging;
 import io.vicinal.protocol.ShardList;
+import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.transaction.CommitDocument;
 import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.scan.BatchSource;
@@ -106,6 +107,11 @@ final class MeasuredBatches implements BatchCollection {
   @Override
   public int compact() {
     return inner.compact();
+  }
+
+  @Override
+  public PurgeDocument purge() {
+    return inner.purge();
   }
 
   @Override

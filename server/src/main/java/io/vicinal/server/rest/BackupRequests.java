@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** What the routes of backups share: who may call them, and their query parameters. */
 record BackupRequests(Supplier<BackupService> service) {
   private static final String STORE = "store";
-  private static final String WAIT = "wait";
+  static final String WAIT = "wait";
   private static final String DETAILS = "details";
 
   /** The store that a request wants listed. */
@@ -56,14 +56,19 @@ record BackupRequests(Supplier<BackupService> service) {
   Route.Action job(int status, BiFunction<Exchange, BackupJobs, Job> start) {
     return exchange -> {
       BackupJobs jobs = chosen(exchange, STORE, WAIT);
-      if (flag(exchange, WAIT).orElse(true)) {
-        exchange.answer(status, start.apply(exchange, jobs).await());
-      } else {
-        Job job = start.apply(exchange, jobs);
-        exchange.answerHeader("Location", JobRoutes.JOBS + "/" + job.id());
-        exchange.answer(202, job.document());
-      }
+      answerWithJob(exchange, status, () -> start.apply(exchange, jobs));
     };
+  }
+
+  /** Starts a job, and answers as the parameter {@value #WAIT} says. */
+  static void answerWithJob(Exchange exchange, int status, Supplier<Job> start) {
+    if (flag(exchange, WAIT).orElse(true)) {
+      exchange.answer(status, start.get().await());
+    } else {
+      Job job = start.get();
+      exchange.answerHeader("Location", JobRoutes.JOBS + "/" + job.id());
+      exchange.answer(202, job.document());
+    }
   }
 
   /** Takes the store that the path names over from another cluster. */

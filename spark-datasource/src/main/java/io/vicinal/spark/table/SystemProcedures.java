@@ -97,6 +97,12 @@ public final class SystemProcedures {
             StructType.fromDDL("merges INT NOT NULL"),
             this::compact),
         new SystemProcedure(
+            "purge",
+            "removes deleted values from every replica, and lists what may still hold them",
+            List.of(COLLECTION),
+            StructType.fromDDL("kind STRING NOT NULL, name STRING NOT NULL"),
+            maintaining((collection, arguments) -> purge(collection))),
+        new SystemProcedure(
             "load",
             "upserts the records of a directory of segments, without indexing them again",
             List.of(COLLECTION, PATH),
@@ -199,6 +205,12 @@ public final class SystemProcedures {
     }
     return maintaining((name, same) -> List.of(RowFactory.create(open(name).compact())))
         .apply(arguments);
+  }
+
+  private List<Row> purge(String collection) {
+    return open(collection).purge().holders().stream()
+        .map(holder -> RowFactory.create(holder.kind(), holder.name()))
+        .toList();
   }
 
   private List<Row> load(String collection, Arguments arguments) {

@@ -11,6 +11,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.ChunkingProperties;
 import io.vicinal.api.internal.ColumnProperties;
+import io.vicinal.api.internal.PurgeRules;
 import io.vicinal.api.internal.TextProperties;
 import io.vicinal.api.internal.TombstoneRules;
 import java.util.ArrayList;
@@ -94,6 +95,7 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
       TombstoneRules.checkProperty(next);
     }
     ChunkingProperties.checkChange(schema, next);
+    PurgeRules.checkChange(schema, next);
     if (!expirySettings(next).equals(expirySettings(schema))) {
       Expiry.in(next);
     }

@@ -44,8 +44,14 @@ public record EntryHeader(int version, EntryType type) {
   /** Of entries with a vector field that names its kind of index, or its precision. */
   public static final int WITH_INDEX_TYPES = 16;
 
+  /** Of entries with a node under maintenance. Nodes that know it tell their disk use. */
+  public static final int WITH_MAINTENANCE = 16;
+
   /** Of entries that attach an index directory. */
   public static final int WITH_ATTACHMENTS = 16;
+
+  /** Of entries that purge a shard. */
+  public static final int WITH_PURGES = 16;
 
   /**
    * Reads the header of an entry. A first slice has the version of the entry that was cut.

@@ -59,7 +59,10 @@ public enum EntryType {
   ALTER_COLLECTION(28),
 
   /** Gives a collection another name: one part; see {@link Renaming}. */
-  RENAME_COLLECTION(29);
+  RENAME_COLLECTION(29),
+
+  /** Has every replica of a shard remove deleted values from its files; see {@link StepEntries}. */
+  PURGE(35);
 
   private final int code;
 

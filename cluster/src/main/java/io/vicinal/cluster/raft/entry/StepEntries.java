@@ -24,6 +24,7 @@ public final class StepEntries {
   public static final int VERSION = EntryDescriptor.WITH_STAGING;
 
   private static final String WRITER = "writer";
+  private static final String SCHEMA_ID = "schemaId";
   private static final String MODE = "mode";
   private static final String SEGMENT_FILE = "segmentFile";
 
@@ -40,6 +41,9 @@ public final class StepEntries {
     }
     EntryType type = write(step, json);
     TransactionJson.writeTime(step.time(), json);
+    if (step instanceof Step.Purge) {
+      return new LogEntry(EntryHeader.WITH_PURGES, type, List.of(JsonPart.encode(json)));
+    }
     int oldest = step instanceof Step.Append ? EntryHeader.WITH_TABLES : VERSION;
     return new LogEntry(
         hasTime(step) ? EntryHeader.WITH_TIMES : oldest, type, List.of(JsonPart.encode(json)));
@@ -82,6 +86,9 @@ public final class StepEntries {
     } else if (step instanceof Step.Apply apply) {
       TransactionJson.writeDecisions(apply.decisions(), json);
       return EntryType.APPLY;
+    } else if (step instanceof Step.Purge purge) {
+      json.put(SCHEMA_ID, purge.schemaId());
+      return EntryType.PURGE;
     }
     json.put("commit", ((Step.Finish) step).commit());
     return EntryType.FINISH;
@@ -110,6 +117,7 @@ public final class StepEntries {
       case CLAIM -> new Step.Claim(json.text(WRITER));
       case APPLY -> new Step.Apply(TransactionJson.readDecisions(json));
       case FINISH -> new Step.Finish(json.number("commit"));
+      case PURGE -> new Step.Purge(json.integer(SCHEMA_ID), TransactionJson.readTime(json));
       default -> throw json.damaged("a step of a transaction", entry.type().name());
     };
   }

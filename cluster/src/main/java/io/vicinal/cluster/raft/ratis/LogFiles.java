@@ -100,6 +100,19 @@ final class LogFiles {
     }
   }
 
+  /** Whether a file begins before an entry. If none does, a power failure brings none back. */
+  boolean hasEntriesBefore(long entry) {
+    try {
+      if (LogFile.all(directory).stream().anyMatch(file -> file.first() < entry)) {
+        return true;
+      }
+    } catch (IOException | DirectoryIteratorException e) {
+      throw unlisted(e);
+    }
+    FileSystemDirectory.open(directory).sync();
+    return false;
+  }
+
   private VicinalException unlisted(Exception cause) {
     return new VicinalException(
         ErrorCode.STORAGE_FAILURE, "cannot list the files of the log in " + directory, cause);

@@ -388,13 +388,27 @@ final class RatisReplicatedLog implements ReplicatedLog {
 
   @Override
   public boolean trim() {
+    return trimKeeping(options.lagBytes());
+  }
+
+  @Override
+  public void trimRegardless() {
+    trimKeeping(0);
+  }
+
+  @Override
+  public boolean hasEntriesBefore(long entry) {
+    return files.hasEntriesBefore(entry);
+  }
+
+  private boolean trimKeeping(long lagBytes) {
     LogPosition durable = machine.durable();
     if (closed || durable.equals(LogPosition.START)) {
       return true;
     }
     SpareFiles spare = files.upTo(durable.sequenceNumber());
     long committed = division.getRaftLog().getLastCommittedIndex();
-    SpareFiles useless = spare.before(committed).without(committedByOthers(), options.lagBytes());
+    SpareFiles useless = spare.before(committed).without(committedByOthers(), lagBytes);
     useless.last().ifPresent(this::trim);
     return useless.equals(spare);
   }

@@ -39,6 +39,7 @@ public final class Maintenance {
   private final BackgroundTask restoring;
   private final BackgroundTask calibrating;
   private final BackgroundTask verifying;
+  private final EnginePurge purge;
 
   Maintenance(
       EngineOptions options,
@@ -59,6 +60,14 @@ public final class Maintenance {
     this.calibrating = task(options.mergeExecutor(), "calibrating indexes");
     this.verifying = task(options.mergeExecutor(), "verifying files");
     this.reclaimer = new MemoryReclaimer(this, state, lifetime, checkpoints.location());
+    BackgroundTask purging = task(options.mergeExecutor(), "the purge");
+    this.purge =
+        new EnginePurge(state, checkpoints, compactor, this, purging, options.storage().clock());
+  }
+
+  /** Removes deleted values from the files. */
+  public EnginePurge purge() {
+    return purge;
   }
 
   private BackgroundTask task(Executor executor, String what) {
@@ -111,7 +120,7 @@ public final class Maintenance {
   }
 
   /** Seals the growing segment in the background, unless that is under way. */
-  void sealLater() {
+  public void sealLater() {
     sealing.start(this::checkpoint);
   }
 

@@ -70,6 +70,10 @@ final class TransactionApplier {
       transition = hold(position, stage);
     } else if (step instanceof Step.Apply apply) {
       transition = follow(position, apply.decisions());
+    } else if (step instanceof Step.Purge purge) {
+      state.adopt(purge.schemaId());
+      state.beginPurge(position.sequenceNumber(), purge.time().orElse(0));
+      transition = new Transition(state.transactions(), StepOutcome.DONE);
     } else {
       transition = ((Step.Request) step).against(state.transactions());
     }

@@ -29,8 +29,10 @@ import io.vicinal.core.text.TextIndex;
 import io.vicinal.core.text.TextIndexes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.arrow.memory.BufferAllocator;
 import org.jspecify.annotations.Nullable;
@@ -90,13 +92,43 @@ public final class Compactor {
     running.acquireUninterruptibly();
     try {
       int done = 0;
-      while (!lifetime.hasEnded() && compactOnce()) {
+      while (!lifetime.hasEnded() && compactOnce(this::choose)) {
         done++;
       }
       return done;
     } finally {
       running.release();
     }
+  }
+
+  /**
+   * Rewrites every segment of the newest manifest that has a deleted row or a dropped column. No
+   * other compaction runs meanwhile, so none carries such values into a segment that is not seen.
+   */
+  public void rewriteUnclean() {
+    running.acquireUninterruptibly();
+    try {
+      for (long id : checkpoints.withSaved(this::unclean)) {
+        // Also again after a rewrite that was given up for another kind of index.
+        while (compactOnce((saved, reservation) -> chooseRewrite(id, saved, reservation))) {
+          lifetime.requireOpen();
+        }
+      }
+    } finally {
+      running.release();
+    }
+  }
+
+  private List<Long> unclean(CheckpointState saved) {
+    Set<Integer> columns =
+        Set.copyOf(state.schemas().version(saved.schemaId()).ids().byPath().values());
+    return saved.segments().stream()
+        .filter(
+            each ->
+                !each.deleted().isEmpty()
+                    || !columns.containsAll(each.segment().schema().ids().byPath().values()))
+        .map(each -> each.segment().id())
+        .toList();
   }
 
   /** Waits for a compaction under way. */
@@ -131,26 +163,45 @@ public final class Compactor {
     return memory.isPutOff();
   }
 
-  private boolean compactOnce() {
+  private boolean compactOnce(BiFunction<CheckpointState, Reservation, Job> choice) {
     state.damage().requireNone();
     try (Reservation reservation = state.budget().charge(MemoryPart.MERGES, 0)) {
-      Job job = checkpoints.withSaved(saved -> choose(saved, reservation));
+      Job job = checkpoints.withSaved(saved -> choice.apply(saved, reservation).retained());
       return compact(job.compaction(), job.target(), reservation);
     }
   }
 
-  /** A compaction whose sources are retained, and what its result is like. */
-  private record Job(Compaction compaction, MergeTarget target) {}
+  /** A compaction, and what its result is like. */
+  private record Job(Compaction compaction, MergeTarget target) {
+    Job retained() {
+      compaction.sources().forEach(source -> source.rows().retain());
+      return this;
+    }
+  }
 
   private Job choose(CheckpointState saved, Reservation reservation) {
+    MergeTarget target = target(saved);
+    List<SegmentView> outdated = state.indexChoice().outdated(target.version(), saved.segments());
+    return new Job(memory.choose(saved.segments(), outdated, target, reservation), target);
+  }
+
+  /** A segment without a live row is left to the next checkpoint, which drops it. */
+  private Job chooseRewrite(long id, CheckpointState saved, Reservation reservation) {
+    MergeTarget target = target(saved);
+    return new Job(
+        saved.segments().stream()
+            .filter(each -> each.segment().id() == id && each.liveRows() > 0)
+            .findAny()
+            .map(segment -> memory.require(segment, target, reservation))
+            .orElseGet(() -> new Compaction(List.of())),
+        target);
+  }
+
+  private MergeTarget target(CheckpointState saved) {
     SchemaVersion schema = state.schemas().version(saved.schemaId());
     IndexChoice indexes = state.indexChoice();
-    List<SegmentView> outdated = indexes.outdated(schema, saved.segments());
-    MergeTarget target =
-        new MergeTarget(schema, indexes.formats(schema, saved.segments()), indexes.texts(schema));
-    Compaction chosen = memory.choose(saved.segments(), outdated, target, reservation);
-    chosen.sources().forEach(source -> source.rows().retain());
-    return new Job(chosen, target);
+    return new MergeTarget(
+        schema, indexes.formats(schema, saved.segments()), indexes.texts(schema));
   }
 
   private boolean compact(Compaction compaction, MergeTarget target, Reservation reservation) {

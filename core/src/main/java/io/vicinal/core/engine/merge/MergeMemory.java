@@ -1,8 +1,10 @@
 package io.vicinal.core.engine.merge;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Storage;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.VicinalException;
 import io.vicinal.core.engine.ChunkLimits;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.index.BuildMemory;
@@ -98,6 +100,21 @@ final class MergeMemory {
       candidates.removeIf(each -> each.segment() == sources.get(0).segment());
     }
     return new Compaction(List.of());
+  }
+
+  /**
+   * The rewrite of one segment, which is due whether it pays or not.
+   *
+   * @throws VicinalException {@link ErrorCode#OVERLOADED} if it does not fit now
+   */
+  Compaction require(SegmentView segment, MergeTarget target, Reservation reservation) {
+    if (fitRewrite(List.of(segment), target, reservation, "is not purged").isEmpty()) {
+      throw new VicinalException(
+          ErrorCode.OVERLOADED,
+          "Cannot rewrite segment %d of %s: not enough memory; %s"
+              .formatted(segment.segment().id(), location, budget.moreMemory()));
+    }
+    return new Compaction(List.of(segment));
   }
 
   /** As many together as fit, since their rows are rewritten anyway. */

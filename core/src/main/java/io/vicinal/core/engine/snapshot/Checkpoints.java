@@ -132,7 +132,8 @@ public final class Checkpoints {
         manifest.schemaId(),
         manifests.firstSegmentId(),
         List.of(segments),
-        tombstones);
+        tombstones,
+        manifest.removals().purge());
   }
 
   /** A segment with the deletes that a manifest names. */
@@ -165,6 +166,20 @@ public final class Checkpoints {
   public synchronized void deleteSuperseded() {
     state.requireOpen();
     manifests.deleteSuperseded();
+  }
+
+  /** See {@link ManifestStore#deleteAllSuperseded}. */
+  public synchronized void deleteAllSuperseded() {
+    state.requireOpen();
+    manifests.deleteAllSuperseded();
+  }
+
+  /** The names of the snapshots with keys or values in files that the newest manifest lacks. */
+  public List<String> snapshotsWithOwnValues() {
+    return manifests.snapshots().values().stream()
+        .filter(each -> each.manifest().hasValuesBeside(manifests.current()))
+        .map(each -> each.description().name())
+        .toList();
   }
 
   /** The version of the newest manifest. */
@@ -203,6 +218,7 @@ public final class Checkpoints {
     CheckpointState captured = state.freeze();
     // A merge may have ended with a segment of which every row was deleted meanwhile.
     if (captured.position().equals(saved.position())
+        && captured.purge().equals(saved.purge())
         && saved.segments().stream().allMatch(segment -> segment.liveRows() > 0)) {
       return;
     }
@@ -400,7 +416,7 @@ public final class Checkpoints {
         next.schemaId(),
         next.nextSegmentId(),
         segments,
-        tombstones(next));
+        new Manifest.Removals(tombstones(next), next.purge()));
     entries.clear();
     segments.forEach(segment -> entries.put(segment.id(), segment));
     saved = next;

@@ -1,6 +1,7 @@
 package io.vicinal.core.engine.view;
 
 import io.vicinal.core.log.LogPosition;
+import io.vicinal.core.manifest.PurgeState;
 import io.vicinal.core.manifest.Tombstones;
 import io.vicinal.core.transaction.TransactionState;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.List;
  * @param nextSegmentId larger than the number of every segment
  * @param segments the oldest first
  * @param tombstones the deletes that are remembered
+ * @param purge the last one
  */
 public record CheckpointState(
     LogPosition position,
@@ -21,7 +23,8 @@ public record CheckpointState(
     int schemaId,
     long nextSegmentId,
     List<SegmentView> segments,
-    Tombstones tombstones) {
+    Tombstones tombstones,
+    PurgeState purge) {
   public CheckpointState {
     segments = List.copyOf(segments);
   }
@@ -29,6 +32,6 @@ public record CheckpointState(
   /** The same position with other segments. */
   public CheckpointState with(long otherNextSegmentId, List<SegmentView> others) {
     return new CheckpointState(
-        position, transactions, schemaId, otherNextSegmentId, others, tombstones);
+        position, transactions, schemaId, otherNextSegmentId, others, tombstones, purge);
   }
 }

@@ -18,6 +18,7 @@ import io.vicinal.core.engine.view.KnownDamage;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.index.VectorIndexFormat;
 import io.vicinal.core.log.LogPosition;
+import io.vicinal.core.manifest.PurgeState;
 import io.vicinal.core.manifest.Tombstones;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.segment.ReferenceCount;
@@ -69,6 +70,7 @@ public final class EngineState {
   private volatile EngineView view;
   private volatile long growingBytes;
   private volatile @Nullable CloseReason ending;
+  private volatile PurgeState purge;
   private GrowingSegment growing;
   private Tombstones tombstones;
   private long nextSegmentId;
@@ -95,6 +97,7 @@ public final class EngineState {
             });
 
     this.tombstones = saved.tombstones();
+    this.purge = saved.purge();
     this.nextSegmentId = saved.nextSegmentId() + 1;
     List<SegmentView> segments = new ArrayList<>(saved.segments());
     segments.add(empty(growing));
@@ -224,6 +227,9 @@ public final class EngineState {
   public synchronized List<BatchOutcome> apply(LogPosition position, List<EntryBatch> batches) {
     requireNext(position);
     LogTime time = timeAfter(batches);
+    if (batches.stream().anyMatch(batch -> batch.changes().getRowCount() > 0)) {
+      purge = purge.outdated();
+    }
     return change(
         position,
         time,
@@ -246,6 +252,7 @@ public final class EngineState {
   public synchronized WriteResult commit(
       LogPosition position, CommitDecision decision, int schemaId, Consumer<ViewDraft> changes) {
     requireNext(position);
+    purge = purge.outdated();
     return change(
         position,
         transactions().time().after(decision.time()),
@@ -267,6 +274,36 @@ public final class EngineState {
   public synchronized void advance(LogPosition position, TransactionState transactions) {
     requireNext(position);
     publish(position, transactions, view.segments());
+  }
+
+  /** The last purge. Asking waits for no entry. */
+  public PurgeState purge() {
+    return purge;
+  }
+
+  /**
+   * Notes that a purge is pending, and takes the ids from the tombstones.
+   *
+   * @param entry the first one that the log may keep
+   */
+  public synchronized void beginPurge(long entry, long micros) {
+    requireUsable();
+    tombstones = tombstones.purged(transactions().time().micros());
+    purge = PurgeState.requested(entry, micros);
+  }
+
+  /** Notes that the purge of an entry is finished, unless a later one is pending. */
+  public synchronized void endPurge(long entry) {
+    if (purge.entry() == entry) {
+      purge = purge.finished();
+    }
+  }
+
+  /** Goes on in a schema that an entry names, if that is a later one. */
+  public synchronized void adopt(int schemaId) {
+    if (schemaId > growing.schema().id()) {
+      advanceTo(schemas.version(schemaId));
+    }
   }
 
   private LogTime timeAfter(List<EntryBatch> batches) {
@@ -302,9 +339,7 @@ public final class EngineState {
 
   private <T> T change(
       LogPosition position, LogTime time, int schemaId, Function<ViewDraft, T> work) {
-    if (schemaId > growing.schema().id()) {
-      advanceTo(schemas.version(schemaId));
-    }
+    adopt(schemaId);
     TombstoneDraft remembered = new TombstoneDraft(tombstones, time.micros());
     try (ViewDraft draft =
         new ViewDraft(
@@ -387,7 +422,8 @@ public final class EngineState {
         view.schema().id(),
         nextSegmentId,
         segments,
-        tombstones);
+        tombstones,
+        purge);
   }
 
   /** A segment number that no other segment has had or will have. */

@@ -13,6 +13,7 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.transaction.ShardedStaging;
 import io.vicinal.protocol.ShardList;
+import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.protocol.transaction.CommitDocument;
 import io.vicinal.server.flight.scan.BatchSource;
@@ -159,6 +160,15 @@ public interface BatchCollection {
    */
   default int compact() {
     throw withoutShards("has no segments to merge");
+  }
+
+  /**
+   * Removes deleted values from the files of every replica, and waits for that.
+   *
+   * @throws VicinalException as {@link #staging} does
+   */
+  default PurgeDocument purge() {
+    throw withoutShards("has no files to purge");
   }
 
   private VicinalException withoutShards(String lack) {

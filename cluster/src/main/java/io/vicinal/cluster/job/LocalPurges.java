@@ -1,0 +1,90 @@
+package io.vicinal.cluster.job;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.collection.CollectionLifecycle;
+import io.vicinal.cluster.collection.OpenCollection;
+import io.vicinal.cluster.collection.OpenCollections;
+import io.vicinal.cluster.peer.PeerJson;
+import io.vicinal.cluster.peer.PeerRequest.Kind;
+import io.vicinal.cluster.replica.DamagedReplica;
+import io.vicinal.cluster.replica.LocalShard;
+import io.vicinal.cluster.replica.StateOffers;
+import io.vicinal.core.engine.collection.EnginePurge;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+
+/** Tells how far the replicas on this node are with the purge of a collection. Thread safe. */
+public record LocalPurges(
+    CollectionLifecycle lifecycle, OpenCollections collections, StateOffers offers) {
+
+  /**
+   * The answer to {@link Kind#PURGE_STATE}.
+   *
+   * @param isDone whether every purge that was acknowledged before the question is finished
+   * @param failures why replicas do not get on
+   * @param snapshots those that may have deleted values
+   * @param stagedBatches the ids of those that are neither committed nor discarded
+   */
+  record State(
+      boolean isDone, List<String> failures, Set<String> snapshots, Set<UUID> stagedBatches) {}
+
+  /** Answers the request of another node. */
+  public ByteBuffer answer(UUID collection) {
+    return PeerJson.encode(state(collection));
+  }
+
+  State state(UUID collection) {
+    OpenCollection open = find(collection);
+    if (!open.missing().isEmpty()
+        || open.homes().stream().anyMatch(home -> new DamagedReplica(home).hasRemains())) {
+      throw new VicinalException(
+          ErrorCode.UNAVAILABLE,
+          "a replica of '" + open.entry().spec().name() + "' is being copied here");
+    }
+    boolean isDone = true;
+    List<String> failures = new ArrayList<>();
+    Set<String> snapshots = new HashSet<>();
+    Set<UUID> staged = new HashSet<>();
+    for (LocalShard shard : open.shards()) {
+      shard.latest().run();
+      // Sooner than the node's maintenance would.
+      shard.purge().run(System.nanoTime());
+      EnginePurge files = shard.engine().maintenance().purge();
+      isDone &= shard.purge().isFinished() && !offers.keepsFilesOf(shard.group());
+      files.failure().ifPresent(failures::add);
+      snapshots.addAll(files.snapshotsWithOwnValues());
+      staged.addAll(shard.engine().transactions().parts().keySet());
+    }
+    return new State(isDone, failures, snapshots, staged);
+  }
+
+  /** Its present name, by the latest catalog. */
+  String nameOf(UUID collection) {
+    lifecycle.catchUp();
+    return lifecycle.metadata().entries().stream()
+        .filter(entry -> entry.uuid().equals(collection))
+        .map(entry -> entry.spec().name())
+        .findAny()
+        .orElseThrow(
+            () ->
+                new VicinalException(
+                    ErrorCode.UNKNOWN_COLLECTION,
+                    "the collection was split, replaced or dropped during its purge; repeat it"));
+  }
+
+  private OpenCollection find(UUID collection) {
+    String name = nameOf(collection);
+    return collections
+        .find(name)
+        .filter(open -> open.entry().uuid().equals(collection))
+        .orElseThrow(
+            () ->
+                new VicinalException(
+                    ErrorCode.UNAVAILABLE, "collection '" + name + "' is not open here"));
+  }
+}

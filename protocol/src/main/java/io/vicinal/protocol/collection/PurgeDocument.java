@@ -1,0 +1,56 @@
+package io.vicinal.protocol.collection;
+
+import io.vicinal.protocol.Actions;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What came of {@link Actions#PURGE}: the places that may still hold deleted values.
+ *
+ * @param collection the one that was purged
+ * @param snapshots the names of its snapshots that have files of their own
+ * @param backups its backups, in the stores of the node that was asked
+ * @param orphanedBackups those under a name that no collection has, and this one may have had
+ * @param absentNodes those that did not answer; each purges when it is back
+ * @param stagedBatches how many are neither committed nor discarded
+ */
+public record PurgeDocument(
+    String collection,
+    List<String> snapshots,
+    List<StoredBackup> backups,
+    List<StoredBackup> orphanedBackups,
+    List<String> absentNodes,
+    int stagedBatches) {
+
+  /**
+   * A backup in a store.
+   *
+   * @param backup its address, as in {@code books@monday}
+   */
+  public record StoredBackup(String store, String backup) {}
+
+  /**
+   * One such place.
+   *
+   * @param kind {@code snapshot}, {@code backup}, {@code orphaned backup}, {@code absent node} or
+   *     {@code staged batches}
+   */
+  public record Holder(String kind, String name) {}
+
+  /** All of them, for people to read. */
+  public List<Holder> holders() {
+    List<Holder> all = new ArrayList<>();
+    snapshots.forEach(name -> all.add(new Holder("snapshot", collection + "@" + name)));
+    backups.forEach(each -> all.add(new Holder("backup", name(each))));
+    orphanedBackups.forEach(each -> all.add(new Holder("orphaned backup", name(each))));
+    absentNodes.forEach(node -> all.add(new Holder("absent node", node)));
+    if (stagedBatches > 0) {
+      all.add(new Holder("staged batches", stagedBatches + " uncommitted"));
+    }
+    return all;
+  }
+
+  private static String name(StoredBackup backup) {
+    return backup.backup() + " in store " + backup.store();
+  }
+}
