@@ -83,7 +83,7 @@ final class ShardPreview {
         return entry.parts().stream()
             .allMatch(part -> isKnown(EntryBatchFormat.schemaId(part, location)));
       }
-      case STAGE, DECIDE, CLAIM, APPLY, FINISH -> {
+      case STAGE, DECIDE, CLAIM, APPLY, FINISH, PURGE -> {
         slices.clear();
         return follow(StepEntries.decode(entry, location));
       }

@@ -167,8 +167,7 @@ record ShardRebuild(
         sealed.schemaId(),
         sealed.nextSegmentId(),
         sealed.segments(),
-        sealed.tombstones(),
-        sealed.purge());
+        sealed.removals());
     store.deleteOrphans();
   }
 }
