@@ -37,7 +37,7 @@ import java.util.OptionalLong;
  */
 public record DamagedReplica(ShardLocation home) {
   /** The directory of the copy. It is not {@link IncomingState}, which a start puts in place. */
-  private static final String COPY = "repair-";
+  public static final String COPY = "repair-";
 
   /** The directory of the damaged files, until the copy has caught up. */
   private static final String SET_ASIDE = "damaged-";

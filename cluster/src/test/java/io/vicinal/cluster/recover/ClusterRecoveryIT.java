@@ -25,6 +25,10 @@ import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.placement.Placement;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.catalog.Catalog;
+import io.vicinal.core.catalog.CatalogEntry;
+import io.vicinal.core.catalog.ShardLayout;
+import io.vicinal.core.catalog.ShardNodes;
+import io.vicinal.core.catalog.Splits;
 import io.vicinal.core.encryption.TestKeys;
 import io.vicinal.core.io.AppendableFile;
 import io.vicinal.core.io.FileSystemDirectory;
@@ -42,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -244,6 +249,38 @@ class ClusterRecoveryIT {
       assertTakesACommit(node);
     }
     assertReported("shard 3: is split off the former shard 1");
+  }
+
+  @Test
+  void cancelsASplitAndTakesAReplicaThatWasOnlyJoining(@TempDir Path folder) {
+    Path survivor = copy("last", folder.resolve("c"));
+    CatalogEntry entry = Images.entry(survivor, POINTS);
+    ShardNodes moving = new ShardNodes(List.of("a", "b", "d"), List.of("c"), List.of("d"));
+    Splits pending = entry.splits().withPending(Optional.of(new ShardLayout(UUID.randomUUID(), 4)));
+    Catalog catalog = Catalog.open(FileSystemDirectory.open(survivor));
+    catalog.replace(
+        entry.naming(List.of("a", "b", "c")).with(1, moving).with(pending), catalog.position());
+
+    try (ShardedDatabase node = recover(folder, survivor)) {
+      assertThat(node.admin().pendingSplits()).isEmpty();
+      assertThat(node.collection(POINTS).spec().shards()).isEqualTo(2);
+      assertThat(Points.all(node.collection(POINTS))).isEqualTo(records.get("last"));
+      assertTakesACommit(node);
+    }
+    assertReported("is cancelled", "only [a, b, d] had");
+  }
+
+  @Test
+  void stopsAtTheFirstWriteWhoseSchemaIsLost(@TempDir Path folder) {
+    Path survivor = copy("committed", folder.resolve("c"));
+    for (int shard = 0; shard < 2; shard++) {
+      Images.copy(Images.log(image("last"), POINTS, shard), Images.log(survivor, POINTS, shard));
+    }
+
+    try (ShardedDatabase node = recover(folder, survivor)) {
+      assertThat(Points.all(node.collection(POINTS))).isEqualTo(records.get("committed"));
+    }
+    assertReported("MISSING: they need a schema that no catalog has");
   }
 
   @Test

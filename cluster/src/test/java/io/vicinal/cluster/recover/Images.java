@@ -8,7 +8,6 @@ import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.io.DirectoryLock;
 import io.vicinal.core.io.FileSystemDirectory;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -25,12 +24,12 @@ final class Images {
 
   private Images() {}
 
-  /** Copies a directory, again if the node deletes a file meanwhile. */
+  /** Copies a directory, again if the node adds or deletes a file meanwhile. */
   static Path copy(Path from, Path to) {
     await()
         .pollDelay(Duration.ZERO)
-        .ignoreExceptionsInstanceOf(NoSuchFileException.class)
-        .ignoreExceptionsInstanceOf(UncheckedIOException.class)
+        .ignoreExceptionsMatching(
+            e -> e instanceof NoSuchFileException || e.getCause() instanceof NoSuchFileException)
         .until(() -> copyOnce(from, to));
     return to;
   }
@@ -38,7 +37,8 @@ final class Images {
   private static boolean copyOnce(Path from, Path to) throws IOException {
     delete(to);
     Files.createDirectories(to);
-    for (Path file : files(from)) {
+    List<Path> files = files(from);
+    for (Path file : files) {
       Path copy = to.resolve(from.relativize(file));
       Files.createDirectories(copy.getParent());
       // Closing the lock's file would end the lock of a node in this process.
@@ -46,7 +46,7 @@ final class Images {
         Files.copy(file, copy);
       }
     }
-    return true;
+    return files.equals(files(from));
   }
 
   static void delete(Path directory) throws IOException {
