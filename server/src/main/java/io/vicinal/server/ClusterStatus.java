@@ -81,7 +81,8 @@ final class ClusterStatus {
         node.name().equals(self),
         Optional.ofNullable(silences.get(node.name())).map(Duration::toSeconds).orElse(null),
         node.drained() ? true : null,
-        node.hasZone() ? node.zone() : null);
+        node.hasZone() ? node.zone() : null,
+        node.maintenance() ? true : null);
   }
 
   private static LogDocument document(LogStatus log) {

@@ -16,9 +16,11 @@ import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.raft.ReplicatedLogs;
 import io.vicinal.cluster.raft.ratis.RatisOptions;
 import io.vicinal.cluster.raft.ratis.RatisReplicatedLogs;
+import io.vicinal.cluster.rebalance.DiskUse;
 import io.vicinal.cluster.rebalance.NodeAdmin;
 import io.vicinal.cluster.rebalance.RaftReconfiguration;
 import io.vicinal.cluster.rebalance.Rebalancer;
+import io.vicinal.cluster.rebalance.ReplicaReplacement;
 import io.vicinal.cluster.rebalance.ShardMoves;
 import io.vicinal.cluster.replica.ShardMode;
 import io.vicinal.cluster.split.SplitParticipant;
@@ -96,7 +98,17 @@ record ClusterDeployment(Membership membership) implements Deployment {
     threads.repeat(maintenance(metadata, storage.logs().peers(), assembly.options().replay()));
     threads.repeat(moves::advance);
     threads.repeat(nodes::advance);
-    return Optional.of(new Rebalancer(lifecycle, storage.context().nodes(), moves, nodes));
+    ReplicaReplacement replacement =
+        new ReplicaReplacement(
+            lifecycle,
+            storage.context(),
+            moves,
+            storage.logs().peers(),
+            () -> DiskUse.of(storage.directory(), collections));
+    assembly.closer().add(replacement::close);
+    threads.repeat(replacement::advance);
+    return Optional.of(
+        new Rebalancer(lifecycle, storage.context().nodes(), moves, nodes, replacement));
   }
 
   private static Runnable maintenance(

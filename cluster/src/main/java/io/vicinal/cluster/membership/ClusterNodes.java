@@ -86,8 +86,7 @@ public final class ClusterNodes {
     return first.stream()
         .filter(each -> each.name().equals(node.name()))
         .findAny()
-        .map(each -> node.drained() ? each.drain() : each)
-        .map(each -> each.inZone(node.zone()))
+        .map(each -> node.at(each.host(), each.port()))
         .orElse(node);
   }
 

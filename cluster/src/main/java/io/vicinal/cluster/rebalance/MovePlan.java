@@ -1,6 +1,7 @@
 package io.vicinal.cluster.rebalance;
 
 import io.vicinal.cluster.membership.Zones;
+import io.vicinal.cluster.placement.Placement;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.ShardNodes;
 import java.util.ArrayList;
@@ -10,6 +11,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -31,6 +35,10 @@ final class MovePlan {
   private record Place(CatalogEntry entry, int shard, List<String> present, List<String> nodes) {
     long arrivals() {
       return nodes.stream().filter(node -> !present.contains(node)).count();
+    }
+
+    UUID group() {
+      return Placement.group(entry.uuid(), shard);
     }
 
     /** Fewer nodes can join a log at once than it has members. */
@@ -67,12 +75,64 @@ final class MovePlan {
     return moves;
   }
 
-  private Optional<String> substitute(Place place, String from) {
-    return target(place, node -> -zones.gain(place.nodes(), from, node));
+  /**
+   * Gives the replicas of lost nodes to others that have room, and never lowers a replica count. A
+   * shard that cannot change its members now is left for a later plan.
+   *
+   * @param copies how many replicas may be on their way, those that are already included
+   */
+  List<Move> replace(Set<String> lost, DiskRoom room, int copies) {
+    List<Place> movable = places.stream().filter(place -> canChange(place, room)).toList();
+    int underWay = 0;
+    for (Place place : movable) {
+      for (String node : place.nodes()) {
+        if (!place.present().contains(node) && room.hasAnswered(node)) {
+          room.reserve(place.group(), node);
+          underWay++;
+        }
+      }
+    }
+    for (Place place : movable) {
+      for (String from : place.nodes().stream().filter(lost::contains).toList()) {
+        boolean isArrival = !place.present().contains(from);
+        if (underWay + moves.size() < copies && (isArrival || place.takesAnother())) {
+          replace(place, from, room);
+        }
+      }
+    }
+    return moves;
   }
 
-  private Optional<String> target(Place place, ToLongFunction<String> crowding) {
+  private void replace(Place place, String from, DiskRoom room) {
+    Optional<String> to = substitute(place, from, node -> room.fits(place.group(), node));
+    if (to.isPresent()) {
+      room.reserve(place.group(), to.get());
+      move(place, Optional.of(from), to);
+    }
+  }
+
+  private static boolean canChange(Place place, DiskRoom room) {
+    return place.entry().splits().pending().isEmpty()
+        && 2 * place.present().stream().filter(room::hasAnswered).count() > place.present().size();
+  }
+
+  /** How many replicas the plan leaves on some nodes. */
+  int replicasOn(Set<String> some) {
+    return some.stream().mapToInt(this::load).sum();
+  }
+
+  private Optional<String> substitute(Place place, String from) {
+    return substitute(place, from, node -> true);
+  }
+
+  private Optional<String> substitute(Place place, String from, Predicate<String> isEligible) {
+    return target(place, isEligible, node -> -zones.gain(place.nodes(), from, node));
+  }
+
+  private Optional<String> target(
+      Place place, Predicate<String> isEligible, ToLongFunction<String> crowding) {
     return nodes.stream()
+        .filter(isEligible)
         .filter(node -> !place.nodes().contains(node))
         .min(Comparator.comparingLong(crowding).thenComparingInt(this::load));
   }
@@ -103,7 +163,8 @@ final class MovePlan {
       move(place, Optional.of(surplus(place)), Optional.empty());
     }
     while (place.nodes().size() < replicas) {
-      String to = target(place, node -> zones.sharing(node, place.nodes())).orElseThrow();
+      String to =
+          target(place, node -> true, node -> zones.sharing(node, place.nodes())).orElseThrow();
       move(place, Optional.empty(), Optional.of(to));
     }
   }

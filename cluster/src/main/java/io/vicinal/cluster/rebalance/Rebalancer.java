@@ -18,19 +18,30 @@ public final class Rebalancer {
   private final ClusterNodes present;
   private final ShardMoves moves;
   private final NodeAdmin nodes;
+  private final ReplicaReplacement replacement;
 
   /** The rebalancer of a member of a cluster. */
   public Rebalancer(
-      CollectionLifecycle lifecycle, ClusterNodes present, ShardMoves moves, NodeAdmin nodes) {
+      CollectionLifecycle lifecycle,
+      ClusterNodes present,
+      ShardMoves moves,
+      NodeAdmin nodes,
+      ReplicaReplacement replacement) {
     this.lifecycle = lifecycle;
     this.present = present;
     this.moves = moves;
     this.nodes = nodes;
+    this.replacement = replacement;
   }
 
   /** Changes the nodes themselves. */
   public NodeAdmin nodes() {
     return nodes;
+  }
+
+  /** Moves the replicas of unavailable nodes by itself. */
+  public ReplicaReplacement replacement() {
+    return replacement;
   }
 
   /** Begins to add, remove or move one replica of a shard. */

@@ -57,6 +57,11 @@ public final class BackupOwners {
     return new UUID(unversioned | (ID_VERSION << VERSION_SHIFT), random.getLeastSignificantBits());
   }
 
+  /** Whether a release before 0.3 made the data directory with that identity. */
+  public static boolean isOfEarlierRelease(UUID directory) {
+    return directory.version() != ID_VERSION;
+  }
+
   /** The names of the backups of other clusters, sorted, with unfinished ones. */
   public List<String> foreign() {
     if (access.isShared()) {
@@ -82,7 +87,7 @@ public final class BackupOwners {
 
   private boolean isOwn(Set<UUID> owner) {
     return owner.isEmpty()
-        ? cluster.stream().anyMatch(directory -> directory.version() != ID_VERSION)
+        ? cluster.stream().anyMatch(BackupOwners::isOfEarlierRelease)
         : !Collections.disjoint(owner, cluster);
   }
 

@@ -72,7 +72,10 @@ record CatalogContent(
   /** The first version with API keys that have limits or former secrets. */
   private static final int WITH_KEY_LIMITS = 13;
 
-  /** The first version with collections that have had several schemas, and attachments. */
+  /**
+   * The first version with collections that have had several schemas, attachments, and nodes under
+   * maintenance.
+   */
   private static final int WITH_HISTORY = 14;
 
   static final FormatVersions VERSIONS = new FormatVersions(1, WITH_HISTORY);
@@ -161,6 +164,7 @@ record CatalogContent(
   private int version() {
     if (entries.stream().anyMatch(entry -> entry.schemas().hasEvolved())
         || externals.stream().anyMatch(AttachmentEntry.class::isInstance)
+        || nodes.stream().anyMatch(ClusterNode::maintenance)
         || specs().anyMatch(spec -> SpecJson.needsIndexTypes(spec.schema()))) {
       return WITH_HISTORY;
     }

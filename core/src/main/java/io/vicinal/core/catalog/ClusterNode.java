@@ -14,22 +14,30 @@ import java.util.List;
  * @param port of its logs
  * @param drained whether it is to have no shards
  * @param zone the failure domain that it has announced, such as a rack; empty if none
+ * @param maintenance whether its replicas stay, however long it is unavailable
  */
-public record ClusterNode(String name, String host, int port, boolean drained, String zone) {
+public record ClusterNode(
+    String name, String host, int port, boolean drained, String zone, boolean maintenance) {
   private static final String NAME = "name";
   private static final String HOST = "host";
   private static final String PORT = "port";
   private static final String DRAINED = "drained";
   private static final String ZONE = "zone";
+  private static final String MAINTENANCE = "maintenance";
 
   /** A node without a zone. */
   public ClusterNode(String name, String host, int port, boolean drained) {
-    this(name, host, port, drained, "");
+    this(name, host, port, drained, "", false);
+  }
+
+  /** The same node at another address. */
+  public ClusterNode at(String otherHost, int otherPort) {
+    return new ClusterNode(name, otherHost, otherPort, drained, zone, maintenance);
   }
 
   /** The same node in another zone. */
   public ClusterNode inZone(String other) {
-    return new ClusterNode(name, host, port, drained, other);
+    return new ClusterNode(name, host, port, drained, other, maintenance);
   }
 
   /** Whether it has announced a zone. */
@@ -39,12 +47,22 @@ public record ClusterNode(String name, String host, int port, boolean drained, S
 
   /** The same node when it is to have no shards. */
   public ClusterNode drain() {
-    return new ClusterNode(name, host, port, true, zone);
+    return new ClusterNode(name, host, port, true, zone, maintenance);
   }
 
   /** The same node when it may have shards. */
   public ClusterNode undrain() {
-    return new ClusterNode(name, host, port, false, zone);
+    return new ClusterNode(name, host, port, false, zone, maintenance);
+  }
+
+  /** The same node under maintenance. */
+  public ClusterNode beginMaintenance() {
+    return new ClusterNode(name, host, port, drained, zone, true);
+  }
+
+  /** The same node after its maintenance. */
+  public ClusterNode endMaintenance() {
+    return new ClusterNode(name, host, port, drained, zone, false);
   }
 
   /** The names of some nodes. */
@@ -59,6 +77,9 @@ public record ClusterNode(String name, String host, int port, boolean drained, S
       object.put(NAME, node.name()).put(HOST, node.host()).put(PORT, node.port());
       if (node.drained()) {
         object.put(DRAINED, true);
+      }
+      if (node.maintenance()) {
+        object.put(MAINTENANCE, true);
       }
       if (node.hasZone()) {
         object.put(ZONE, node.zone());
@@ -76,7 +97,8 @@ public record ClusterNode(String name, String host, int port, boolean drained, S
               node.path(HOST).asText(),
               node.path(PORT).asInt(),
               node.path(DRAINED).asBoolean(),
-              node.path(ZONE).asText()));
+              node.path(ZONE).asText(),
+              node.path(MAINTENANCE).asBoolean()));
     }
     return List.copyOf(nodes);
   }

@@ -73,6 +73,7 @@ public record ClusterDocument(
    *     while all is well, absent where it cannot tell
    * @param drained whether it is to have no shards; absent if it may
    * @param zone its failure domain; absent if it has none
+   * @param maintenance whether it is under maintenance; absent if it is not
    */
   public record MemberDocument(
       String name,
@@ -80,7 +81,20 @@ public record ClusterDocument(
       boolean self,
       @Nullable Long heardSecondsAgo,
       @Nullable Boolean drained,
-      @Nullable String zone) {
+      @Nullable String zone,
+      @Nullable Boolean maintenance) {
+
+    /** A node that is not under maintenance. */
+    public MemberDocument(
+        String name,
+        String address,
+        boolean self,
+        @Nullable Long heardSecondsAgo,
+        @Nullable Boolean drained,
+        @Nullable String zone) {
+      this(name, address, self, heardSecondsAgo, drained, zone, null);
+    }
+
     /** Refuses a document that lacks something. */
     public MemberDocument {
       name = Required.present(name, "name");

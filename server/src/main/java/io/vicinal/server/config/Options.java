@@ -287,6 +287,27 @@ public final class Options {
           "Replication factor of new collections, 3 to 99. 0, or more than"
               + " there are nodes, means all.");
 
+  /** The failure domain of this node. */
+  public static final Option<String> CLUSTER_ZONE =
+      new Option<>(
+          "cluster.zone", ValueType.word(), "", "This node's failure domain, such as a rack.");
+
+  /** Where a node listens for the others. */
+  public static final Option<Optional<String>> CLUSTER_HOST =
+      new Option<>(
+          "cluster.host",
+          ValueType.optionalHost(),
+          "",
+          "Bind address of the Raft port, if not this node's host in cluster.members.");
+
+  /** Whose certificates nodes show each other. */
+  public static final Option<Optional<Path>> CLUSTER_AUTHORITIES =
+      new Option<>(
+          "cluster.authorities",
+          ValueType.optionalPath(),
+          "",
+          "Trust store in PEM for mutual TLS. Required between machines.");
+
   /** Whether the replicas of unavailable nodes are replaced. */
   public static final Option<Replacement.Mode> REPLACEMENT_MODE =
       new Option<>(
@@ -311,27 +332,6 @@ public final class Options {
           ValueType.integer(1, 1000),
           "2",
           "No replacement begins while this many replicas are being copied in the cluster.");
-
-  /** The failure domain of this node. */
-  public static final Option<String> CLUSTER_ZONE =
-      new Option<>(
-          "cluster.zone", ValueType.word(), "", "This node's failure domain, such as a rack.");
-
-  /** Where a node listens for the others. */
-  public static final Option<Optional<String>> CLUSTER_HOST =
-      new Option<>(
-          "cluster.host",
-          ValueType.optionalHost(),
-          "",
-          "Bind address of the Raft port, if not this node's host in cluster.members.");
-
-  /** Whose certificates nodes show each other. */
-  public static final Option<Optional<Path>> CLUSTER_AUTHORITIES =
-      new Option<>(
-          "cluster.authorities",
-          ValueType.optionalPath(),
-          "",
-          "Trust store in PEM for mutual TLS. Required between machines.");
 
   /** The clusters that federations may read. */
   public static final Option<Optional<Path>> FEDERATION_CLUSTERS_FILE =

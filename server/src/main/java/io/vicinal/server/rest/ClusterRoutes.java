@@ -45,7 +45,9 @@ final class ClusterRoutes {
         Route.post(NODES, this::add),
         Route.delete(NODE, this::remove),
         Route.post(NODE + "/drain", this::drain),
-        Route.post(NODE + "/undrain", this::undrain));
+        Route.post(NODE + "/undrain", this::undrain),
+        Route.post(NODE + "/maintenance", this::beginMaintenance),
+        Route.delete(NODE + "/maintenance", this::endMaintenance));
   }
 
   /** It names all collections, as the metrics do. */
@@ -119,6 +121,20 @@ final class ClusterRoutes {
     exchange.allowParameters();
     exchange.answer(
         202, new MovesDocument(changes(exchange).drain(exchange.pathParameter(PARAMETER))));
+  }
+
+  private void beginMaintenance(Exchange exchange) {
+    exchange.allowParameters();
+    String node = exchange.pathParameter(PARAMETER);
+    changes(exchange).beginMaintenance(node);
+    exchange.answer(200, new NodeReference(node));
+  }
+
+  private void endMaintenance(Exchange exchange) {
+    exchange.allowParameters();
+    String node = exchange.pathParameter(PARAMETER);
+    changes(exchange).endMaintenance(node);
+    exchange.answer(200, new NodeReference(node));
   }
 
   private void undrain(Exchange exchange) {

@@ -197,6 +197,8 @@ class AccessTest {
             "{'name': 'd', 'address': 'db4:8742'}",
             "nodes/d/drain",
             "",
+            "nodes/d/maintenance",
+            "",
             "nodes/d/undrain",
             "",
             "nodes/d",

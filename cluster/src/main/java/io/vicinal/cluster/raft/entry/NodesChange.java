@@ -26,12 +26,17 @@ public record NodesChange(List<ClusterNode> before, List<ClusterNode> after) {
     ObjectNode json = JsonPart.create();
     ClusterNode.write(before, json.putArray(BEFORE));
     ClusterNode.write(after, json.putArray(AFTER));
-    boolean hasZones =
-        Stream.concat(before.stream(), after.stream()).anyMatch(ClusterNode::hasZone);
-    return new LogEntry(
-        hasZones ? EntryDescriptor.WITH_SPLITS : EntryDescriptor.WITH_MOVES,
-        EntryType.CHANGE_NODES,
-        List.of(JsonPart.encode(json)));
+    return new LogEntry(version(), EntryType.CHANGE_NODES, List.of(JsonPart.encode(json)));
+  }
+
+  private int version() {
+    List<ClusterNode> named = Stream.concat(before.stream(), after.stream()).toList();
+    if (named.stream().anyMatch(ClusterNode::maintenance)) {
+      return EntryHeader.WITH_MAINTENANCE;
+    }
+    return named.stream().anyMatch(ClusterNode::hasZone)
+        ? EntryDescriptor.WITH_SPLITS
+        : EntryDescriptor.WITH_MOVES;
   }
 
   /** What an entry of type {@link EntryType#CHANGE_NODES} changes. */
