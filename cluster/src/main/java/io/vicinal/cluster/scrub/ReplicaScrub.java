@@ -6,6 +6,7 @@ import io.vicinal.cluster.raft.LogEvidence;
 import io.vicinal.cluster.raft.ReplicatedLogs;
 import io.vicinal.cluster.raft.StoredLog;
 import io.vicinal.cluster.replica.LocalShard;
+import io.vicinal.core.engine.collection.CollectionEngine;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -28,18 +29,22 @@ record ReplicaScrub(ReplicatedLogs logs, LongConsumer pace) {
    * @throws VicinalException for any other damage, which the replica then knows too
    */
   Optional<VicinalException> verify(LocalShard shard) {
-    Optional<VicinalException> damage =
-        confirmed(() -> shard.engine().snapshots().scrub(pace))
-            .or(
-                () ->
-                    confirmed(
-                        () ->
-                            inLog(
-                                shard.group(),
-                                shard::highWaterMark,
-                                shard.engine()::durableSequence)));
-    shard.engine().damage().recordLatent(damage);
-    return damage;
+    CollectionEngine engine = shard.engine();
+    try {
+      Optional<VicinalException> damage =
+          confirmed(() -> engine.snapshots().scrub(pace))
+              .or(
+                  () ->
+                      confirmed(
+                          () ->
+                              inLog(shard.group(), shard::highWaterMark, engine::durableSequence)));
+      engine.damage().recordLatent(damage);
+      return damage;
+    } catch (VicinalException e) {
+      // It may have been closed for damage that a read has found.
+      engine.damage().requireNone();
+      throw e;
+    }
   }
 
   /** Returns damage to a log of which no other file says how far it goes. */
