@@ -3,11 +3,19 @@ package io.vicinal.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vicinal.api.Attribute;
+import io.vicinal.api.AttributeType;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.IdType;
 import io.vicinal.api.IndexType;
+import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.RecordId;
 import io.vicinal.api.SchemaChange;
+import io.vicinal.api.TypeText;
+import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.api.internal.PurgeRules;
@@ -21,6 +29,7 @@ import io.vicinal.testkit.Erasure;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -79,6 +88,40 @@ class PurgeTest {
     assertThat(Erasure.scan(books())).isEqualTo(live);
     assertThat(books().count(Optional.of(FilterParser.parse("text MATCH 'ordinary'"))))
         .isEqualTo(300);
+  }
+
+  @Test
+  void removesADroppedVectorColumnAndADroppedFieldOfAStruct() {
+    DenseVector vector = Erasure.DELETED.vectors().values().iterator().next();
+    AttributeType pair = TypeText.parse("struct<kept:string,gone:string>");
+    CollectionSchema schema =
+        new CollectionSchema(
+            IdType.INT64,
+            List.of(VectorField.of("v", 1, Metric.DOT), VectorField.of("gone", 4, Metric.DOT)),
+            List.of(new Attribute("pair", pair)));
+    Map<String, Object> fields = Map.of("kept", "harmless", "gone", "valueofthedropped");
+    database
+        .createCollection(CollectionSpec.of("books", schema))
+        .upsert(
+            List.of(
+                new VectorRecord(
+                    RecordId.of(1),
+                    Map.of("v", DenseVector.of(1), "gone", vector),
+                    Map.of("pair", fields))));
+    books().flush();
+
+    database.updateSchema("books", List.of(new SchemaChange.Drop("gone")));
+    assertThat(Erasure.tracesIn(data)).containsOnlyKeys("vector", "dropped column");
+    books().purge();
+    database.updateSchema("books", List.of(new SchemaChange.Drop(List.of("pair", "gone"))));
+    assertThat(Erasure.tracesIn(data)).containsOnlyKeys("dropped column");
+    books().purge();
+
+    assertThat(Erasure.tracesIn(data)).isEmpty();
+    assertThat(Erasure.scan(books()))
+        .containsExactly(
+            VectorRecord.of(RecordId.of(1), "v", DenseVector.of(1))
+                .withAttributes(Map.of("pair", Map.of("kept", "harmless"))));
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.SchemaChange;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.internal.PurgeRules;
 import io.vicinal.client.ConnectionOptions;
@@ -188,13 +189,15 @@ class PurgeCommandTest {
     return output;
   }
 
-  /** Half of the records are sealed. */
+  /** Half of the records come as staged batches, and are sealed. */
   private Set<VectorRecord> fill() {
     List<VectorRecord> records = Erasure.records(100);
     try (RemoteDatabase database = node("a").connect()) {
       RemoteCollection books =
           database.createCollection(new CollectionSpec("books", Erasure.SCHEMA, 2));
-      books.upsert(records.subList(50, records.size()));
+      books.commit(
+          new TransactionId("loader", 1),
+          records.stream().skip(50).<Mutation>map(Mutation.Upsert::new).toList());
       books.flush();
       books.upsert(records.subList(0, 50));
     }
