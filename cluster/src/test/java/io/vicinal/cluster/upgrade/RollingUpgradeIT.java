@@ -122,11 +122,7 @@ class RollingUpgradeIT {
           () -> points.merge(Points.points(0, 10)),
           "a merge",
           "needs format version 16");
-      assertRefused(
-          ErrorCode.INVALID_ARGUMENT,
-          () -> database.admin().purges().purge("points", new Progress()),
-          "a purge",
-          "needs format version 16");
+      assertPurgesWait(database);
       assertCommitsHaveOnlyNumbers(points);
 
       assertAttributesWait(database);
@@ -363,6 +359,14 @@ class RollingUpgradeIT {
         "a delete with a version",
         "needs format version 16");
     database.dropCollection("versioned");
+  }
+
+  private static void assertPurgesWait(ShardedDatabase database) {
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT,
+        () -> database.admin().purges().purge("points", new Progress()),
+        "a purge",
+        "needs format version 16");
   }
 
   private static void assertDocumentsAreNotReplaced(ShardedDatabase database) {
