@@ -260,7 +260,7 @@ public final class Node implements AutoCloseable {
   }
 
   private void replaceLostReplicas(ClusterAdmin admin) {
-    Replacement replacement = configuration.cluster().replacement();
+    Replacement replacement = configuration.cluster().replication().replacement();
     if (!configuration.cluster().members().isEmpty()
         && replacement.isOnFor(admin.dataDirectories())) {
       admin.replaceLostReplicas(replacement.policy());

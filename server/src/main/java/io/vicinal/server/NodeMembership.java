@@ -30,7 +30,7 @@ record NodeMembership(Membership membership) implements AutoCloseable {
             cluster.name(),
             cluster.node(),
             cluster.members(),
-            cluster.replicas(),
+            cluster.replication().factor(),
             cluster.zone(),
             Optional.empty());
     String host = cluster.host().orElse(configured.self().host());

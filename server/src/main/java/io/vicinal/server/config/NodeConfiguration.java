@@ -309,27 +309,37 @@ public record NodeConfiguration(
   public record Flight(String host, int port) {}
 
   /**
+   * The replicas of shards.
+   *
+   * @param factor of a new collection; 0 for all nodes
+   * @param replacement of those on unavailable nodes
+   */
+  public record Replication(int factor, Replacement replacement) {
+    private static Replication of(Settings settings) {
+      return new Replication(settings.value(Options.CLUSTER_REPLICAS), Replacement.of(settings));
+    }
+  }
+
+  /**
    * The nodes that keep every log together.
    *
    * @param name of the cluster
    * @param node the name of this one
    * @param members all of them; none for a node alone
-   * @param replicas how many of them have each shard of a new collection; 0 for all
+   * @param replication how many of them have each shard
    * @param zone the failure domain of this one; empty if none
    * @param host where this one listens for them; empty for its host among the members
    * @param authorities who signed the certificates that they show each other; without them they
    *     talk in clear text
-   * @param replacement of the replicas of unavailable nodes
    */
   public record Cluster(
       String name,
       String node,
       List<LogMember> members,
-      int replicas,
+      Replication replication,
       String zone,
       Optional<String> host,
-      Optional<Path> authorities,
-      Replacement replacement) {
+      Optional<Path> authorities) {
 
     /** A node without others. */
     public static final Cluster NONE =
@@ -337,11 +347,10 @@ public record NodeConfiguration(
             "",
             "",
             List.of(),
-            0,
+            Replication.of(Settings.of()),
             "",
             Optional.empty(),
-            Optional.empty(),
-            Replacement.of(Settings.of()));
+            Optional.empty());
 
     /** Finds a node by the first label of its host, which is all that a pod knows of itself. */
     public Cluster {
@@ -493,11 +502,10 @@ public record NodeConfiguration(
                 settings.value(Options.CLUSTER_NAME),
                 settings.value(Options.CLUSTER_NODE),
                 settings.value(Options.CLUSTER_MEMBERS),
-                settings.value(Options.CLUSTER_REPLICAS),
+                Replication.of(settings),
                 settings.value(Options.CLUSTER_ZONE),
                 settings.value(Options.CLUSTER_HOST),
-                settings.value(Options.CLUSTER_AUTHORITIES),
-                Replacement.of(settings)),
+                settings.value(Options.CLUSTER_AUTHORITIES)),
             new Federation(settings.value(Options.FEDERATION_CLUSTERS_FILE)),
             Lake.of(settings),
             new Log(
