@@ -145,19 +145,20 @@ def test_a_patch_that_finds_its_leader_damaged_goes_to_the_next(tmp_path: Path) 
         cluster.rest(f"{BOOKS}/records/write", {"changes": [patch]}, sound[0])
 
         assert texts(cluster, sound[1]) == TEXTS
-        assert "damaged" in refusal(cluster, damaged, "/readyz")
+        await_value(lambda: "replaced by a copy" in cluster.output(damaged), True)
 
 
 @pytest.mark.slow  # It needs a cluster of its own.
-def test_a_node_that_starts_damaged_names_the_other_replicas(tmp_path: Path) -> None:
+def test_a_node_that_starts_damaged_becomes_ready_and_repairs_itself(tmp_path: Path) -> None:
     with ProcessCluster(tmp_path, {}) as cluster:
         start_with_books(cluster)
         rows = flip_a_bit(cluster, "c")
         cluster.kill("c")
-        cluster.start_node("c")
+        cluster.start("c")
 
-        await_value(lambda: "other replicas" in cluster.output("c"), True)
-        await_value(lambda: str(rows) in refusal(cluster, "c", f"{BOOKS}/scan", {}), True)
+        assert str(rows) in cluster.output("c") and "other replicas" in cluster.output("c")
+        assert texts(cluster, "c") == TEXTS
+        await_value(lambda: "replaced by a copy" in cluster.output("c"), True)
         assert "nodes [a, b]" in cluster.shell("bin/vicinal collections drop books", "c", FAILED)
         assert "damaged" in refusal(cluster, "c", "/readyz")
         assert texts(cluster, "a") == TEXTS

@@ -9,6 +9,7 @@ import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.placement.Placement;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.replica.PreparedFiles;
+import io.vicinal.cluster.replica.RemoteShard;
 import io.vicinal.cluster.replica.SnapshotCopy;
 import io.vicinal.cluster.replica.StateDownload;
 import io.vicinal.core.backup.BackupStore;
@@ -96,7 +97,10 @@ record SnapshotSource(
 
   /** Returns the node that had the shard. */
   private String fetchFromAny(Optional<String> preferred, int shard, UUID part) {
-    List<String> others = isHere(shard) ? List.of(self) : entry.get().replicas().get(shard);
+    List<String> others =
+        collection.shards().get(shard) instanceof RemoteShard remote
+            ? remote.nodes()
+            : List.of(self);
     Iterator<String> nodes =
         Stream.concat(preferred.filter(node -> !node.equals(self)).stream(), others.stream())
             .distinct()

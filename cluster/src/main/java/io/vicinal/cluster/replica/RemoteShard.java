@@ -145,6 +145,11 @@ public final class RemoteShard implements ShardAccess {
     }
   }
 
+  /** The nodes that are asked for it. */
+  public List<String> nodes() {
+    return nodes;
+  }
+
   /** Whether these nodes are asked for it. */
   public boolean isOn(List<String> others) {
     return nodes.equals(others);

@@ -6,6 +6,7 @@ import io.vicinal.testkit.Seed;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -25,9 +26,11 @@ class ChaosIT {
     if (!Machine.isAvailable()) {
       Prerequisite.missing("cc on the PATH, for the faults of disk and clock");
     }
-    // To fill the memory of three nodes would take all of the time.
+    // To fill the memory of three nodes would take all of the time; RepairIT has damage.
+    Set<Fault.Kind> skipped =
+        Set.of(Fault.Kind.MEMORY_FULL, Fault.Kind.FLIPPED_BIT, Fault.Kind.DELETED_FILE);
     List<Fault.Kind> kinds =
-        Stream.of(Fault.Kind.values()).filter(kind -> kind != Fault.Kind.MEMORY_FULL).toList();
+        Stream.of(Fault.Kind.values()).filter(kind -> !skipped.contains(kind)).toList();
     ChaosTrial trial =
         new ChaosTrial(TrialPlan.chaos(3, kinds, TIME), Seed.ofRun().value(), System.out);
     trial.run(folder);

@@ -21,7 +21,9 @@ import java.util.stream.Stream;
 
 /** Damages a file of a shard under a running node, and waits until the node has put that right. */
 record FileDamage(ProcessMember node, Random random) {
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  /** The snapshots of a trial give a shard hundreds of files, which are copied one by one. */
+  private static final Duration PATIENCE = Duration.ofMinutes(10);
+
   private static final String SHARD = ".*/collection-\\d+/shard-\\d+/";
 
   private static final Pattern OF_SEGMENT = Pattern.compile(SHARD + "segment-\\d+/[^/]+");
