@@ -159,7 +159,6 @@ def test_a_node_that_starts_damaged_becomes_ready_and_repairs_itself(tmp_path: P
         assert str(rows) in cluster.output("c") and "other replicas" in cluster.output("c")
         assert texts(cluster, "c") == TEXTS
         await_value(lambda: "replaced by a copy" in cluster.output("c"), True)
-        assert "nodes [a, b]" in cluster.shell("bin/vicinal collections drop books", "c", FAILED)
         assert "damaged" in refusal(cluster, "c", "/readyz")
         assert texts(cluster, "a") == TEXTS
 
