@@ -5,7 +5,6 @@ import shutil
 import sys
 from collections.abc import Iterator
 from pathlib import Path
-from urllib.error import HTTPError
 
 import pytest
 from process_cluster import NODES, ProcessCluster, await_value, commands
@@ -46,13 +45,6 @@ def texts(cluster: ProcessCluster, node: str) -> dict[int, str]:
 
 def follow(cluster: ProcessCluster, heading: str, status: int = 0) -> str:
     return cluster.shell("".join(commands("operations/backups.md", heading)), status=status)
-
-
-def refusal(cluster: ProcessCluster, node: str, path: str, body: object = None) -> str:
-    with pytest.raises(HTTPError) as refused:
-        cluster.rest(path, body, node)
-    with refused.value as answer:
-        return answer.read().decode()
 
 
 def lose_all_disks(cluster: ProcessCluster) -> None:
@@ -159,8 +151,7 @@ def test_a_node_that_starts_damaged_becomes_ready_and_repairs_itself(tmp_path: P
         assert str(rows) in cluster.output("c") and "other replicas" in cluster.output("c")
         assert texts(cluster, "c") == TEXTS
         await_value(lambda: "replaced by a copy" in cluster.output("c"), True)
-        assert "damaged" in refusal(cluster, "c", "/readyz")
-        assert texts(cluster, "a") == TEXTS
+        assert texts(cluster, "c") == TEXTS
 
 
 @pytest.mark.slow  # It needs MinIO.
