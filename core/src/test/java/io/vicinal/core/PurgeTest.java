@@ -25,13 +25,19 @@ import io.vicinal.core.io.FaultyDirectory.Unsynced;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.PowerFailure;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.manifest.DeletesFile;
+import io.vicinal.core.manifest.SavedSnapshot;
 import io.vicinal.testkit.Erasure;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -153,6 +159,38 @@ class PurgeTest {
   }
 
   @Test
+  void removesExpiredTombstonesOfAShardWithoutLaterWrites() throws IOException {
+    fill(Erasure.SCHEMA);
+    erase();
+    books().purge();
+    assertThat(files(DeletesFile::isName)).hasSize(1);
+    clock.advance(Duration.ofDays(8));
+
+    books().purge();
+
+    assertThat(files(DeletesFile::isName)).isEmpty();
+  }
+
+  @Test
+  void removesTheFilesOfASnapshotThatWasUnreadableAtTheOpening() throws IOException {
+    fill(Erasure.SCHEMA);
+    books().createSnapshot("before", Optional.empty());
+    erase();
+    books().purge();
+    Set<VectorRecord> live = Erasure.scan(books());
+    Files.writeString(files(SavedSnapshot::isName).get(0), "damaged");
+    reopen();
+    assertThatThrownBy(books()::purge).hasMessageContaining("delete those snapshots");
+
+    books().deleteSnapshot("before");
+
+    assertThat(books().purge()).isEmpty();
+    assertThat(Erasure.tracesIn(data)).isEmpty();
+    reopen();
+    assertThat(Erasure.scan(books())).isEqualTo(live);
+  }
+
+  @Test
   void finishesAfterARestartWhatWasBegun() {
     fill(Erasure.SCHEMA);
     erase();
@@ -258,5 +296,11 @@ class PurgeTest {
 
   private EmbeddedCollection books() {
     return database.collection("books");
+  }
+
+  private List<Path> files(Predicate<String> name) throws IOException {
+    try (Stream<Path> all = Files.walk(data)) {
+      return all.filter(file -> name.test(file.getFileName().toString())).toList();
+    }
   }
 }

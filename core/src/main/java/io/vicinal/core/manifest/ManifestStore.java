@@ -49,8 +49,11 @@ public final class ManifestStore {
   private final Set<String> orphans;
   private final long firstSegmentId;
 
-  /** What was found to be of no use, and could not be deleted. */
-  private final Set<String> lingering = new HashSet<>();
+  /**
+   * The files that may go as soon as no manifest or snapshot names them. It spares a purge from
+   * reading those that once named them, which may be damaged or deleted.
+   */
+  private final Set<String> deletable;
 
   private volatile Manifest current;
   private long nextVersion;
@@ -63,6 +66,7 @@ public final class ManifestStore {
     this.snapshots = snapshots;
     // Numbers go on behind every file that is there, whatever names it: none is written over.
     Set<String> stored = stored(name -> true);
+    this.deletable = new HashSet<>(stored);
     this.nextVersion =
         1 + Math.max(current.version(), greatest(stored, DeletesFile::manifestVersion));
     this.firstSegmentId =
@@ -177,10 +181,14 @@ public final class ManifestStore {
     Manifest next =
         new Manifest(
             nextVersion++, position, transactions, schemaId, nextSegmentId, segments, removals);
+    Set<String> named = Manifest.namedBy(List.of(next));
+    // If this fails, the next attempt writes other files of deletes, but names the same segments.
+    named.stream().filter(DeletesFile::isName).forEach(deletable::add);
     // The names of the files of deletes, before the manifest that needs them.
     directory.sync();
     ChecksummedJson.write(directory, name(next.version()), next.toJson());
     current = next;
+    deletable.addAll(named);
     attempt(directory, this::deleteOldManifests);
     attempt(directory, this::deleteSpentPieces);
   }
@@ -199,6 +207,11 @@ public final class ManifestStore {
   /** Deletes a segment that is of no use any more, unless a manifest has come to name it. */
   public void deleteIfUnnamed(long segmentId) {
     attempt(directory, () -> deleteUnneeded(Set.of(SegmentDescriptor.directory(segmentId))));
+  }
+
+  /** Leaves to {@link #deleteAllSuperseded} a segment that no later manifest will name. */
+  public void abandon(long segmentId) {
+    deletable.add(SegmentDescriptor.directory(segmentId));
   }
 
   /** What could not be deleted changes nothing, and is deleted after the next opening. */
@@ -268,8 +281,7 @@ public final class ManifestStore {
    */
   public void deleteAllSuperseded() {
     deleteManifests(versions(directory).stream().filter(v -> v < current.version()).toList());
-    deleteUnneeded(orphans);
-    deleteUnneeded(Set.copyOf(lingering));
+    deleteUnneeded(Set.copyOf(deletable));
     deleteSpentPieces();
     directory.sync();
     if (needed().isEmpty()) {
@@ -297,11 +309,12 @@ public final class ManifestStore {
 
   /** Deletes those of some files that nothing needs any more. */
   private void deleteUnneeded(Set<String> names) {
-    lingering.addAll(names);
+    deletable.addAll(names);
     Optional<Set<String>> needed = needed();
     if (needed.isPresent()) {
-      delete(name -> names.contains(name) && !needed.get().contains(name));
-      lingering.removeAll(names);
+      Predicate<String> unneeded = name -> names.contains(name) && !needed.get().contains(name);
+      delete(unneeded);
+      deletable.removeIf(unneeded);
     }
   }
 

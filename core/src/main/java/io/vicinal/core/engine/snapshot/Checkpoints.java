@@ -317,6 +317,7 @@ public final class Checkpoints {
     try {
       publish(saved.with(state.nextSegmentId(), after));
     } catch (VicinalException e) {
+      manifests.abandon(merged.id());
       if (e.code() != ErrorCode.UNKNOWN_OUTCOME) {
         discard(merged, e);
       }

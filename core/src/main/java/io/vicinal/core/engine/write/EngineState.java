@@ -282,13 +282,14 @@ public final class EngineState {
   }
 
   /**
-   * Notes that a purge is pending, and takes the ids from the tombstones.
+   * Notes that a purge is pending, takes the ids from the tombstones, and drops the expired ones.
    *
    * @param entry the first one that the log may keep
+   * @param micros the time of that entry, so that every replica drops the same
    */
   public synchronized void beginPurge(long entry, long micros) {
     requireUsable();
-    tombstones = tombstones.purged(transactions().time().micros());
+    tombstones = tombstones.purged(Math.max(micros, transactions().time().micros()));
     purge = PurgeState.requested(entry, micros);
   }
 
