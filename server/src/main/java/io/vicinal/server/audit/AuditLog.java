@@ -25,13 +25,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes administration, deletes by filter, refusals of known keys and anonymous refusals to files
- * of their own, each with a quarter of the room: no kind pushes out another. Thread safe.
+ * of their own, each with its own room: no kind pushes out another. Thread safe.
  *
  * <p>A line that cannot be written goes to the node's log, and the request goes on: a full disk
  * must not keep an operator from revoking a key or dropping a collection.
  */
 public final class AuditLog {
   private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
+
+  /** Three logs divide the configured size. That of deletions is as large, and comes on top. */
+  private static final int SHARES = 3;
 
   /** Clients choose most texts, and not the length of a line. */
   private static final int LONGEST_TEXT = 300;
@@ -107,7 +110,7 @@ public final class AuditLog {
     Map<Trail, RollingFile> files = new EnumMap<>(Trail.class);
     for (Trail trail : Trail.values()) {
       String name = trail.name().toLowerCase(Locale.ROOT);
-      files.put(trail, new RollingFile(directory, name, maxBytes / Trail.values().length));
+      files.put(trail, new RollingFile(directory, name, maxBytes / SHARES));
     }
     return new AuditLog(files, clock, onFailure);
   }

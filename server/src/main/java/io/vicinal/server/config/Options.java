@@ -66,7 +66,7 @@ public final class Options {
           "audit.max-size",
           ValueType.size(),
           "300MiB",
-          "Disk space of the audit log, at least 1MiB.");
+          "Disk space of the audit log, at least 1MiB. Deletes by filter take up to a third more.");
 
   /** What the node shows of itself over TLS. */
   public static final Option<Optional<Path>> TLS_CERTIFICATE =
