@@ -47,6 +47,9 @@ sealed interface BackupShelf permits DirectoryShelf, ObjectShelf {
   /** Reads the documents of the backups that are wanted. */
   List<ShelvedBackup> list(Predicate<SnapshotAddress> wanted);
 
+  /** See {@link BackupStore#unfinished}. */
+  List<String> unfinished(Predicate<String> collections);
+
   /** Reads the document of a backup; empty if there is none. */
   Optional<ShelvedBackup> find(SnapshotAddress address);
 

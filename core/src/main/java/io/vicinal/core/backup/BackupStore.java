@@ -83,7 +83,7 @@ public final class BackupStore implements AutoCloseable {
    *     encrypted as is said
    */
   public static BackupStore open(Path path, Compression compression, Encryption encryption) {
-    return open(FileSystemDirectory.openPrivateTree(path), compression, encryption);
+    return open(FileSystemDirectory.openPrivate(path), compression, encryption);
   }
 
   /** As above, for any storage directory. */
@@ -340,6 +340,14 @@ public final class BackupStore implements AutoCloseable {
     Optional<Backup> backup = shelf.find(address).flatMap(ShelvedBackup::readable);
     shelf.delete(address);
     backup.ifPresent(marks::clear);
+  }
+
+  /**
+   * Those of some collection names, sorted, under which there are files of no listed backup: of one
+   * that runs or has failed, or of a deleted one before its garbage is collected.
+   */
+  public List<String> unfinished(Predicate<String> collections) {
+    return access.call(() -> shelf.unfinished(collections));
   }
 
   /** The backups whose last verification or restore found damage. */

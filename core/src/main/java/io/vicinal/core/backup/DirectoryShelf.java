@@ -61,11 +61,22 @@ final class DirectoryShelf implements BackupShelf {
 
   private void deleteUnfinished() {
     for (String collection : collections()) {
-      StorageDirectory home = collections.subdirectory(collection);
-      subdirectories(home).stream()
-          .filter(name -> !has(new SnapshotAddress(collection, name)))
-          .forEach(home::deleteSubdirectory);
+      withoutDocument(collection).forEach(collections.subdirectory(collection)::deleteSubdirectory);
     }
+  }
+
+  private List<String> withoutDocument(String collection) {
+    return subdirectories(collections.subdirectory(collection)).stream()
+        .filter(name -> !has(new SnapshotAddress(collection, name)))
+        .toList();
+  }
+
+  @Override
+  public List<String> unfinished(Predicate<String> wanted) {
+    return collections().stream()
+        .filter(wanted)
+        .filter(collection -> !withoutDocument(collection).isEmpty())
+        .toList();
   }
 
   /** The names of the collections that there are, or were, backups of, sorted. */

@@ -28,12 +28,14 @@ final class ObjectLayout {
   static final String OWNER = "owner.json";
   static final String BACKUPS = "backups/";
   static final String CHUNKS = "chunks/";
+  static final String UPLOADS = "running-uploads/";
   static final String DOCUMENTS = "documents/";
 
   private static final Pattern BACKUP = Pattern.compile(BACKUPS + "([^/]+)/([^/]+)\\.json");
   private static final String ID = "[0-9a-f]{16}";
   private static final String CHUNK_NAME = "([0-9a-f]{64}(?:\\.zst)?)-(" + ID + ")";
   private static final Pattern CHUNK = Pattern.compile(CHUNKS + "([^/]+)/" + CHUNK_NAME);
+  private static final Pattern UPLOAD = Pattern.compile(UPLOADS + "([^/]+)/" + ID);
 
   private ObjectLayout() {}
 
@@ -77,7 +79,7 @@ final class ObjectLayout {
   }
 
   static String uploads(String collection) {
-    return "running-uploads/" + collection + "/";
+    return UPLOADS + collection + "/";
   }
 
   static String retired(String collection) {
@@ -96,6 +98,13 @@ final class ObjectLayout {
         .filter(Matcher::matches)
         .map(key -> new SnapshotAddress(key.group(1), key.group(2)))
         .filter(ObjectLayout::isLegal);
+  }
+
+  /** The collection whose upload an object marks, if any. */
+  static Optional<String> uploading(ObjectStore.Entry entry) {
+    return Optional.of(UPLOAD.matcher(entry.key()))
+        .filter(Matcher::matches)
+        .map(key -> key.group(1));
   }
 
   /** The chunks in a listing. Objects that others put there are left out. */

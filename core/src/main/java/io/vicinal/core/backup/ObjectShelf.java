@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
@@ -225,6 +226,27 @@ final class ObjectShelf implements BackupShelf {
           }
         });
     released.clear();
+  }
+
+  @Override
+  public List<String> unfinished(Predicate<String> wanted) {
+    objects.refresh();
+    Set<String> found = new TreeSet<>();
+    store.list(ObjectLayout.UPLOADS).stream()
+        .flatMap(entry -> ObjectLayout.uploading(entry).stream())
+        .filter(wanted)
+        .forEach(found::add);
+    List<Chunk> chunks = ObjectLayout.chunksIn(store.list(ObjectLayout.CHUNKS));
+    Set<String> used =
+        list(address -> wanted.test(address.collection())).stream()
+            .flatMap(backup -> backup.readable().stream())
+            .flatMap(backup -> backup.files().stream())
+            .flatMap(file -> file.chunks().stream())
+            .collect(Collectors.toSet());
+    chunks.stream()
+        .filter(chunk -> wanted.test(chunk.collection()) && !used.contains(chunk.name()))
+        .forEach(chunk -> found.add(chunk.collection()));
+    return List.copyOf(found);
   }
 
   /** Throws if a document cannot be read, since it might name any chunk. */

@@ -36,11 +36,7 @@ public final class FileSystemDirectory implements StorageDirectory {
 
   private final Path path;
 
-  /** Whether its new subdirectories, and theirs, are for the owner alone. */
-  private final boolean createsPrivate;
-
-  private FileSystemDirectory(Path path, boolean createsPrivate) {
-    this.createsPrivate = createsPrivate;
+  private FileSystemDirectory(Path path) {
     this.path = path;
   }
 
@@ -56,7 +52,7 @@ public final class FileSystemDirectory implements StorageDirectory {
         absolute,
         () -> {
           createDurably(absolute, attributes);
-          return new FileSystemDirectory(absolute, false);
+          return new FileSystemDirectory(absolute);
         });
   }
 
@@ -68,11 +64,6 @@ public final class FileSystemDirectory implements StorageDirectory {
     Path absolute = path.toAbsolutePath().normalize();
     boolean isPosix = absolute.getFileSystem().supportedFileAttributeViews().contains("posix");
     return isPosix ? openWith(absolute, OWNER_ONLY) : open(absolute);
-  }
-
-  /** As {@link #openPrivate}, also of every directory that is created below it. */
-  public static FileSystemDirectory openPrivateTree(Path path) {
-    return new FileSystemDirectory(openPrivate(path).path, true);
   }
 
   /**
@@ -92,7 +83,7 @@ public final class FileSystemDirectory implements StorageDirectory {
               : "no directory " + absolute + "; expected one that exists");
     }
     return new ReadOnlyView(
-        new FileSystemDirectory(absolute, false),
+        new FileSystemDirectory(absolute),
         () -> call("lock", absolute, () -> FileSystemLock.share(absolute)));
   }
 
@@ -171,7 +162,7 @@ public final class FileSystemDirectory implements StorageDirectory {
 
   @Override
   public StorageDirectory subdirectory(String name) {
-    return createsPrivate ? openPrivateTree(resolve(name)) : open(resolve(name));
+    return open(resolve(name));
   }
 
   @Override

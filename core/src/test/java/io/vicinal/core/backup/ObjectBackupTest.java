@@ -169,9 +169,14 @@ class ObjectBackupTest {
 
     assertThat(store.list()).isEmpty();
     assertThat(bucket.keys("running-uploads/")).isEmpty();
+    assertThat(store.unfinished("c"::equals)).containsExactly("c");
+    assertThat(store.unfinished("d"::equals)).isEmpty();
     create(store, "other", "x");
     prune(store, "other");
     assertThat(create(store, "monday", "a", "b").addedBytes()).isEqualTo(1);
+    assertThat(store.unfinished("c"::equals)).isEmpty();
+    bucket.put("running-uploads/c/0123456789abcdef", ByteBuffer.allocate(1));
+    assertThat(store.unfinished("c"::equals)).containsExactly("c");
   }
 
   @Test
