@@ -3,6 +3,7 @@ package io.vicinal.cluster.job;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.collection.CollectionLayout;
 import io.vicinal.cluster.job.LocalPurges.State;
 import io.vicinal.cluster.peer.PeerJson;
@@ -13,6 +14,7 @@ import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.transaction.Step;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -71,17 +73,22 @@ public record Purges(LocalPurges local, Jobs jobs) {
   public Remains purge(String collection, Progress progress) {
     requireShards(collection);
     UUID purged = local.lifecycle().find(collection).follow(this::request);
-    Map<String, State> done = new TreeMap<>();
     Map<String, Long> silentSince = new TreeMap<>();
     for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
       progress.checkCancelled();
       // Throws once there are other shards than those that were asked.
       local.nameOf(purged);
+      List<State> done = new ArrayList<>();
       if (poll(purged, done, silentSince)) {
-        return remains(done.values(), silentSince.keySet());
+        return remains(done, silentSince.keySet());
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pause));
     }
+  }
+
+  /** The schemas that a collection has had. */
+  public SchemaHistory schemas(String collection) {
+    return local.lifecycle().latest(collection).schemas();
   }
 
   /** The names that collections have now. */
@@ -101,12 +108,14 @@ public record Purges(LocalPurges local, Jobs jobs) {
     return layout.uuid();
   }
 
-  /** Asks the nodes that are not done; says whether each of them is done or absent now. */
-  private boolean poll(UUID collection, Map<String, State> done, Map<String, Long> silentSince) {
+  /**
+   * Says whether every node is done or absent now. One that was done is asked again, since a move
+   * or a repair may have brought it a replica that is not.
+   */
+  private boolean poll(UUID collection, List<State> done, Map<String, Long> silentSince) {
     Set<String> nodes = new TreeSet<>(jobs.nodes().get());
     nodes.add(jobs.local().node());
     silentSince.keySet().retainAll(nodes);
-    nodes.removeAll(done.keySet());
     boolean isOver = true;
     for (String node : nodes) {
       long now = System.nanoTime();
@@ -118,7 +127,7 @@ public record Purges(LocalPurges local, Jobs jobs) {
       }
       silentSince.remove(node);
       if (state.get().isDone()) {
-        done.put(node, state.get());
+        done.add(state.get());
       } else {
         requireNoFailure(node, state.get());
         isOver = false;

@@ -11,6 +11,10 @@ import java.util.List;
  * @param snapshots the names of its snapshots that have files of their own
  * @param backups its backups, in the stores of the node that was asked
  * @param orphanedBackups those under a name that no collection has, and this one may have had
+ * @param similarBackups those under the name of another collection, which may have taken over a
+ *     former name of this one: they began with the same columns, or cannot be read
+ * @param unfinishedBackups cluster backups that are not complete, and the bare names of collections
+ *     with files of no complete backup
  * @param absentNodes those that did not answer; each purges when it is back
  * @param stagedBatches how many are neither committed nor discarded
  */
@@ -19,6 +23,8 @@ public record PurgeDocument(
     List<String> snapshots,
     List<StoredBackup> backups,
     List<StoredBackup> orphanedBackups,
+    List<StoredBackup> similarBackups,
+    List<StoredBackup> unfinishedBackups,
     List<String> absentNodes,
     int stagedBatches) {
 
@@ -32,8 +38,8 @@ public record PurgeDocument(
   /**
    * One such place.
    *
-   * @param kind {@code snapshot}, {@code backup}, {@code orphaned backup}, {@code absent node} or
-   *     {@code staged batches}
+   * @param kind {@code snapshot}, {@code backup}, {@code orphaned backup}, {@code similar backup},
+   *     {@code unfinished backup}, {@code absent node} or {@code staged batches}
    */
   public record Holder(String kind, String name) {}
 
@@ -43,6 +49,8 @@ public record PurgeDocument(
     snapshots.forEach(name -> all.add(new Holder("snapshot", collection + "@" + name)));
     backups.forEach(each -> all.add(new Holder("backup", name(each))));
     orphanedBackups.forEach(each -> all.add(new Holder("orphaned backup", name(each))));
+    similarBackups.forEach(each -> all.add(new Holder("similar backup", name(each))));
+    unfinishedBackups.forEach(each -> all.add(new Holder("unfinished backup", name(each))));
     absentNodes.forEach(node -> all.add(new Holder("absent node", node)));
     if (stagedBatches > 0) {
       all.add(new Holder("staged batches", stagedBatches + " uncommitted"));

@@ -83,20 +83,16 @@ class PurgeCommandTest {
     assertThat(Files.readString(folder.resolve("audit/a/deletions.jsonl")))
         .contains("\"outcome\":\"started\"", "{\"collection\":\"books\"},\"count\":1")
         .doesNotContain("ann");
-    try (Stream<Path> inStore = Files.walk(folder.resolve("backups")).skip(1)) {
-      assertThat(Stream.concat(Stream.of(folder.resolve("a")), inStore.filter(Files::isDirectory)))
-          .hasSizeGreaterThan(1)
-          .allSatisfy(
-              made ->
-                  assertThat(Files.getPosixFilePermissions(made))
-                      .isEqualTo(PosixFilePermissions.fromString("rwx------")));
-    }
+    assertThat(Files.getPosixFilePermissions(folder.resolve("a")))
+        .isEqualTo(PosixFilePermissions.fromString("rwx------"));
   }
 
   @Test
   void takesAliasesNamesOrphanedBackupsAndRefusesWhatHasNoFiles() throws IOException {
     Set<PosixFilePermission> shared = PosixFilePermissions.fromString("rwxr-x---");
     Files.setPosixFilePermissions(Files.createDirectory(folder.resolve("a")), shared);
+    Path store = folder.resolve("backups");
+    Set<PosixFilePermission> usual = Files.getPosixFilePermissions(store);
     start("a");
     done("collections create old --vector v:1:dot");
     done("snapshot create old@monday");
@@ -106,12 +102,25 @@ class PurgeCommandTest {
 
     assertThat(done("collections purge live"))
         .contains("purged books", "orphaned backup old@monday");
+    done("collections create old --vector other:1:dot");
+    done("snapshot create old@tuesday");
+    done("backup create old@tuesday");
+    Files.createDirectories(store.resolve("collections/books/interrupted"));
+    assertThat(done("collections purge live"))
+        .contains("similar backup old@monday", "unfinished backup books in store directory")
+        .doesNotContain("tuesday");
     assertThat(done("collections compact live")).contains("merges: 0");
     for (String command : List.of("collections purge ", "collections compact ")) {
       assertThat(run(command + "films").err()).contains("no collection 'films'");
       assertThat(run(command + "books@monday").err()).contains("snapshot");
     }
     assertThat(Files.getPosixFilePermissions(folder.resolve("a"))).isEqualTo(shared);
+    try (Stream<Path> inStore = Files.walk(store)) {
+      assertThat(inStore.filter(Files::isDirectory))
+          .hasSizeGreaterThan(3)
+          .map(Files::getPosixFilePermissions)
+          .containsOnly(usual);
+    }
   }
 
   @Test
