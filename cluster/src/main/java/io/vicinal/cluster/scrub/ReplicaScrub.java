@@ -67,7 +67,6 @@ record ReplicaScrub(ReplicatedLogs logs, LongConsumer pace) {
       }
       return Optional.empty();
     } catch (VicinalException e) {
-      // Also a file that was renamed or trimmed after the listing.
       return Optional.of(e);
     }
   }

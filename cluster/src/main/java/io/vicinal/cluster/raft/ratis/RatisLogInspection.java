@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,21 +102,33 @@ public record RatisLogInspection(
 
   private static RatisLogInspection read(Path directory, LongConsumer pace) throws IOException {
     List<LogFile> files = LogFile.all(directory);
+    // A log in use may grow faster than it is read, so later files are left out.
+    long newest = files.isEmpty() ? -1 : files.get(files.size() - 1).first();
     List<Long> lengths = new ArrayList<>();
     List<Path> torn = new ArrayList<>();
     List<VicinalException> faults = new ArrayList<>();
     long last = -1;
-    for (LogFile file : files) {
-      long length = Files.size(file.path());
-      lengths.add(length);
-      pace.accept(length);
+    int next = 0;
+    while (next < files.size() && files.get(next).first() <= newest) {
+      LogFile file = files.get(next++);
       try {
+        long length = Files.size(file.path());
+        pace.accept(length);
+        lengths.add(length);
         requireFollows(file, last);
-        boolean isLast = lengths.size() == files.size();
+        boolean isLast = next == files.size();
         last = Math.max(last, file.last().isPresent() ? closed(file, isLast) : open(file, torn));
       } catch (DamagedFileException | IOException e) {
-        faults.add(fault(file.path(), e));
-        last = Math.max(last, file.last().orElse(file.first()));
+        List<LogFile> now = e instanceof NoSuchFileException ? LogFile.all(directory) : files;
+        if (now.contains(file)) {
+          faults.add(fault(file.path(), e));
+          last = Math.max(last, file.last().orElse(file.first()));
+        } else {
+          // It was closed, which renames it, or trimmed. A gap shows at the next file.
+          files = now;
+          next = (int) now.stream().filter(each -> each.first() < file.first()).count();
+          last = Math.max(last, LogFile.first(now) - 1);
+        }
       }
     }
     Path metadata = directory.resolve(LogDamage.METADATA);
@@ -132,7 +145,7 @@ public record RatisLogInspection(
     Path members = directory.resolve(EmptiedMetadata.MEMBERS);
     try {
       // A log with a fault is no measure.
-      StoredMembers.requireIntact(members, faults.isEmpty() ? files : List.of());
+      StoredMembers.requireIntact(members, faults.isEmpty() ? LogFile.all(directory) : List.of());
     } catch (DamagedFileException | IOException e) {
       faults.add(fault(members, e));
     }

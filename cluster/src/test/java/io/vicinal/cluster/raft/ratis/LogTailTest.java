@@ -10,12 +10,14 @@ import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.log.LogPosition;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.zip.CRC32C;
@@ -204,6 +206,49 @@ class LogTailTest {
     assertThat(cut.faults()).isEmpty();
     assertThat(cut.torn()).isEmpty();
     assertThat(cut.last()).isEqualTo(FIRST + 1);
+  }
+
+  @Test
+  void inspectsAFileThatIsClosedOrTrimmedWhileItIsPaced(@TempDir Path logs) throws IOException {
+    byte[] whole = Arrays.copyOf(intact, places.get(ENTRIES));
+    byte[] damaged = whole.clone();
+    damaged[places.get(2) + 9] ^= 1;
+
+    RatisLogInspection closed = inspectWhileRolling(logs.resolve("closed"), Optional.of(whole));
+    assertThat(closed.faults()).isEmpty();
+    assertThat(closed.last()).isEqualTo(BEFORE + ENTRIES);
+    RatisLogInspection trimmed = inspectWhileRolling(logs.resolve("trimmed"), Optional.empty());
+    assertThat(trimmed.faults()).isEmpty();
+    assertThat(trimmed.first()).isEqualTo(FIRST + ENTRIES);
+    assertThat(trimmed.last()).isEqualTo(BEFORE + ENTRIES);
+    assertThat(inspectWhileRolling(logs.resolve("damaged"), Optional.of(damaged)).faults())
+        .singleElement()
+        .isInstanceOf(DamagedFileException.class);
+  }
+
+  /** During the first pause the open file gives way to a closed one, if any, and to the next. */
+  private RatisLogInspection inspectWhileRolling(Path logs, Optional<byte[]> closed)
+      throws IOException {
+    UUID group = new UUID(1, 2);
+    Path path = Files.createDirectories(logs.resolve(group.toString()).resolve("current"));
+    Path open = Files.write(path.resolve("log_inprogress_" + FIRST), intact);
+    writeTerm(path, TERM);
+    return RatisLogInspection.of(
+        logs,
+        group,
+        bytes -> {
+          try {
+            if (Files.deleteIfExists(open)) {
+              if (closed.isPresent()) {
+                Files.write(closed(path), closed.get());
+              }
+              Files.write(
+                  path.resolve("log_inprogress_" + (FIRST + ENTRIES)), LogFrame.FILE_HEADER);
+            }
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
   }
 
   @Test
