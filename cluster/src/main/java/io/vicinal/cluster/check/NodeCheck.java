@@ -78,9 +78,9 @@ public final class NodeCheck {
     Optional<NodeFile> node =
         examination.read(
             path(DataDirectory.NODE_FILE), NodeFile.REMEDY, () -> NodeFile.read(directory));
-    boolean isShared = node.filter(file -> file.members().size() > 1).isPresent();
+    boolean isShared = isShared(node);
     if (isShared) {
-      examination.adviseForAllDamage(DamageRemedy.ofReplica("other nodes"));
+      examination.adviseForAllDamage(DamageRemedy.ofMember(node.orElseThrow().node()));
     }
     examination.count(directory, MembersFile.FILE);
     examination.verify(
@@ -89,6 +89,10 @@ public final class NodeCheck {
         () -> MembersFile.open(directory, EntryHeader.NEWEST));
     LogCheck.of(examination, logs, NodeFile.REMEDY, isShared)
         .ifPresent(found -> checkLogged(node, found));
+  }
+
+  private static boolean isShared(Optional<NodeFile> node) {
+    return node.filter(file -> file.members().size() > 1).isPresent();
   }
 
   private void checkLogged(Optional<NodeFile> node, LogCheck found) {
@@ -110,6 +114,10 @@ public final class NodeCheck {
     node.ifPresent(
         file -> found.run(file.cluster(), catalog.map(NodeCheck::known), NodeFile.REMEDY));
     List<CatalogEntry> collections = catalog.map(Catalog::entries).orElse(List.of());
+    if (isShared(node)) {
+      // Only the files of shards are repaired by a running node.
+      examination.adviseForAllDamage(DamageRemedy.ofReplica("other nodes"));
+    }
     collections.forEach(entry -> checkCollection(entry, node, found));
     Set<UUID> groups =
         node.map(file -> Placement.groups(collections, file.node())).orElseGet(HashSet::new);
