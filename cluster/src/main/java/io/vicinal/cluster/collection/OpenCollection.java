@@ -210,7 +210,13 @@ public final class OpenCollection {
                 .latent()
                 .ifPresent(why -> problems.putIfAbsent(number, String.valueOf(why.getMessage()))));
     return problems.entrySet().stream()
-        .map(each -> new ReplicaDamage(entry.spec().name(), each.getKey(), each.getValue()))
+        .map(
+            each ->
+                new ReplicaDamage(
+                    entry.spec().name(),
+                    each.getKey(),
+                    each.getValue(),
+                    isWithdrawn(each.getKey())))
         .toList();
   }
 

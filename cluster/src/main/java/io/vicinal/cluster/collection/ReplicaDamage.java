@@ -7,8 +7,9 @@ import io.vicinal.api.VicinalException;
  * A replica on this node that is damaged, or is being repaired.
  *
  * @param problem names the file, where that is known
+ * @param withdrawn whether it is out of service; one with latent damage works until its repair
  */
-public record ReplicaDamage(String collection, int shard, String problem) {
+public record ReplicaDamage(String collection, int shard, String problem, boolean withdrawn) {
   /** Errors of other nodes are recognised by these words, which therefore never change. */
   private static final String AWAITS_REPAIR = " is damaged, and awaits its repair: ";
 

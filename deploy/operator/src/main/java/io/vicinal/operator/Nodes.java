@@ -28,9 +28,25 @@ record Nodes(RestClient rest, Names names) implements Actions.OnNodes {
               .at(names.raftAddress(ordinal))
               .filter(node -> node.self() && cluster.voters().contains(node.name()))
               .isPresent();
-      return new Probe(view, votes ? Optional.empty() : Optional.of("has not joined"));
+      return new Probe(view, votes ? repairs(ordinal) : Optional.of("has not joined"));
     } catch (NodeException e) {
       return new Probe(view, Optional.of(String.valueOf(e.getMessage())));
+    }
+  }
+
+  /** A node stays ready during a repair, although that shard cannot spare another node. */
+  private Optional<String> repairs(int ordinal) {
+    try {
+      JsonNode scrub = RestClient.parse(get(ordinal, "/v1/cluster/scrub"), JsonNode.class);
+      return scrub.path("withdrawn").asLong() == 0
+          ? Optional.empty()
+          : Optional.of("a damaged replica is not repaired yet; see 'vicinal cluster scrub'");
+    } catch (NodeException e) {
+      if (!e.isNotFound()) {
+        throw e;
+      }
+      // A release without repairs, which is not ready while it has damage.
+      return Optional.empty();
     }
   }
 

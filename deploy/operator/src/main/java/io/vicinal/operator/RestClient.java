@@ -57,8 +57,8 @@ final class RestClient {
       String body = response.body().strip();
       if (response.statusCode() >= 300) {
         throw new NodeException(
-            body.startsWith("{") ? parse(body, JsonNode.class).path("detail").asText() : body,
-            null);
+            response.statusCode(),
+            body.startsWith("{") ? parse(body, JsonNode.class).path("detail").asText() : body);
       }
       return body;
     } catch (ConnectException | HttpTimeoutException e) {

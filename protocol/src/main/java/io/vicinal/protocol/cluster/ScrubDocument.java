@@ -7,10 +7,13 @@ import org.jspecify.annotations.Nullable;
  * What a node knows of damage to its files.
  *
  * @param damaged its replicas that are damaged or being repaired, and its closed collections
+ * @param withdrawn how many of those replicas are out of service, so that their shards cannot spare
+ *     another node
  * @param repaired how many replicas it has replaced since its start
  * @param lastPass the last pass that the scrub has completed since then; absent if there is none
  */
-public record ScrubDocument(List<String> damaged, long repaired, @Nullable Pass lastPass) {
+public record ScrubDocument(
+    List<String> damaged, long withdrawn, long repaired, @Nullable Pass lastPass) {
   /**
    * A pass of the scrub.
    *

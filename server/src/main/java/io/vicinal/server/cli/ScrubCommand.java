@@ -23,6 +23,7 @@ final class ScrubCommand implements Runnable {
     ScrubDocument scrub =
         target.client().get(ClusterCommand.CLUSTER + "/scrub", ScrubDocument.class);
     List<String> lines = new ArrayList<>();
+    lines.add("withdrawn now: " + scrub.withdrawn());
     lines.add("damaged now: " + scrub.damaged().size());
     scrub.damaged().forEach(each -> lines.add("  " + each));
     lines.add("repaired since the start: " + scrub.repaired());

@@ -1,6 +1,7 @@
 package io.vicinal.server.rest;
 
 import io.vicinal.cluster.DatabaseStatus;
+import io.vicinal.cluster.collection.ReplicaDamage;
 import io.vicinal.cluster.scrub.ScrubPass;
 import io.vicinal.protocol.cluster.ScrubDocument;
 import java.util.ArrayList;
@@ -19,17 +20,20 @@ record ScrubRoutes(Supplier<DatabaseStatus> status) {
     exchange.allowParameters();
     DatabaseStatus node = status.get();
     List<String> damaged = new ArrayList<>();
-    node.damagedReplicas()
-        .forEach(
-            each ->
-                damaged.add(
-                    "collection '%s', shard %d: %s"
-                        .formatted(each.collection(), each.shard(), each.problem())));
+    List<ReplicaDamage> replicas = node.damagedReplicas();
+    replicas.forEach(
+        each ->
+            damaged.add(
+                "collection '%s', shard %d: %s"
+                    .formatted(each.collection(), each.shard(), each.problem())));
     node.unopened().forEach(each -> damaged.add(String.valueOf(each.error().getMessage())));
     exchange.answer(
         200,
         new ScrubDocument(
-            damaged, node.repairs(), node.lastScrub().map(ScrubRoutes::document).orElse(null)));
+            damaged,
+            replicas.stream().filter(ReplicaDamage::withdrawn).count(),
+            node.repairs(),
+            node.lastScrub().map(ScrubRoutes::document).orElse(null)));
   }
 
   private static ScrubDocument.Pass document(ScrubPass pass) {
