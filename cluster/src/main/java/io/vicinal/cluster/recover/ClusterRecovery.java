@@ -68,6 +68,7 @@ public final class ClusterRecovery implements AutoCloseable {
       Path target = RecoveryTarget.require(into, survivors);
       List<String> warnings = new ArrayList<>();
       RecoveredCatalog catalog = RecoveredCatalog.of(survivors, warnings::add);
+      LostEntries.ofCatalog(catalog, survivors).ifPresent(warnings::add);
       List<CollectionPlan> collections =
           catalog.catalog().entries().stream()
               .map(entry -> CollectionPlan.of(entry, catalog, survivors))
@@ -102,7 +103,7 @@ public final class ClusterRecovery implements AutoCloseable {
    * @param losses is told of those that only writing reveals
    */
   public void run(Consumer<String> losses) {
-    run(FileSystemDirectory.open(target), losses);
+    run(FileSystemDirectory.openPrivate(target), losses);
   }
 
   /** As above, through a view of the target. */

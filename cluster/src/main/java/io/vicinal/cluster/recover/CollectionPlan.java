@@ -85,7 +85,7 @@ record CollectionPlan(
       survivors.forEach(survivor -> absent.remove(survivor.node()));
       shards
           .get(shard)
-          .map(preview -> describe(preview, absent))
+          .map(preview -> describe(preview, absent, survivors))
           .orElseGet(() -> List.of(describeMissing(absent)))
           .forEach(line -> report.add(prefix + line));
     }
@@ -97,7 +97,8 @@ record CollectionPlan(
         + (absent.isEmpty() ? "" : "; look for the directories of " + absent);
   }
 
-  private List<String> describe(ShardPreview preview, List<String> absent) {
+  private List<String> describe(
+      ShardPreview preview, List<String> absent, List<Survivor> survivors) {
     ShardSource source = preview.source();
     List<String> lines = new ArrayList<>();
     lines.add(
@@ -111,6 +112,7 @@ record CollectionPlan(
           "the entries up to %d are MISSING: they need a schema that no catalog has"
               .formatted(source.end().sequenceNumber()));
     }
+    lines.addAll(LostEntries.ofShard(source, survivors));
     if (source.entry().id() != entry.id()) {
       lines.add(
           "is split off the former shard %d; writes since the split are MISSING"

@@ -11,10 +11,12 @@ import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Reads a survivor's copy of a Raft log, decrypted. */
@@ -59,6 +61,23 @@ record SurvivingLog(Survivor survivor, RatisLogReader stored) {
   /** An entry of an earlier term was replaced on the member from which the state was copied. */
   private static boolean follows(LogPosition entry, LogPosition last) {
     return entry.sequenceNumber() == last.sequenceNumber() + 1 && entry.term() >= last.term();
+  }
+
+  /**
+   * The number of the last entry that can be read at or behind a position, also behind a gap.
+   * Entries of earlier terms were replaced, and do not count.
+   */
+  OptionalLong lastFrom(LogPosition position) {
+    LongStream.Builder found = LongStream.builder();
+    stored.visit(
+        position.sequenceNumber(),
+        entry -> {
+          if (entry.position().term() >= position.term()) {
+            found.add(entry.position().sequenceNumber());
+          }
+          return true;
+        });
+    return found.build().max();
   }
 
   /** Visits every entry that can be read, also those before a state and behind a gap. */

@@ -23,6 +23,7 @@ import io.vicinal.cluster.TestCluster;
 import io.vicinal.cluster.membership.NodeFile;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.placement.Placement;
+import io.vicinal.cluster.replica.HighWaterMark;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.catalog.CatalogEntry;
@@ -34,10 +35,13 @@ import io.vicinal.core.io.AppendableFile;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.ForwardingDirectory;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.manifest.ChecksummedJson;
+import io.vicinal.core.manifest.ManifestStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -220,6 +224,31 @@ class ClusterRecoveryIT {
       assertThat(Points.all(node.collection(POINTS))).isEqualTo(records.get("last"));
     }
     assertReported("a damaged replica is not used");
+  }
+
+  @Test
+  void namesTheEntriesThatOnlyTheMarkOfALostLogKnows(@TempDir Path folder) throws IOException {
+    Path survivor = copy("last", folder.resolve("c"));
+    StorageDirectory shard = FileSystemDirectory.open(Images.shard(survivor, POINTS, 0));
+    long end = ManifestStore.open(shard, 2).current().position().sequenceNumber();
+    Images.delete(Images.log(survivor, POINTS, 0));
+
+    mark(shard, end + 3);
+    recover(folder.resolve("ahead"), survivor).close();
+    assertReported("shard 0: entries %d to %d are MISSING".formatted(end + 1, end + 3));
+
+    mark(shard, end);
+    recover(folder.resolve("trailing"), survivor).close();
+    assertReported("shard 0: entries after " + end + " may be MISSING");
+    assertThat(Files.getPosixFilePermissions(folder.resolve("trailing/new")))
+        .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+  }
+
+  private static void mark(StorageDirectory shard, long entry) {
+    ChecksummedJson.write(
+        shard,
+        HighWaterMark.FILE,
+        ChecksummedJson.create().put("formatVersion", 1).put("settled", entry));
   }
 
   @Test
