@@ -136,6 +136,13 @@ final class PeerRequestHandler implements PeerHandler {
           done(opened().offers().offer(opened().shard(request.group()), request.body()).encode());
       case OFFER_APPLIED_STATE ->
           done(opened().offers().offerApplied(opened().shard(request.group())).encode());
+      case OFFER_WHOLE_STATE ->
+          done(opened().offers().offerWhole(opened().shard(request.group())).encode());
+      case REPLICA_WORKS -> {
+        opened().requireLog(request.group());
+        opened().shard(request.group()).requireWorking();
+        yield done(NOTHING);
+      }
       case PREPARE_NEW_LOG -> {
         opened().shard(request.group()).prepareNewLogOfPeer();
         yield done(NOTHING);

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * DamagedReplica}, opened, and readmitted once it has caught up.
  *
  * <p>A replica with {@linkplain KnownDamage#latent latent} damage still works. It is closed only
- * while the others are a majority without it, and is opened again if no copy comes.
+ * while the others are a majority without it, and is opened again if no copy comes. Its damage
+ * stays known then, so the repair is retried.
  *
  * <p>{@link ShardRecovery} calls it, from one thread at a time for each shard.
  */
@@ -70,22 +71,25 @@ final class ShardRepair {
     Optional<LocalShard> shard = collection.shard(home.shard());
     try {
       if (shard.isEmpty()) {
-        replace(home, logs, open);
+        openCopy(home, copy(home, logs), open);
       } else if (isDamaged(shard.get())) {
         shard.get().log().resign();
         if (collection.removeIf(home.shard(), now -> true)) {
           shard.get().close();
-          replace(home, logs, open);
+          openCopy(home, copy(home, logs), open);
         }
       } else if (collection.isWithdrawn(home.shard())) {
         new DamagedReplica(home).deleteRemains();
         collection.readmit(home.shard());
         logger.info("{} has caught up, and answers requests again", home.name());
       } else if (standDown(collection, home, shard.get(), logs)) {
-        replaceOrReopen(home, logs, open);
+        replaceOrReopen(collection, home, shard.get(), logs, open);
       }
     } catch (VicinalException e) {
       postpone(home, String.valueOf(e.getMessage()));
+    } catch (RuntimeException e) {
+      postpone(home, e.toString());
+      throw e;
     }
   }
 
@@ -97,6 +101,7 @@ final class ShardRepair {
       OpenCollection collection, ShardLocation home, LocalShard shard, ReplicatedLogs logs) {
     DamagedReplica replica = new DamagedReplica(home);
     replica.requireAllOthers(logs.peers());
+    replica.requireRoom(shard.engine().reader().statistics().bytes());
     shard.log().resign();
     shard.engine().damage().latent().ifPresent(why -> collection.withdraw(home.shard(), why));
     if (!collection.isWithdrawn(home.shard()) || !collection.removeIf(home.shard(), now -> true)) {
@@ -114,16 +119,26 @@ final class ShardRepair {
     return true;
   }
 
-  private void replaceOrReopen(ShardLocation home, ReplicatedLogs logs, Runnable open) {
+  private void replaceOrReopen(
+      OpenCollection collection,
+      ShardLocation home,
+      LocalShard closed,
+      ReplicatedLogs logs,
+      Runnable open) {
+    String source;
     try {
-      copy(home, logs);
-    } finally {
+      source = copy(home, logs);
+    } catch (RuntimeException | Error e) {
       open.run();
+      Optional<VicinalException> cause = closed.engine().damage().latent();
+      collection.shard(home.shard()).ifPresent(same -> same.engine().damage().recordLatent(cause));
+      throw e;
     }
+    openCopy(home, source, open);
   }
 
-  private void replace(ShardLocation home, ReplicatedLogs logs, Runnable open) {
-    copy(home, logs);
+  /** A repair is complete, and its pauses end, only once the copy opens. */
+  private void openCopy(ShardLocation home, String source, Runnable open) {
     try {
       open.run();
     } catch (VicinalException e) {
@@ -133,15 +148,16 @@ final class ShardRepair {
       }
       throw e;
     }
+    logger.warn("{} was damaged, and was replaced by a copy from node {}", home.name(), source);
+    completed.incrementAndGet();
+    retries.remove(home.group());
   }
 
-  private void copy(ShardLocation home, ReplicatedLogs logs) {
+  /** Returns the node that the copy came from. */
+  private String copy(ShardLocation home, ReplicatedLogs logs) {
     copies.acquireUninterruptibly();
     try {
-      String source = new DamagedReplica(home).replace(logs);
-      logger.warn("{} was damaged, and was replaced by a copy from node {}", home.name(), source);
-      completed.incrementAndGet();
-      retries.remove(home.group());
+      return new DamagedReplica(home).replace(logs);
     } finally {
       copies.release();
     }

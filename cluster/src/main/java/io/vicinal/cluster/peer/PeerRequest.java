@@ -51,6 +51,10 @@ public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
     OFFER_APPLIED_STATE(60),
     /** To catch up with a log and not to lead it, so that the asking node may forget its own. */
     PREPARE_NEW_LOG(61),
+    /** As {@link #OFFER_STATE} of the present state, refused if a snapshot cannot be read. */
+    OFFER_WHOLE_STATE(62),
+    /** To refuse unless its replica works. Nodes know it that know all requests of a repair. */
+    REPLICA_WORKS(63),
     /** To send a {@linkplain OfferedState.Part part} of it; the answer is bytes of the file. */
     READ_STATE(4),
     /** To keep it no longer; the body is as that of {@link #READ_STATE}. */

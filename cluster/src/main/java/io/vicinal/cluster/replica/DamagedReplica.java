@@ -54,7 +54,7 @@ public record DamagedReplica(ShardLocation home) {
   public String replace(ReplicatedLogs logs) {
     Optional<StoredLog> log = soundLog(logs);
     if (log.isEmpty()) {
-      askAllOthers(logs.peers(), Kind.HAS_LOG);
+      requireAllOthers(logs.peers());
       askAllOthers(logs.peers(), Kind.PREPARE_NEW_LOG);
     }
     String source = copyFromAny(logs.peers(), log);
@@ -70,9 +70,14 @@ public record DamagedReplica(ShardLocation home) {
     return source;
   }
 
-  /** Throws unless every other replica is open. */
+  /** Throws unless every other replica works, and knows the requests of a repair. */
   public void requireAllOthers(Peers peers) {
-    askAllOthers(peers, Kind.HAS_LOG);
+    askAllOthers(peers, Kind.REPLICA_WORKS);
+  }
+
+  /** Throws unless the disk has room for a copy of that size. */
+  public void requireRoom(long bytes) {
+    StateDownload.requireRoom(home.collection(), bytes);
   }
 
   /** Has the next {@link #replace} give up the log. */
@@ -128,9 +133,11 @@ public record DamagedReplica(ShardLocation home) {
         try {
           FutureValue.of(peers.ask(node, request.duplicate()));
         } catch (VicinalException e) {
+          String why =
+              PeerRequest.isUnknownKind(e) ? "must be upgraded first" : "says: " + e.getMessage();
           throw new VicinalException(
               ErrorCode.UNAVAILABLE,
-              "it needs all other replicas, and node " + node + " says: " + e.getMessage(),
+              "it needs all other replicas, and node " + node + " " + why,
               e);
         }
       }
@@ -145,6 +152,10 @@ public record DamagedReplica(ShardLocation home) {
         return node;
       } catch (VicinalException e) {
         refusals.add("node " + node + ": " + e.getMessage());
+        if (e.code() == ErrorCode.STORAGE_FAILURE) {
+          // The other shards of this node need the room more than the next attempt does.
+          home.collection().deleteSubdirectory(name(COPY));
+        }
       }
     }
     throw new VicinalException(ErrorCode.UNAVAILABLE, "no sound copy came: " + refusals);
@@ -153,12 +164,10 @@ public record DamagedReplica(ShardLocation home) {
   private void copy(StateDownload download, Optional<StoredLog> log) {
     StorageDirectory copy = home.collection().subdirectory(name(COPY));
     StateDownload.prepare(copy);
-    // Its sound segments need not be sent.
-    Optional<StorageDirectory> damaged = Optional.of(home.directory());
     if (log.isEmpty()) {
-      download.fetch(ByteBuffer.allocate(0), copy, damaged);
+      download.fetchWhole(copy, home.directory());
     } else {
-      download.fetchApplied(copy, damaged);
+      download.fetchApplied(copy, home.directory());
       if (position(copy) + 1 < log.get().first()) {
         throw new VicinalException(
             ErrorCode.UNAVAILABLE,

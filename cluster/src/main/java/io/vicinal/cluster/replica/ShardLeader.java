@@ -81,6 +81,8 @@ record ShardLeader(
       case OFFER_STATE,
           OFFER_APPLIED_STATE,
           PREPARE_NEW_LOG,
+          OFFER_WHOLE_STATE,
+          REPLICA_WORKS,
           READ_STATE,
           END_OFFER,
           INTRODUCE,

@@ -1,5 +1,6 @@
 package io.vicinal.cluster.replica;
 
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.peer.OfferedState;
 import io.vicinal.cluster.peer.OfferedState.Part;
@@ -10,13 +11,16 @@ import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.io.AppendableFile;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.manifest.ManifestStore;
+import io.vicinal.core.manifest.SavedSnapshot;
 import io.vicinal.core.manifest.StateVerifier;
 import io.vicinal.core.segment.SegmentCopies;
 import io.vicinal.core.segment.SegmentDescriptor;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * @param group of the shard's log
  */
 public record StateDownload(Peers peers, String node, UUID group) {
+  /** What a node keeps free beside a copy that it begins by itself, for its logs. */
+  public static final long RESERVE_BYTES = 256L << 20;
+
   private static final Logger logger = LoggerFactory.getLogger(StateDownload.class);
 
   /** Empties the target of an interrupted copy, but for its segments. */
@@ -63,47 +70,102 @@ public record StateDownload(Peers peers, String node, UUID group) {
    * @param former another state, which does not change meanwhile, and whose segments may be shared
    */
   public void fetch(ByteBuffer what, StorageDirectory target, Optional<StorageDirectory> former) {
-    fetch(OfferedState.decode(ask(Kind.OFFER_STATE, what)), target, former);
+    fetch(OfferedState.decode(ask(Kind.OFFER_STATE, what)), target, former, bytes -> {});
   }
 
-  /** As {@link #fetch} of the present state, which may lack writes that others have applied. */
-  void fetchApplied(StorageDirectory target, Optional<StorageDirectory> former) {
-    fetch(OfferedState.decode(offerApplied()), target, former);
+  /**
+   * As {@link #fetch} of the present state, to replace another. It is refused if it might lack a
+   * snapshot, or would fill the disk.
+   */
+  void fetchWhole(StorageDirectory target, StorageDirectory replaced) {
+    ByteBuffer offer = ask(Kind.OFFER_WHOLE_STATE, ByteBuffer.allocate(0));
+    fetchReplacement(OfferedState.decode(offer), target, replaced);
   }
 
-  private ByteBuffer offerApplied() {
+  /** As {@link #fetchWhole}, but the state may lack writes that others have applied. */
+  void fetchApplied(StorageDirectory target, StorageDirectory replaced) {
+    fetchReplacement(offerApplied(replaced), target, replaced);
+  }
+
+  /** Throws {@link ErrorCode#STORAGE_FAILURE} unless so many bytes leave the reserve free. */
+  static void requireRoom(StorageDirectory directory, long bytes) {
+    long free = directory.freeBytes();
+    if (free - RESERVE_BYTES < bytes) {
+      throw new VicinalException(
+          ErrorCode.STORAGE_FAILURE,
+          "the copy needs %d bytes and a reserve of %d, and %s has %d free; make room on that disk"
+              .formatted(bytes, RESERVE_BYTES, directory.location(), free));
+    }
+  }
+
+  private void fetchReplacement(
+      OfferedState offered, StorageDirectory target, StorageDirectory replaced) {
+    fetch(offered, target, Optional.of(replaced), bytes -> requireRoom(target, bytes));
+  }
+
+  private OfferedState offerApplied(StorageDirectory replaced) {
     try {
-      return ask(Kind.OFFER_APPLIED_STATE, ByteBuffer.allocate(0));
+      return OfferedState.decode(ask(Kind.OFFER_APPLIED_STATE, ByteBuffer.allocate(0)));
     } catch (VicinalException e) {
       if (!PeerRequest.isUnknownKind(e)) {
         throw e;
       }
-      return ask(Kind.OFFER_STATE, ByteBuffer.allocate(0));
+      return offerOfFormerRelease(replaced);
     }
   }
 
+  /** Such a node omits a snapshot that it cannot read, which looks like one that was deleted. */
+  private OfferedState offerOfFormerRelease(StorageDirectory replaced) {
+    List<String> lacking =
+        new ArrayList<>(replaced.list().stream().filter(SavedSnapshot::isName).toList());
+    OfferedState offered = OfferedState.decode(ask(Kind.OFFER_STATE, ByteBuffer.allocate(0)));
+    offered.filesIn("").forEach(file -> lacking.remove(file.name()));
+    if (!lacking.isEmpty()) {
+      end(offered);
+      throw new VicinalException(
+          ErrorCode.UNAVAILABLE,
+          "its state lacks %s; if those snapshots were deleted, move the files out of %s"
+              .formatted(lacking, replaced.location()));
+    }
+    return offered;
+  }
+
+  /** Tells {@code admission} how many bytes are to be sent, before the first. */
   private void fetch(
-      OfferedState offered, StorageDirectory target, Optional<StorageDirectory> former) {
+      OfferedState offered,
+      StorageDirectory target,
+      Optional<StorageDirectory> former,
+      LongConsumer admission) {
     try {
       List<String> names = offered.subdirectories();
       target.subdirectories().stream()
           .filter(name -> !names.contains(name))
           .forEach(target::deleteSubdirectory);
-      names.forEach(name -> fetchSubdirectory(offered, name, target, former));
-      offered.filesIn("").forEach(file -> fetchFile(offered, file, target));
+      List<OfferedState.File> missing = new ArrayList<>();
+      for (String name : names) {
+        if (!reuse(offered, name, target, former)) {
+          missing.addAll(offered.filesIn(name));
+        }
+      }
+      missing.addAll(offered.filesIn(""));
+      admission.accept(missing.stream().mapToLong(OfferedState.File::bytes).sum());
+      for (OfferedState.File file : missing) {
+        String name = file.directory();
+        fetchFile(offered, file, name.isEmpty() ? target : target.subdirectory(name));
+      }
     } finally {
       end(offered);
     }
   }
 
-  private void fetchSubdirectory(
+  /** Whether the target has a segment now, without a download. If not, it has no part of it. */
+  private boolean reuse(
       OfferedState offered,
       String name,
       StorageDirectory target,
       Optional<StorageDirectory> former) {
-    List<OfferedState.File> files = offered.filesIn(name);
     Optional<ByteBuffer> descriptor =
-        files.stream()
+        offered.filesIn(name).stream()
             .filter(file -> file.name().equals(SegmentDescriptor.FILE))
             .findAny()
             .map(file -> read(offered, file, 0));
@@ -114,15 +176,15 @@ public record StateDownload(Peers peers, String node, UUID group) {
                 && SegmentCopies.holds(state.subdirectory(name), descriptor.get());
     if (!hasIt.test(target)) {
       target.deleteSubdirectory(name);
-      StorageDirectory home = target.subdirectory(name);
       Optional<StorageDirectory> same = former.filter(hasIt).map(state -> state.subdirectory(name));
-      if (same.isPresent()) {
-        same.get().list().forEach(file -> same.get().link(file, home));
-      } else {
-        files.forEach(file -> fetchFile(offered, file, home));
+      if (same.isEmpty()) {
+        return false;
       }
+      StorageDirectory home = target.subdirectory(name);
+      same.get().list().forEach(file -> same.get().link(file, home));
     }
     target.subdirectory(name).sync();
+    return true;
   }
 
   private void fetchFile(OfferedState offered, OfferedState.File file, StorageDirectory home) {

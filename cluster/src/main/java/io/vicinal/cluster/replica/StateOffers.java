@@ -87,6 +87,12 @@ public final class StateOffers {
     return offer(shard.group(), state -> shard.engine().copyState(state));
   }
 
+  /** Keeps the present state with every snapshot, for a member that gives up its log too. */
+  public OfferedState offerWhole(LocalShard shard) {
+    shard.snapshots().requireAll();
+    return offer(shard, ByteBuffer.allocate(0));
+  }
+
   private OfferedState offer(UUID group, Consumer<StorageDirectory> writing) {
     UUID offer = UUID.randomUUID();
     groups.put(offer, group);

@@ -359,6 +359,8 @@ final class SimulatedNode {
           DISCARD_PREPARED,
           JOBS,
           PREPARE_NEW_LOG,
+          OFFER_WHOLE_STATE,
+          REPLICA_WORKS,
           OFFER_APPLIED_STATE,
           PURGE_STATE,
           DISK_USE,

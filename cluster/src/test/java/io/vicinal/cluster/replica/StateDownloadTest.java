@@ -1,0 +1,71 @@
+package io.vicinal.cluster.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vicinal.cluster.peer.OfferedState;
+import io.vicinal.cluster.peer.PeerRequest;
+import io.vicinal.cluster.peer.PeerRequest.Kind;
+import io.vicinal.core.io.FileSystemDirectory;
+import io.vicinal.core.io.StorageDirectory;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Copies for a repair, from a node of a release that does not know repairs. */
+class StateDownloadTest {
+  private final StorageDirectory target;
+  private final StorageDirectory replaced;
+  private final List<Kind> answered = new ArrayList<>();
+
+  StateDownloadTest(@TempDir Path folder) {
+    this.target = FileSystemDirectory.open(folder.resolve("copy"));
+    this.replaced = FileSystemDirectory.open(folder.resolve("shard"));
+  }
+
+  @Test
+  void aCopyThatWouldFillTheDiskIsRefusedBeforeItsFirstByte() {
+    StateDownload download = offering(new OfferedState.File("segment-1", "rows.arrow", 1L << 60));
+
+    assertThatThrownBy(() -> download.fetchApplied(target, replaced))
+        .hasMessageContainingAll("needs " + (1L << 60) + " bytes", "make room");
+    assertThat(answered).containsExactly(Kind.OFFER_STATE, Kind.END_OFFER);
+    assertThat(target.subdirectories()).isEmpty();
+  }
+
+  @Test
+  void aCopyIsRefusedWhileItLacksASnapshotOfTheReplicaThatItReplaces() {
+    replaced.writeAtomically("snapshot-monday.json", ByteBuffer.allocate(1));
+    StateDownload download = offering(new OfferedState.File("", "snapshot-friday.json", 0));
+
+    assertThatThrownBy(() -> download.fetchApplied(target, replaced))
+        .hasMessageContaining("lacks [snapshot-monday.json]");
+    assertThat(answered).containsExactly(Kind.OFFER_STATE, Kind.END_OFFER);
+
+    replaced.delete("snapshot-monday.json");
+    download.fetchApplied(target, replaced);
+    assertThat(target.list()).containsExactly("snapshot-friday.json");
+  }
+
+  private StateDownload offering(OfferedState.File file) {
+    return new StateDownload(
+        (node, bytes) -> {
+          Kind kind = PeerRequest.decode(bytes).kind();
+          if (kind == Kind.OFFER_APPLIED_STATE) {
+            // No bytes are as unknown to this release as that kind is to a former one.
+            return CompletableFuture.completedFuture(ByteBuffer.allocate(0))
+                .thenApply(nothing -> PeerRequest.decode(nothing).body());
+          }
+          answered.add(kind);
+          return CompletableFuture.completedFuture(
+              new OfferedState(new UUID(3, 4), List.of(file)).encode());
+        },
+        "a",
+        new UUID(1, 2));
+  }
+}
