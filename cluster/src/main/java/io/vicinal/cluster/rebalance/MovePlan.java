@@ -112,8 +112,8 @@ final class MovePlan {
   }
 
   private static boolean canChange(Place place, DiskRoom room) {
-    return place.entry().splits().pending().isEmpty()
-        && 2 * place.present().stream().filter(room::hasAnswered).count() > place.present().size();
+    long open = place.present().stream().filter(node -> room.hasOpen(place.group(), node)).count();
+    return place.entry().splits().pending().isEmpty() && 2 * open > place.present().size();
   }
 
   /** How many replicas the plan leaves on some nodes. */

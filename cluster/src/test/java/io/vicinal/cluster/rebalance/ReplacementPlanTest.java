@@ -6,6 +6,7 @@ import io.vicinal.cluster.Points;
 import io.vicinal.cluster.membership.Zones;
 import io.vicinal.cluster.placement.Placement;
 import io.vicinal.cluster.rebalance.MovePlan.Move;
+import io.vicinal.cluster.replica.StateDownload;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.ShardNodes;
 import java.util.HashMap;
@@ -24,6 +25,7 @@ class ReplacementPlanTest {
   private static final List<String> NODES = List.of("a", "b", "c", "d", "e");
   private static final ShardNodes ABC = ShardNodes.of(List.of("a", "b", "c"));
 
+  private final Set<UUID> closedOnB = new HashSet<>();
   private Zones zones = Zones.NONE;
 
   /** For how many shards each node that answers has room. */
@@ -61,6 +63,13 @@ class ReplacementPlanTest {
     assertThat(plan(1, ABC, ShardNodes.of(List.of("a", "c", "d")))).containsExactly("1 c>e");
   }
 
+  @Test
+  void aClosedReplicaIsNoPartOfAMajorityAndItsStuckMoveBlocksNoOther() {
+    closedOnB.add(Placement.group(COLLECTION, 0));
+    assertThat(plan(1, ABC, ABC)).containsExactly("1 c>d");
+    assertThat(plan(1, ABC.movingTo(List.of("a", "b", "d")), ABC)).containsExactly("1 c>e");
+  }
+
   private List<String> plan(int copies, ShardNodes... shards) {
     CatalogEntry entry =
         new CatalogEntry(
@@ -72,7 +81,9 @@ class ReplacementPlanTest {
     Map<String, DiskUse> answers = new HashMap<>();
     room.forEach(
         (node, count) -> {
-          DiskUse use = new DiskUse(DiskRoom.RESERVE_BYTES + 2 * SHARD_BYTES * count, sizes);
+          Map<UUID, Long> open = new HashMap<>(sizes);
+          open.keySet().removeIf(group -> node.equals("b") && closedOnB.contains(group));
+          DiskUse use = new DiskUse(StateDownload.RESERVE_BYTES + 2 * SHARD_BYTES * count, open);
           answers.put(node, DiskUse.decode(use.encode(), node));
         });
     Set<String> lost = new HashSet<>(NODES);
