@@ -10,6 +10,7 @@ import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.collection.CollectionLayout;
 import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.collection.OpenCollections;
+import io.vicinal.cluster.collection.ReplicaDamage;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
@@ -102,6 +103,16 @@ public final class BackupRestore {
                     () -> unchanged(source, replaced, snapshots),
                     files -> replicas,
                     files -> prepare(files, replicas, source, chosen, snapshots)));
+  }
+
+  /** The damage that a failure to read a collection is due to, if any. */
+  Optional<VicinalException> damageBehind(VicinalException failure, String collection) {
+    if (ReplicaDamage.isCauseOf(failure)) {
+      return Optional.of(failure);
+    }
+    return failure.code() == ErrorCode.UNAVAILABLE
+        ? new DamagedMajority(collections, peers).in(collection)
+        : Optional.empty();
   }
 
   /** What the catalog says of a collection, unless that has other shards by now. */

@@ -8,7 +8,6 @@ import io.vicinal.api.StagedName;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.collection.CollectionLayout;
 import io.vicinal.cluster.collection.CollectionLifecycle;
-import io.vicinal.cluster.collection.ReplicaDamage;
 import io.vicinal.cluster.metadata.ApiKeys;
 import io.vicinal.cluster.metadata.ExternalCollections;
 import io.vicinal.cluster.metadata.MetadataLog;
@@ -147,15 +146,12 @@ public final class ClusterBackups {
     }
   }
 
-  private static void unlessDamaged(
+  private void unlessDamaged(
       String collection, Map<String, VicinalException> damaged, Runnable step) {
     try {
       step.run();
     } catch (VicinalException e) {
-      if (!ReplicaDamage.isCauseOf(e)) {
-        throw e;
-      }
-      damaged.put(collection, e);
+      damaged.put(collection, backupRestore.damageBehind(e, collection).orElseThrow(() -> e));
     }
   }
 
