@@ -10,6 +10,9 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.scrub.ScrubPass;
+import io.vicinal.core.backup.BackupStore;
+import io.vicinal.core.backup.Compression;
+import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.memory.MemoryBudget;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -31,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RepairIT {
   private static final List<String> NODES = List.of("a", "b", "c");
   private static final String ROWS = "shard-0/segment-\\d+/rows.arrow";
+  private static final String SNAPSHOT = "shard-0/snapshot-before.json";
   private static final String MANIFEST = "shard-0/manifest-\\d+.json";
 
   private final Path folder;
@@ -106,8 +110,7 @@ class RepairIT {
     points("a").createSnapshot("before", Optional.empty());
     Map<RecordId, VectorRecord> before = Map.copyOf(expected);
     long repairs = 0;
-    for (String name :
-        List.of("shard-0/snapshot-before.json", MANIFEST, "shard-0/log.json", log + "log_.*")) {
+    for (String name : List.of(SNAPSHOT, MANIFEST, "shard-0/log.json", log + "log_.*")) {
       write("a");
       assertHasAll("b");
       assertThat(scrub("b").damage()).isEmpty();
@@ -152,7 +155,7 @@ class RepairIT {
     write("b");
     assertHasAll("c");
     cluster.close();
-    Path entries = flip(file("c", log + "log_.*"), 40);
+    Path entries = damageLog("c");
     byte[] damaged = Files.readAllBytes(entries);
     cluster.start("a", "c");
 
@@ -162,6 +165,63 @@ class RepairIT {
     cluster.start("b");
     awaitRepair("c");
     NODES.forEach(this::assertHasAll);
+  }
+
+  @Test
+  @Tag("slow")
+  void aDamagedLogIsNotReplacedFromAReplicaThatCannotReadASnapshot() throws IOException {
+    points("a").createSnapshot("before", Optional.empty());
+    NODES.forEach(this::assertHasAll);
+    cluster.close();
+    flip(file("a", SNAPSHOT), 40);
+    damageLog("c");
+    cluster.start("a", "b", "c");
+
+    await().atMost(PATIENCE).until(() -> cluster.node("c").status().repairs() > 0);
+
+    assertThat(files("c", SNAPSHOT)).hasSize(1);
+  }
+
+  @Test
+  @Tag("slow")
+  void latentDamageStaysKnownWhenNoSoundCopyComes() throws IOException {
+    points("a").createSnapshot("before", Optional.empty());
+    NODES.forEach(this::assertHasAll);
+    for (String node : NODES) {
+      flip(file(node, SNAPSHOT), 40);
+    }
+    cluster.close();
+    cluster.start("a", "b", "c");
+    NODES.forEach(cluster::awaitCaughtUp);
+    Object first = Layouts.shards(points("b")).get(0);
+
+    assertThat(scrub("b").damage()).hasSize(1);
+
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () -> Layouts.shards(points("b")).get(0),
+            now -> now instanceof LocalShard && now != first);
+    assertThat(cluster.node("b").status().damagedReplicas()).hasSize(1);
+    assertThat(cluster.node("b").status().repairs()).isZero();
+  }
+
+  @Test
+  @Tag("slow")
+  void aClusterBackupLeavesOutACollectionWhoseMajorityIsDamaged() throws IOException {
+    cluster.node("a").createCollection(Points.spec(1).named("sound")).upsert(Points.points(0, 5));
+    NODES.forEach(this::assertHasAll);
+    cluster.close();
+    damageLog("b");
+    damageLog("c");
+    cluster.start("a", "b", "c");
+
+    try (BackupStore store =
+        BackupStore.open(folder.resolve("backups"), Compression.NONE, Encryption.NONE)) {
+      assertThatThrownBy(() -> cluster.node("a").clusterBackups(store).create("monday"))
+          .hasMessageContaining("lacks the damaged collections [points], and has [sound]")
+          .hasMessageContaining("2 of its 3 replicas are damaged");
+    }
   }
 
   private void awaitRepair(String node) throws IOException {
@@ -213,6 +273,13 @@ class RepairIT {
       return all.filter(each -> each.toString().replace('\\', '/').matches(".*/" + pattern))
           .toList();
     }
+  }
+
+  /** In its oldest file: the newest may have just an election's entry, which passes for torn. */
+  private Path damageLog(String node) throws IOException {
+    List<Path> first = files(node, log + "log_(inprogress_0|0-\\d+)");
+    assertThat(first).hasSize(1);
+    return flip(first.get(0), 40);
   }
 
   private static Path flip(Path file) throws IOException {
