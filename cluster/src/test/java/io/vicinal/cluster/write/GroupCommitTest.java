@@ -70,6 +70,7 @@ class GroupCommitTest {
         case CREATE_COLLECTION,
             ALTER_COLLECTION,
             RENAME_COLLECTION,
+            PURGE,
             DROP_COLLECTION,
             CREATE_EXTERNAL,
             DROP_EXTERNAL,
