@@ -389,7 +389,7 @@ public final class OpenCollections {
       if (shards.containsKey(shard.shard()) && new DamagedReplica(shard).hasRemains()) {
         opened.withdraw(shard.shard(), "its repair was interrupted, and it has not caught up yet");
       }
-      opening.damage(shard).ifPresent(damage -> opened.withdraw(shard.shard(), damage));
+      opening.damage(shard.group()).ifPresent(damage -> opened.withdraw(shard.shard(), damage));
     }
     mode.afterOpening(opened);
     return opened;

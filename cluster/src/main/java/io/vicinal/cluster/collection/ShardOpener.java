@@ -85,9 +85,9 @@ public final class ShardOpener {
     return opened;
   }
 
-  /** The damage for which a shard was left out, if it was. */
-  Optional<RuntimeException> damage(ShardLocation home) {
-    return Optional.ofNullable(damaged.get(home.group()));
+  /** The damage for which the shard of a log was left out, if it was. */
+  public Optional<RuntimeException> damage(UUID group) {
+    return Optional.ofNullable(damaged.get(group));
   }
 
   /** The collections that could not be opened. */

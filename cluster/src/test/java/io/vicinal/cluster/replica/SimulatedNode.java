@@ -152,6 +152,11 @@ final class SimulatedNode {
       }
       throw broken.error();
     }
+    Optional<RuntimeException> damage = opening.damage(group());
+    if (damage.isPresent()) {
+      stop();
+      throw damage.get();
+    }
     Map<Integer, LocalShard> shards = Objects.requireNonNull(opening.opened().get(COLLECTION));
     LocalShard opened = Objects.requireNonNull(shards.get(0));
     shard = opened;
