@@ -19,7 +19,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
-import org.apache.flink.annotation.Internal;
 import org.apache.flink.api.connector.sink2.Sink;
 import org.apache.flink.api.connector.sink2.SinkWriter;
 import org.apache.flink.api.connector.sink2.StatefulSinkWriter;
@@ -105,8 +104,7 @@ public sealed class VicinalSink<IN>
     return options.target();
   }
 
-  /** Shows the table connector the operators before this sink, which Flink does not. */
-  @Internal
+  /** Internal: shows the table connector the operators before this sink, which Flink does not. */
   public final void checkInputWith(Consumer<Transformation<?>> check) {
     inputCheck = check;
   }
