@@ -141,9 +141,13 @@ final class DocumentJobTest {
         .mapToObj(number -> Edit.of(seed, number))
         .forEach(edit -> last.put(edit.doc(), edit.whole()));
     assertThat(FAILURES).isEmpty();
-    assertThat(node.records("manuals"))
-        .isNotEmpty()
-        .isEqualTo(Manuals.freshLoad(node, model, List.copyOf(last.values())));
+    Map<String, VectorRecord> fresh =
+        new HashMap<>(Manuals.freshLoad(node, model, List.copyOf(last.values())));
+    if (!sinkChunks) {
+      // Chunks that were cut elsewhere have no digests.
+      fresh.replaceAll((id, chunk) -> chunk.only(Set.copyOf(Manuals.UNCHUNKED.layout().order())));
+    }
+    assertThat(node.records("manuals")).isNotEmpty().isEqualTo(fresh);
   }
 
   private static StreamExecutionEnvironment restarting() {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.embedding.SentenceEmbedder;
-import io.vicinal.flink.SmallCluster;
 import io.vicinal.flink.TestNode;
 import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
@@ -17,7 +16,6 @@ import org.apache.flink.table.api.EnvironmentSettings;
 import org.apache.flink.table.api.Schema;
 import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.table.api.bridge.java.StreamTableEnvironment;
-import org.apache.flink.test.junit5.MiniClusterExtension;
 import org.apache.flink.types.Row;
 import org.apache.flink.types.RowKind;
 import org.apache.flink.util.CollectionUtil;
@@ -27,7 +25,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -35,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Runs queries through an endpoint that never gives a text the same vector twice. */
 @Tag("layer")
 final class RetractionsTest {
-  @RegisterExtension static final MiniClusterExtension CLUSTER = SmallCluster.create();
+  // Each job has a Flink of its own, so that those which fail at once cannot keep its slots.
 
   private static final String STRATEGY = "table.optimizer.non-deterministic-update.strategy";
   private static final String REMEDY = "SET '" + STRATEGY + "' = 'TRY_RESOLVE'";
