@@ -52,11 +52,16 @@ final class Determinism implements Serializable {
     return answer != Answer.VARYING;
   }
 
-  /** Whether a query that was planned with these settings is right if the call's vectors vary. */
-  boolean toleratesEndpoint(ReadableConfig planner) {
-    return planner.get(RUNTIME_MODE) == RuntimeExecutionMode.BATCH
-        || (answer == Answer.VARYING
-            && planner.get(TABLE_OPTIMIZER_NONDETERMINISTIC_UPDATE_STRATEGY)
-                == NonDeterministicUpdateStrategy.TRY_RESOLVE);
+  /** What the settings with which the call's query was planned say of an endpoint in it. */
+  EndpointUse endpointUse(ReadableConfig planner) {
+    if (planner.get(RUNTIME_MODE) == RuntimeExecutionMode.BATCH) {
+      return EndpointUse.SAFE;
+    }
+    if (answer != Answer.VARYING
+        || planner.get(TABLE_OPTIMIZER_NONDETERMINISTIC_UPDATE_STRATEGY)
+            != NonDeterministicUpdateStrategy.TRY_RESOLVE) {
+      return EndpointUse.UNCHECKED;
+    }
+    return planner.get(RetractionCheck.CHECK_CONDITIONS) ? EndpointUse.ANALYZED : EndpointUse.SAFE;
   }
 }

@@ -15,7 +15,6 @@ import java.io.Serializable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
@@ -41,10 +40,11 @@ final class Embedders implements Serializable {
   /** Whether the texts are queries, which get the query prompt and name no model. */
   private final boolean queries;
 
+  /** See {@link EmbedCall#literalEndpoint}. */
   private final @Nullable String literalEndpoint;
 
   /** Set while the job is planned, and shipped to the tasks; see {@link RetractionCheck}. */
-  private boolean allowsEndpoints;
+  private EndpointUse endpointUse = EndpointUse.UNCHECKED;
 
   private transient @Nullable Map<EmbedCall, Opened> opened;
   private transient long truncated;
@@ -65,25 +65,28 @@ final class Embedders implements Serializable {
   Embedders at(SpecializedContext context, Determinism determinism) {
     String endpoint = EmbedCall.literalEndpoint(context.getCallContext()).orElse(null);
     Embedders specialized = new Embedders(uri, apiKey, queries, endpoint);
-    if (determinism.toleratesEndpoint(context.getConfiguration())) {
-      specialized.allowEndpoints();
-    }
+    specialized.endpointUse = determinism.endpointUse(context.getConfiguration());
     return specialized;
   }
 
   /** For a call of which it is known that no retraction is matched by its vector. */
   synchronized void allowEndpoints() {
-    allowsEndpoints = true;
+    endpointUse = EndpointUse.SAFE;
   }
 
-  /** See {@link EmbedCall#literalEndpoint}. */
-  Optional<String> literalEndpoint() {
-    return Optional.ofNullable(literalEndpoint);
+  /** Whether a condition on the call's vectors might let a row pass, and not its retraction. */
+  synchronized boolean needsConditionsChecked() {
+    return endpointUse == EndpointUse.CHECKED;
   }
 
-  /** Refuses now what the tasks would, as far as the planner can tell. */
-  synchronized void checkLiteralEndpoint() {
-    literalEndpoint().ifPresent(this::checkEndpoint);
+  /** Notes that a sink checks the call, and refuses now what the tasks would still refuse. */
+  synchronized void checkForSink() {
+    if (endpointUse == EndpointUse.ANALYZED) {
+      endpointUse = EndpointUse.CHECKED;
+    }
+    if (literalEndpoint != null) {
+      checkEndpoint(literalEndpoint);
+    }
   }
 
   /** The vector of one text. Waits for an endpoint that is away, as for a node. */
@@ -173,8 +176,11 @@ final class Embedders implements Serializable {
   }
 
   private void checkEndpoint(String model) {
-    if (!allowsEndpoints) {
-      throw RetractionCheck.refusal(model);
+    if (endpointUse == EndpointUse.UNCHECKED) {
+      throw RetractionCheck.unanalyzed(model);
+    }
+    if (endpointUse == EndpointUse.ANALYZED) {
+      throw RetractionCheck.withoutSink(model);
     }
   }
 

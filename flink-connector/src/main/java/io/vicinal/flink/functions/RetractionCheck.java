@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.flink.api.dag.Transformation;
+import org.apache.flink.configuration.ConfigOption;
+import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.streaming.api.transformations.OneInputTransformation;
 import org.apache.flink.streaming.api.transformations.PartitionTransformation;
 import org.apache.flink.streaming.api.transformations.UnionTransformation;
@@ -29,7 +31,8 @@ import org.apache.flink.types.RowKind;
  * <ol>
  *   <li>The job is a batch job, which has no retractions.
  *   <li>Flink has analyzed the query's updates, knowing that the call is not {@linkplain
- *       Determinism deterministic}.
+ *       Determinism deterministic}; and a sink of Vicinal has checked the conditions after the
+ *       call, unless the user has turned that off.
  *   <li>Only inserts reach the call, which this class infers from the input of a sink.
  * </ol>
  *
@@ -37,6 +40,13 @@ import org.apache.flink.types.RowKind;
  * operators that the sink cannot see.
  */
 public final class RetractionCheck {
+  static final ConfigOption<Boolean> CHECK_CONDITIONS =
+      ConfigOptions.key("vicinal.embed.check-conditions").booleanType().defaultValue(true);
+
+  private static final String WAIVER =
+      "If no filter or join of updating rows depends on the vector, SET '%s' = 'false'"
+          .formatted(CHECK_CONDITIONS.key());
+
   private RetractionCheck() {}
 
   /**
@@ -46,14 +56,11 @@ public final class RetractionCheck {
    * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION}, naming the remedies
    */
   public static void of(Transformation<?> input, ChangelogMode changes) {
-    boolean updates = !changes.containsOnly(RowKind.INSERT);
-    if (!updates) {
+    if (changes.containsOnly(RowKind.INSERT)) {
       allowEndpointsUpFrom(input);
     }
-    embeddersUpFrom(input).forEach(Embedders::checkLiteralEndpoint);
-    if (updates) {
-      input.getTransitivePredecessors().forEach(RetractionCheck::checkCondition);
-    }
+    embeddersUpFrom(input).forEach(Embedders::checkForSink);
+    input.getTransitivePredecessors().forEach(RetractionCheck::checkCondition);
   }
 
   /**
@@ -64,14 +71,13 @@ public final class RetractionCheck {
     for (Transformation<?> input : operator.getInputs()) {
       Optional<String> condition = Conditions.inexactOn(operator, input);
       if (condition.isPresent()
-          && embeddersUpFrom(input).anyMatch(call -> call.literalEndpoint().isPresent())) {
+          && embeddersUpFrom(input).anyMatch(Embedders::needsConditionsChecked)) {
         throw new VicinalException(
             ErrorCode.INVALID_CONFIGURATION,
-            ("Cannot filter or join by %s after embedding with an endpoint in this updating"
-                    + " query: if that depends on the vector, a row may pass where its delete does"
-                    + " not. Apply the condition before embedding, or write the vectors to a table"
-                    + " and query that")
-                .formatted(Printable.of(condition.get())));
+            ("Cannot filter or join by %s after embedding with an endpoint in this query:"
+                    + " a row may pass where its delete does not. Apply the condition before"
+                    + " embedding, or write the vectors to a table and query that. %s")
+                .formatted(Printable.of(condition.get()), WAIVER));
       }
     }
   }
@@ -121,7 +127,7 @@ public final class RetractionCheck {
     }
   }
 
-  static VicinalException refusal(String model) {
+  static VicinalException unanalyzed(String model) {
     return new VicinalException(
         ErrorCode.INVALID_CONFIGURATION,
         ("Cannot embed with the endpoint '%s' in a streaming query that Flink has not checked: it"
@@ -131,5 +137,14 @@ public final class RetractionCheck {
                 + " Flink then rejects the query, embed after its joins, ranks and aggregations,"
                 + " or let the sink embed, with 'sink.embedding-model'")
             .formatted(Printable.of(model)));
+  }
+
+  static VicinalException withoutSink(String model) {
+    return new VicinalException(
+        ErrorCode.INVALID_CONFIGURATION,
+        ("Cannot embed with the endpoint '%s' in a streaming query without a Vicinal sink: it may"
+                + " give one text different vectors, and only that sink checks that no row can"
+                + " pass a condition where its delete does not. %s")
+            .formatted(Printable.of(model), WAIVER));
   }
 }

@@ -181,7 +181,7 @@ final class EmbedFunctionsTest {
   @Tag("layer")
   void endsAnOutageWithTheErrorOfTheEndpoint(@TempDir Path folder) throws Exception {
     TableEnvironment sql = catalog(EnvironmentSettings.inStreamingMode());
-    checkingUpdates(sql);
+    selectingWithEndpoints(sql);
     sql.getConfig().set("table.exec.async-scalar.timeout", "4 s");
     try (MockEndpoint endpoint = MockEndpoint.start()) {
       for (int request = 0; request < 100; request++) {
@@ -288,7 +288,7 @@ final class EmbedFunctionsTest {
   @Test
   void waitsForAnEndpointAndKeepsItsKeyOutOfPlanAndLog(@TempDir Path folder) throws Exception {
     TableEnvironment sql = catalog(EnvironmentSettings.inStreamingMode());
-    checkingUpdates(sql);
+    selectingWithEndpoints(sql);
     try (MockEndpoint endpoint = MockEndpoint.start();
         Warnings warnings = Warnings.of("io.vicinal.flink")) {
       String query =
@@ -371,6 +371,11 @@ final class EmbedFunctionsTest {
 
   private static void checkingUpdates(TableEnvironment sql) {
     sql.getConfig().set("table.optimizer.non-deterministic-update.strategy", "TRY_RESOLVE");
+  }
+
+  private static void selectingWithEndpoints(TableEnvironment sql) {
+    checkingUpdates(sql);
+    sql.getConfig().set(RetractionCheck.CHECK_CONDITIONS, false);
   }
 
   private static void create(TableEnvironment sql, String table, String more) {

@@ -36,6 +36,8 @@ final class RetractionsTest {
 
   private static final String STRATEGY = "table.optimizer.non-deterministic-update.strategy";
   private static final String REMEDY = "SET '" + STRATEGY + "' = 'TRY_RESOLVE'";
+  private static final String CHECK_CONDITIONS = "vicinal.embed.check-conditions";
+  private static final String WAIVER = "SET '" + CHECK_CONDITIONS + "' = 'false'";
   private static final String FLINKS_REFUSAL = "can not satisfy the determinism requirement";
   private static final String INSERTS = "(VALUES (1, 'a'), (2, 'b')) AS inserts (id, body)";
   private static final String PLAIN_JOIN =
@@ -155,6 +157,47 @@ final class RetractionsTest {
     assertRefused(filter.formatted(embedded("embed", "keyed")), "filter or join by (ITEM(v, 1) <");
     assertRefused(filter.formatted(embedded("embed_async", "keyed")), "filter or join by");
     assertRefused(join.formatted(embedded("embed", "keyed"), near), "filter or join by");
+  }
+
+  @Test
+  void refusesAThresholdBeforeAnotherConnectorsSink() {
+    sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
+    String query = "SELECT id FROM (%s) e WHERE e.v[1] < " + (1 + 2.5 * Math.ulp(1f));
+
+    assertThatThrownBy(() -> select(sql, query.formatted(embedded("embed", "keyed"))))
+        .hasStackTraceContaining(WAIVER);
+    assertThat(endpoint.requests()).isEmpty();
+  }
+
+  @Test
+  void refusesAThresholdBeforeAWindowThatMakesInsertsOfUpdates() {
+    sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
+    sql.createTemporaryView(
+        "timed",
+        sql.fromChangelogStream(
+            sql.toChangelogStream(sql.from("keyed")),
+            Schema.newBuilder()
+                .column("id", "INT NOT NULL")
+                .column("body", "STRING")
+                .columnByExpression("t", "TO_TIMESTAMP_LTZ(id, 3)")
+                .watermark("t", "t")
+                .primaryKey("id")
+                .build()));
+    String query =
+        """
+        SELECT id, ARRAY[CAST(COUNT(*) AS FLOAT), 1, 1]
+        FROM (SELECT id, t, embed_async(body, '%s') AS v FROM timed) WHERE v[1] < 2
+        GROUP BY id, TUMBLE(t, INTERVAL '1' SECOND)""";
+
+    assertRefused(query.formatted(folder), "filter or join by");
+  }
+
+  @Test
+  void leavesTheConditionsToAUserWhoSaysSo() {
+    sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
+    sql.getConfig().set(CHECK_CONDITIONS, "false");
+
+    assertThat(select(sql, embedded("embed", INSERTS))).hasSize(2);
   }
 
   @Test
