@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMethod;
+import com.tngtech.archunit.core.domain.JavaMethodCall;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
@@ -25,6 +28,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PackagesTest {
   private static final Reactor REACTOR = Reactor.read();
   private static final String CLUSTER = "io.vicinal.cluster";
+
+  private static final String RATIS_INTERNALS = "io.vicinal.cluster.raft.ratis.RatisInternals";
+  private static final List<String> REFLECTION =
+      List.of(
+          "java.lang.reflect",
+          "java.lang.invoke.MethodHandles",
+          "sun.misc.Unsafe",
+          "org.apache.ratis.util.ReflectionUtils");
 
   /** Foreign packages, and the families of modules whose main classes may name them. */
   private static final Map<String, Set<String>> KEPT_TO =
@@ -133,6 +144,42 @@ class PackagesTest {
           .forEach(dependency -> packages.add(dependency.origin().getPackageName()));
     }
     assertThat(packages).hasSizeLessThanOrEqualTo(1);
+  }
+
+  @Test
+  void reflectsInOneClassOfTheCluster() {
+    Set<String> reflecting = new TreeSet<>();
+    for (MavenModule module : Classes.modules(REACTOR, Set.of("cluster"))) {
+      dependencies(module)
+          .filter(
+              dependency -> REFLECTION.stream().anyMatch(name -> isIn(dependency.target(), name)))
+          .forEach(dependency -> reflecting.add(dependency.origin().getName()));
+      for (JavaClass each : Classes.main(module)) {
+        if (each.getMethodCallsFromSelf().stream().anyMatch(PackagesTest::looksUpByName)) {
+          reflecting.add(each.getName());
+        }
+      }
+    }
+    assertThat(reflecting)
+        .as("classes that use reflection; give RatisInternals a typed method and a test instead")
+        .containsExactly(RATIS_INTERNALS);
+  }
+
+  /** Or any class could reach a private member of its choice through it. */
+  @Test
+  void passesNoNameToRatisInternals() {
+    MavenModule cluster = Classes.modules(REACTOR, Set.of("cluster")).get(0);
+    assertThat(Classes.main(cluster).get(RATIS_INTERNALS).getMethods())
+        .filteredOn(method -> !method.getModifiers().contains(JavaModifier.PRIVATE))
+        .isNotEmpty()
+        .flatMap(JavaMethod::getRawParameterTypes)
+        .extracting(JavaClass::getName)
+        .doesNotContain("java.lang.String", "java.lang.Class", "java.lang.Object");
+  }
+
+  private static boolean looksUpByName(JavaMethodCall call) {
+    return call.getTargetOwner().isEquivalentTo(Class.class)
+        && call.getName().matches("forName|get(Declared)?(Field|Method|Constructor)s?");
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.vicinal.cluster.membership.OtherNodeException;
 import io.vicinal.cluster.metadata.ApiKeys;
 import io.vicinal.cluster.raft.LogStatus;
 import io.vicinal.cluster.raft.LogStorage;
+import io.vicinal.cluster.raft.ratis.RatisVersion;
 import io.vicinal.cluster.search.CacheUse;
 import io.vicinal.core.catalog.UnopenedCollection;
 import io.vicinal.core.encryption.Encryption;
@@ -212,6 +213,8 @@ public final class Node implements AutoCloseable {
   }
 
   private void startParts() {
+    // The database checks it too, but ports and the audit log are opened before that.
+    RatisVersion.requireTested();
     requireNotStopping();
     Gate gate = openAccess();
     Optional<TlsIdentity> identity =
@@ -235,6 +238,7 @@ public final class Node implements AutoCloseable {
       readiness.needsMajority();
     }
     ShardedDatabase opened = recoverDatabase(encryption, link.membership());
+    configuration.engine().dropRetention().ifPresent(opened.admin()::retainDropped);
     database = opened;
     replaceLostReplicas(opened.admin());
     configuration.keys().key().ifPresent(place -> watch(place, encryption));

@@ -1,7 +1,5 @@
 package io.vicinal.cluster.raft.ratis;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.RaftGroupMemberId;
@@ -26,12 +24,9 @@ import org.slf4j.LoggerFactory;
  */
 final class CacheEviction extends AwaitToRun {
   private static final Logger logger = LoggerFactory.getLogger(CacheEviction.class);
-  private static final String FIELD = "cacheEviction";
-  private static final String SUFFIX = "-cacheEviction-AwaitToRun";
 
   private final RaftLogBase log;
   private final LongSupplier applied;
-  private final Runnable evictSurplus;
   private final AtomicBoolean isSignalled = new AtomicBoolean();
   private volatile long forgotten = RaftLog.INVALID_LOG_INDEX;
 
@@ -40,7 +35,6 @@ final class CacheEviction extends AwaitToRun {
     super(log.getName(), () -> {});
     this.log = log;
     this.applied = applied;
-    this.evictSurplus = RatisFields.method(log, "checkAndEvictCache");
   }
 
   /**
@@ -50,9 +44,7 @@ final class CacheEviction extends AwaitToRun {
    */
   static CacheEviction install(RaftLog log, LongSupplier applied) {
     CacheEviction eviction = new CacheEviction((RaftLogBase) log, applied);
-    AwaitToRun thread = RatisFields.read(log, FIELD, AwaitToRun.class);
-    RatisFields.write(log, FIELD, eviction);
-    thread.close();
+    RatisInternals.replaceEviction(log, eviction).close();
     return eviction;
   }
 
@@ -64,7 +56,7 @@ final class CacheEviction extends AwaitToRun {
       later(
           () -> {
             isSignalled.set(false);
-            evictSurplus.run();
+            RatisInternals.evictSurplus(log);
           });
     }
   }
@@ -82,21 +74,8 @@ final class CacheEviction extends AwaitToRun {
   private void forgetUpTo(long last) {
     // No entry is appended between the look at a file's end and its eviction.
     try (AutoCloseableLock locked = log.writeLock()) {
-      for (Object file : files()) {
-        if (RatisFields.read(file, "endIndex", Long.class) <= last) {
-          RatisFields.method(file, "evictCache").run();
-        }
-      }
+      RatisInternals.evictUpTo(log, last);
     }
-  }
-
-  private List<Object> files() {
-    Object cache = RatisFields.read(log, "cache", Object.class);
-    Object closed = RatisFields.read(cache, "closedSegments", Object.class);
-    List<?> closedFiles = RatisFields.read(closed, "segments", List.class);
-    List<Object> files = new ArrayList<>(closedFiles);
-    RatisFields.find(cache, "openSegment").ifPresent(files::add);
-    return files;
   }
 
   /** The callers are threads of Ratis, which have to go on when no thread can be started. */
@@ -114,7 +93,7 @@ final class CacheEviction extends AwaitToRun {
    * its end. Ratis shows it to nobody, so that it is found by its name.
    */
   static void end(RaftGroupMemberId member) {
-    LogThreads.named(member + SUFFIX).forEach(CacheEviction::end);
+    LogThreads.named(RatisInternals.evictionThreadName(member)).forEach(CacheEviction::end);
   }
 
   private static void end(Thread thread) {

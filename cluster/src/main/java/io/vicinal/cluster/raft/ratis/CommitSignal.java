@@ -2,7 +2,6 @@ package io.vicinal.cluster.raft.ratis;
 
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.AwaitForSignal;
 
@@ -25,11 +24,8 @@ final class CommitSignal extends AwaitForSignal {
 
   /** Replaces the signal of a member that has started. */
   static void install(RaftServer.Division member) {
-    Object state = RatisFields.read(member, "state", Object.class);
-    Supplier<?> started = RatisFields.read(state, "stateMachineUpdater", Supplier.class);
-    Object updater = started.get();
-    AwaitForSignal former = RatisFields.read(updater, "awaitForSignal", AwaitForSignal.class);
-    RatisFields.write(updater, "awaitForSignal", new CommitSignal(member.getMemberId()));
+    AwaitForSignal former =
+        RatisInternals.replaceCommitSignal(member, new CommitSignal(member.getMemberId()));
     former.signal();
   }
 

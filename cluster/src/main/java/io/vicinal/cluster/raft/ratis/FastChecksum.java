@@ -2,6 +2,7 @@ package io.vicinal.cluster.raft.ratis;
 
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import org.apache.ratis.util.PureJavaCrc32C;
 
 /**
@@ -12,8 +13,8 @@ final class FastChecksum extends PureJavaCrc32C {
   private final CRC32C crc = new CRC32C();
 
   /** Has a file that Ratis writes use one; for the writer's thread. */
-  static void install(Object file) {
-    RatisFields.write(file, "checksum", new FastChecksum());
+  static void install(SegmentedRaftLogOutputStream file) {
+    RatisInternals.replaceChecksum(file, new FastChecksum());
   }
 
   @Override

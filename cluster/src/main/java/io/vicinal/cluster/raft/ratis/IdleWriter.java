@@ -6,7 +6,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.util.DataBlockingQueue;
 
 /**
  * Wakes the thread that writes a log when that is closed. Ratis lets it wait out a poll of its
@@ -22,21 +21,16 @@ final class IdleWriter {
   /** After so many looks the thread has woken by itself. */
   private static final int LOOKS = 200;
 
-  private final String name;
-  private final ExecutorService executor;
-  private final DataBlockingQueue<?> queue;
+  private final RatisInternals.WriterThread writer;
 
   /** The writer of a log that is open. */
   IdleWriter(RaftLog log) {
-    Object worker = RatisFields.read(log, "fileLogWorker", Object.class);
-    this.name = worker.toString();
-    this.executor = RatisFields.read(worker, "workerThreadExecutor", ExecutorService.class);
-    this.queue = RatisFields.read(worker, "queue", DataBlockingQueue.class);
+    this.writer = RatisInternals.writerThread(log);
   }
 
   /** To be called when the log is about to be closed; returns at once. */
   void wakeWhenClosed() {
-    List<Thread> threads = LogThreads.named(name);
+    List<Thread> threads = LogThreads.named(writer.name());
     // With two databases in one process a name may not tell which it is.
     if (threads.size() == 1) {
       look(threads.get(0), LOOKS);
@@ -44,8 +38,9 @@ final class IdleWriter {
   }
 
   private void look(Thread thread, int left) {
+    ExecutorService executor = writer.executor();
     if (executor.isShutdown()
-        && queue.getNumElements() == 0
+        && writer.queue().getNumElements() == 0
         && thread.getState() == Thread.State.TIMED_WAITING) {
       executor.shutdownNow();
     } else if (left > 0 && !executor.isTerminated()) {

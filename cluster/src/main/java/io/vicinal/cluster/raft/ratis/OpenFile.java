@@ -2,7 +2,6 @@ package io.vicinal.cluster.raft.ratis;
 
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogBase;
-import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.util.AutoCloseableLock;
 
 /** The file to which a log appends. Ratis trims only closed files, and has no call to close one. */
@@ -14,20 +13,9 @@ final class OpenFile {
   static void close(RaftLog log) {
     RaftLogBase base = (RaftLogBase) log;
     try (AutoCloseableLock locked = base.writeLock()) {
-      Object cache = RatisFields.read(log, "cache", Object.class);
-      Object writer = RatisFields.read(log, "fileLogWorker", Object.class);
-      RatisFields.find(cache, "openSegment")
-          .filter(file -> base.isOpened() && hasEntries(file))
-          .ifPresent(
-              file -> {
-                RatisFields.call(writer, "closeLogSegment", LogSegment.class, file);
-                RatisFields.call(cache, "rollOpenSegment", boolean.class, false);
-              });
+      if (base.isOpened()) {
+        RatisInternals.closeOpenFile(log);
+      }
     }
-  }
-
-  private static boolean hasEntries(Object file) {
-    return RatisFields.read(file, "endIndex", Long.class)
-        >= RatisFields.read(file, "startIndex", Long.class);
   }
 }

@@ -14,7 +14,6 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
-import org.apache.ratis.util.DataQueue;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,7 +52,6 @@ final class PromptAppender extends GrpcLogAppender {
   private volatile long questioned;
   private volatile boolean refused;
   private long sent;
-  private final DataQueue<?> entriesRead = RatisFields.read(this, "buffer", DataQueue.class);
   private int failedReads;
 
   private PromptAppender(
@@ -164,7 +162,7 @@ final class PromptAppender extends GrpcLogAppender {
       throw failure;
     }
     logger.debug("{} reads its entries again", this, failure);
-    entriesRead.clear();
+    RatisInternals.dropEntriesRead(this);
     LockSupport.parkNanos(READ_PAUSE_NANOS);
   }
 

@@ -284,6 +284,11 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
     return Optional.of(RatisLogInspection.of(directory, group, pace).summary());
   }
 
+  /** For tests of what is patched in it. */
+  RaftServer server() {
+    return server;
+  }
+
   /** See {@link Leadership#openQuestions}. */
   int openQuestions() {
     return leadership.openQuestions();

@@ -46,7 +46,7 @@ final class VoteFile implements RaftStorageMetadataFile {
     // Ratis changes term and vote under this monitor.
     synchronized (member) {
       VoteFile votes = new VoteFile(directory, storage.getMetadataFile().getMetadata(), failed);
-      RatisFields.write(member.getRaftLog(), "storage", new Storage(storage, votes));
+      RatisInternals.replaceStorage(member.getRaftLog(), new Storage(storage, votes));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.vicinal.cluster.raft.ratis;
 
 import java.nio.ByteBuffer;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.io.netty.util.internal.PlatformDependent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,16 +22,15 @@ final class WriteBuffer {
   /** More than the length before an entry and the checksum behind it. */
   private static final int FRAME_BYTES = 16;
 
-  private static final String BUFFER = "writeBuffer";
   private static final Logger logger = LoggerFactory.getLogger(WriteBuffer.class);
 
-  private final Object writer;
+  private final RaftLog log;
   private ByteBuffer buffer;
   private boolean lacksMemory;
 
-  WriteBuffer(Object writer) {
-    this.writer = writer;
-    this.buffer = RatisFields.read(writer, BUFFER, ByteBuffer.class);
+  WriteBuffer(RaftLog log) {
+    this.log = log;
+    this.buffer = RatisInternals.writeBuffer(log);
   }
 
   /** Makes room for an entry; false while there is no memory for it. */
@@ -53,6 +53,7 @@ final class WriteBuffer {
     } catch (OutOfMemoryError e) {
       // It would end the writer's thread, and nobody would be told.
       if (!lacksMemory) {
+        String writer = RatisInternals.writerThread(log).name();
         logger.warn("{} waits for direct memory (-XX:MaxDirectMemorySize)", writer, e);
       }
       lacksMemory = true;
@@ -60,11 +61,7 @@ final class WriteBuffer {
     }
     lacksMemory = false;
     resized.put(buffer.duplicate().flip());
-    // The writer hands its buffer to each file that it opens, and the open one has it already.
-    RatisFields.write(writer, BUFFER, resized);
-    RatisFields.find(writer, "out")
-        .map(file -> RatisFields.read(file, "out", Object.class))
-        .ifPresent(channel -> RatisFields.write(channel, BUFFER, resized));
+    RatisInternals.replaceWriteBuffer(log, resized);
     PlatformDependent.freeDirectBuffer(buffer);
     buffer = resized;
     return true;

@@ -5,10 +5,9 @@ import java.util.AbstractQueue;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.Lock;
 import java.util.function.ToLongFunction;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,20 +21,19 @@ final class WriterTasks extends AbstractQueue<Object> {
   /** Without a task for so long, a log is idle. Less than the writer waits for one. */
   private static final long IDLE_NANOS = Duration.ofMillis(900).toNanos();
 
-  private final Object writer;
+  private final RaftLog log;
   private final Queue<Object> tasks;
   private final ToLongFunction<Object> entryBytes;
   private final WriteBuffer buffer;
   private final Runnable whileIdle;
-  private Optional<Object> file = Optional.empty();
+  private Optional<SegmentedRaftLogOutputStream> file = Optional.empty();
   private long lastTask = System.nanoTime() - IDLE_NANOS;
 
-  @SuppressWarnings("unchecked") // Both are of Ratis' tasks, whose class is not public.
-  private WriterTasks(Object writer, Object queue, Runnable whileIdle) {
-    this.writer = writer;
-    this.tasks = RatisFields.read(queue, "q", Queue.class);
-    this.entryBytes = RatisFields.read(queue, "getNumBytes", ToLongFunction.class);
-    this.buffer = new WriteBuffer(writer);
+  private WriterTasks(RaftLog log, Queue<Object> tasks, Runnable whileIdle) {
+    this.log = log;
+    this.tasks = tasks;
+    this.entryBytes = RatisInternals.entryBytes(log);
+    this.buffer = new WriteBuffer(log);
     this.whileIdle = whileIdle;
   }
 
@@ -45,17 +43,8 @@ final class WriterTasks extends AbstractQueue<Object> {
    * @param whileIdle is run about once a second while nothing is written, and must not block
    */
   static void install(RaftLog log, Runnable whileIdle) {
-    Object writer = RatisFields.read(log, "fileLogWorker", Object.class);
-    Object queue = RatisFields.read(writer, "queue", Object.class);
-    Lock lock = RatisFields.read(queue, "lock", Lock.class);
-    lock.lock();
-    try {
-      RatisFields.write(queue, "q", new WriterTasks(writer, queue, whileIdle));
-      // So that it gives up Ratis' own buffer before the next log is opened.
-      RatisFields.read(queue, "notEmpty", Condition.class).signal();
-    } finally {
-      lock.unlock();
-    }
+    // The writer polls at once, and so gives up Ratis' own buffer before the next log is opened.
+    RatisInternals.wrapWriterTasks(log, tasks -> new WriterTasks(log, tasks, whileIdle));
   }
 
   /** A task for which there is no memory stays first, and the writer asks again. */
@@ -75,7 +64,7 @@ final class WriterTasks extends AbstractQueue<Object> {
   }
 
   private void followFile() {
-    Optional<Object> open = RatisFields.find(writer, "out");
+    Optional<SegmentedRaftLogOutputStream> open = RatisInternals.output(log);
     if (!open.equals(file)) {
       open.ifPresent(FastChecksum::install);
       file = open;

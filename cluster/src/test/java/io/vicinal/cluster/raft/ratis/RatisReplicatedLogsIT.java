@@ -17,13 +17,11 @@ import io.vicinal.cluster.raft.ReplicatedLog;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.log.LogPosition;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -33,7 +31,6 @@ import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftServer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -203,29 +200,6 @@ class RatisReplicatedLogsIT {
     try (RatisReplicatedLogs logs = start(path)) {
       open(logs, machine);
       assertThat(machine.texts()).isEqualTo(Stream.concat(texts.stream(), texts.stream()).toList());
-    }
-  }
-
-  @Test
-  void keepsNoLargeEntryInMemoryWhileItIsIdle(@TempDir Path path) {
-    int large = RatisOptions.DEFAULT.maxEntryBytes();
-    try (RatisReplicatedLogs logs = RatisReplicatedLogs.start(path, "node", RatisOptions.DEFAULT)) {
-      RecordingMachine machine = RecordingMachine.create();
-      ReplicatedLog log = open(logs, machine);
-      submit(log, "x".repeat(large));
-      Object ratis = RatisFields.read(log, "division", RaftServer.Division.class).getRaftLog();
-      Object writer = RatisFields.read(ratis, "fileLogWorker", Object.class);
-      Object cache = RatisFields.read(ratis, "cache", Object.class);
-      Object file = RatisFields.read(cache, "openSegment", Object.class);
-      await()
-          .untilAsserted(
-              () -> {
-                assertThat(RatisFields.read(writer, "writeBuffer", ByteBuffer.class).capacity())
-                    .isEqualTo(WriteBuffer.IDLE_BYTES);
-                assertThat(RatisFields.read(file, "entryCache", Map.class).size()).isZero();
-              });
-      submit(log, "after");
-      assertThat(machine.texts()).hasSize(2);
     }
   }
 

@@ -9,16 +9,21 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.cluster.raft.LogMember;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.testkit.TestPorts;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.stub.AbstractStub;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,7 +55,7 @@ class RecipientCheckIT {
 
   @Test
   void noNodeVotesForAnother() {
-    RaftServerRpc rpc = RatisFields.read(logs, "server", RaftServer.class).getServerRpc();
+    RaftServerRpc rpc = logs.server().getServerRpc();
     RaftPeer peer = RatisReplicatedLogs.peer(b);
     rpc.addRaftPeers(List.of(peer));
     RequestVoteRequestProto request =
@@ -65,6 +70,31 @@ class RecipientCheckIT {
         .untilAsserted(
             () ->
                 assertThatThrownBy(() -> rpc.requestVote(request)).hasMessageContaining(REJECTION));
+  }
+
+  /** Votes, questions of readers and entries, and heartbeats each have a stub of their own. */
+  @Test
+  void everyCallOfRatisNamesItsRecipient() throws IOException {
+    Object client =
+        ((GrpcServicesImpl) logs.server().getServerRpc())
+            .getProxies()
+            .computeIfAbsent(RatisReplicatedLogs.peer(b))
+            .get();
+    List<ManagedChannel> channels =
+        Stream.of("blockingStub", "asyncStub", "hbAsyncStub")
+            .map(name -> PrivateField.read(client, name, AbstractStub.class))
+            .map(stub -> (ManagedChannel) stub.getChannel())
+            .toList();
+
+    for (ManagedChannel channel : channels) {
+      assertThatThrownBy(
+              () ->
+                  RaftServerProtocolServiceGrpc.newBlockingStub(channel)
+                      .requestVote(RequestVoteRequestProto.getDefaultInstance()))
+          .hasMessageContaining(REJECTION);
+    }
+    logs.close();
+    assertThat(channels).allMatch(ManagedChannel::isShutdown);
   }
 
   private ByteBuffer ask(String node) {
