@@ -38,6 +38,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -262,6 +263,36 @@ class NodeProcessIT {
     assertThat(refusal("/no/java"))
         .isEqualTo(
             "vicinal: '/no/java' (from VICINAL_JAVA) cannot be run; expected Java 17 or newer\n");
+  }
+
+  @Test
+  @Tag("slow") // Starts a process; RatisVersionTest has the cases.
+  void refusesAnUntestedRatis() throws Exception {
+    Path other = folder.resolve("other");
+    Path described = other.resolve("META-INF/maven/org.apache.ratis/ratis-grpc");
+    Files.writeString(Files.createDirectories(described).resolve("pom.properties"), "version=9.9");
+    Path data = folder.resolve("data");
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            NodeProcess.LAUNCHER.toString(),
+            "server",
+            "--port=0",
+            "--flight-port=0",
+            "--data=" + data);
+    builder
+        .environment()
+        .put("VICINAL_JAVA_OPTS", NodeProcess.JAVA_OPTIONS + " -Xbootclasspath/a:" + other);
+    Path output = folder.resolve("output");
+    Process node = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
+    try {
+      assertThat(node.waitFor(2, TimeUnit.MINUTES)).isTrue();
+    } finally {
+      node.destroyForcibly();
+    }
+
+    assertThat(node.exitValue()).isNotZero();
+    assertThat(output).content().contains("untested Apache Ratis: ratis-grpc has version 9.9");
+    assertThat(data).doesNotExist();
   }
 
   private String refusal(String java) throws IOException, InterruptedException {

@@ -52,7 +52,7 @@ class RatisInternalsTest {
   private static final String FILLER = "x".repeat(20_000);
 
   /** Threads are found by the name of their log, and those of other tests may not have ended. */
-  private static final AtomicLong GROUPS = new AtomicLong();
+  private static final AtomicLong GROUPS = new AtomicLong(0x7000);
 
   private final LogGroup group = LogGroup.ofOne(new UUID(7, GROUPS.incrementAndGet()), "texts");
   private final RecordingMachine machine = RecordingMachine.create();
