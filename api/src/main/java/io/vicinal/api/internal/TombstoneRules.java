@@ -3,14 +3,12 @@ package io.vicinal.api.internal;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
-import io.vicinal.api.Printable;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.Timestamps;
 import io.vicinal.api.VicinalException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -21,22 +19,14 @@ public final class TombstoneRules {
   /** The property of a table that holds {@link CollectionSchema#tombstoneRetention}. */
   public static final String PROPERTY = "tombstone-retention";
 
-  private static final Duration LONGEST = Duration.ofDays(3650);
+  private static final DurationProperty RETENTION =
+      new DurationProperty(PROPERTY, Duration.ofSeconds(1));
 
   private TombstoneRules() {}
 
   /** Empty also for a value that {@link #checkProperty} refuses: earlier releases kept any. */
   public static Optional<Duration> retention(CollectionSchema schema) {
-    String text = schema.layout().properties().get(PROPERTY);
-    if (text == null || schema.versionField().isEmpty()) {
-      return Optional.empty();
-    }
-    try {
-      return Optional.of(Duration.parse(text))
-          .filter(time -> time.toSeconds() >= 1 && time.compareTo(LONGEST) <= 0);
-    } catch (DateTimeParseException e) {
-      return Optional.empty();
-    }
+    return schema.versionField().isEmpty() ? Optional.empty() : RETENTION.value(schema);
   }
 
   /**
@@ -45,20 +35,10 @@ public final class TombstoneRules {
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT}
    */
   public static void checkProperty(CollectionSchema schema) {
-    String text = schema.layout().properties().get(PROPERTY);
-    if (text != null && retention(schema).isEmpty()) {
-      throw new VicinalException(
-          ErrorCode.INVALID_ARGUMENT,
-          "Cannot set '%s' to '%s'; expected %s"
-              .formatted(
-                  PROPERTY,
-                  Printable.of(text),
-                  schema.versionField().isEmpty()
-                      ? "a collection with a version field"
-                      : "an ISO 8601 duration from PT1S to P"
-                          + LONGEST.toDays()
-                          + "D, such as P7D"));
+    if (schema.versionField().isEmpty()) {
+      RETENTION.refuseIfSet(schema, "a collection with a version field");
     }
+    RETENTION.check(schema, "P7D");
   }
 
   /**
