@@ -86,7 +86,7 @@ public record EmbeddingModel(String name, int dimension) {
     return isSame(name, other);
   }
 
-  /** The part of the name that tells models apart. */
+  /** The part of the name that tells models apart: from its {@code @} on, if it has one. */
   public String identity() {
     return identity(name);
   }

@@ -155,6 +155,32 @@ class DocumentBatchTest {
   }
 
   @Test
+  void makesDigestsThatADoubleHolds() {
+    write(chunks, upsert(1, 1, "t", text("a", "b", "c")));
+
+    assertThat(DatabaseUnderTest.records(chunks).values())
+        .extracting(chunk -> (Long) chunk.attributes().get(Chunking.DIGEST))
+        .isNotEmpty()
+        .allSatisfy(digest -> assertThat(digest).isBetween(1L, (1L << 53) - 1));
+  }
+
+  @Test
+  void overwritesNoValueThatAChunkBringsForItsDigest() {
+    VectorRecord own =
+        new VectorRecord(
+            RecordId.of("[1,0]"),
+            Map.of(),
+            Map.of(),
+            Map.of("Body", "cats purr", "version", 1L, Chunking.DIGEST, 77L));
+
+    assertThatThrownBy(
+            () ->
+                new DocumentBatch(chunks, new Words(model))
+                    .addChunks(Mutation.Replace.by(List.of(own))))
+        .hasMessageContainingAll("77", "'chunk_digest'", "rename");
+  }
+
+  @Test
   void reusesOnlyTheVectorsOfTheSameModel() {
     for (String name : List.of("first@1", "renamed@1", "first@2")) {
       model = name;

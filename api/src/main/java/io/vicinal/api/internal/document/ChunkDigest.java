@@ -21,12 +21,13 @@ import java.util.zip.CRC32C;
  * in the column {@value #COLUMN}, so a copy of the row keeps it, and an edit no longer fits it.
  *
  * <pre>
- *  63                 32 31                                            0
+ *  52                 26 25                                            0
  * | CRC32C of the text  | CRC32C of the model's identity and the vector |
  * </pre>
  *
- * <p>Texts are UTF-8, and components big-endian float32 as the field stores them. A chunk without a
- * vector has 0.
+ * <p>Each part has the low bits of its checksum, so that a client which reads numbers as doubles
+ * keeps a digest whole. Texts are UTF-8, and components big-endian float32 as the field stores
+ * them. A chunk without a vector has 0.
  *
  * @param field that has the vectors of chunks
  * @param model the {@linkplain EmbeddingModel#name name} of their model
@@ -34,6 +35,9 @@ import java.util.zip.CRC32C;
 public record ChunkDigest(VectorField field, String model) {
   /** The name of the int64 column. */
   public static final String COLUMN = "chunk_digest";
+
+  private static final int TEXT_BITS = 27;
+  private static final int VECTOR_BITS = 26;
 
   /** Whether a collection has a {@link Chunking}, and the column. */
   public static boolean isIn(CollectionSchema schema) {
@@ -50,15 +54,18 @@ public record ChunkDigest(VectorField field, String model) {
   /** What a database creates: chunks get the column, unless its name is taken. */
   public static CollectionSpec addedTo(CollectionSpec declared) {
     CollectionSchema schema = declared.schema();
-    boolean isTaken = schema.layout().order().stream().anyMatch(COLUMN::equalsIgnoreCase);
-    return ChunkingProperties.isInUse(schema) && !isTaken
+    return ChunkingProperties.isInUse(schema) && !isNameTaken(schema)
         ? declared.withSchema(Chunking.withDigests(schema))
         : declared;
   }
 
+  static boolean isNameTaken(CollectionSchema schema) {
+    return schema.layout().order().stream().anyMatch(COLUMN::equalsIgnoreCase);
+  }
+
   /** That of a text and its vector. */
   public long of(String text, float[] vector) {
-    return (long) crc(text) << Integer.SIZE | Integer.toUnsignedLong(crc(vector));
+    return low(crc(text), TEXT_BITS) << VECTOR_BITS | low(crc(vector), VECTOR_BITS);
   }
 
   /**
@@ -67,22 +74,27 @@ public record ChunkDigest(VectorField field, String model) {
    * @throws VicinalException {@link ErrorCode#INVALID_RECORD}
    */
   public void check(RecordId chunk, String text, float[] vector, long digest) {
-    if ((int) (digest >>> Integer.SIZE) != crc(text) && (int) digest == crc(vector)) {
+    long difference = digest ^ of(text, vector);
+    if (difference != 0 && low(difference, VECTOR_BITS) == 0) {
       throw new VicinalException(
           ErrorCode.INVALID_RECORD,
           ("Cannot change the text of chunk %s alone: '%s' is that of the former text; write the"
-                  + " whole document, or change both")
-              .formatted(chunk, field.name()));
+                  + " whole document, or change both. If the vector is right, set '%s' to null")
+              .formatted(chunk, field.name(), COLUMN));
     }
   }
 
-  private static int crc(String text) {
-    CRC32C crc = new CRC32C();
-    crc.update(text.getBytes(UTF_8));
-    return (int) crc.getValue();
+  private static long low(long value, int bits) {
+    return value & ((1L << bits) - 1);
   }
 
-  private int crc(float[] vector) {
+  private static long crc(String text) {
+    CRC32C crc = new CRC32C();
+    crc.update(text.getBytes(UTF_8));
+    return crc.getValue();
+  }
+
+  private long crc(float[] vector) {
     ByteBuffer components = ByteBuffer.allocate(Float.BYTES * vector.length);
     for (float component : vector) {
       // The sum turns -0 into 0, as some formats do.
@@ -91,7 +103,7 @@ public record ChunkDigest(VectorField field, String model) {
     CRC32C crc = new CRC32C();
     crc.update(new EmbeddingModel(model, field.dimension()).identity().getBytes(UTF_8));
     crc.update(components.array());
-    return (int) crc.getValue();
+    return crc.getValue();
   }
 
   private float stored(float component) {

@@ -98,6 +98,7 @@ final class ChunkRecords {
   /** Refuses chunks that were cut elsewhere, unless they will fit once they have their vectors. */
   Draft checkedDraft(Mutation.Replace draft) {
     draft.chunks().forEach(this::refuseOwnVector);
+    draft.chunks().forEach(this::refuseOwnDigest);
     float[] ones = new float[schema.vectorField(chunking.vector()).dimension()];
     Arrays.fill(ones, 1);
     DenseVector standIn = DenseVector.of(ones);
@@ -266,6 +267,20 @@ final class ChunkRecords {
           document.id(),
           "it has a vector for '%s', which each chunk gets from its text; leave it out"
               .formatted(chunking.vector()));
+    }
+  }
+
+  /** The column may be the user's own, which a digest must not overwrite. */
+  private void refuseOwnDigest(VectorRecord chunk) {
+    if (digests.isPresent()
+        && chunk.attributes().get(ChunkDigest.COLUMN) instanceof Long given
+        && given != 0) {
+      throw refusal(
+          ErrorCode.INVALID_RECORD,
+          key.document(chunk.id()),
+          ("a chunk has the value %d for '%s', which is computed from its text and vector; leave it"
+                  + " out, or rename the column if it is yours")
+              .formatted(given, ChunkDigest.COLUMN));
     }
   }
 

@@ -19,7 +19,7 @@ public final class MissingDigests {
   /** Logs the warning, unless the collection has digests or was reported. */
   static void log(String collection, CollectionSchema schema) {
     if (!ChunkDigest.hasColumn(schema) && REPORTED.add(collection)) {
-      LOG.log(Level.WARNING, warning(collection));
+      LOG.log(Level.WARNING, warning(collection, schema));
     }
   }
 
@@ -27,12 +27,17 @@ public final class MissingDigests {
   public static void report(String collection, CollectionSchema schema, Consumer<String> user) {
     if (!ChunkDigest.hasColumn(schema)) {
       REPORTED.add(collection);
-      user.accept(warning(collection));
+      user.accept(warning(collection, schema));
     }
   }
 
-  private static String warning(String collection) {
-    return "unchanged chunks are embedded again, as '%s' has no int64 column '%s'; add it"
-        .formatted(collection, ChunkDigest.COLUMN);
+  private static String warning(String collection, CollectionSchema schema) {
+    return "unchanged chunks are embedded again, as '%s' has no int64 column '%s'; %s"
+        .formatted(
+            collection,
+            ChunkDigest.COLUMN,
+            ChunkDigest.isNameTaken(schema)
+                ? "rename the column of that name, and add it"
+                : "add it");
   }
 }
