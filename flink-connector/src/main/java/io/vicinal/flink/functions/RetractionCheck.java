@@ -44,7 +44,8 @@ public final class RetractionCheck {
       ConfigOptions.key("vicinal.embed.check-conditions").booleanType().defaultValue(true);
 
   private static final String WAIVER =
-      "If no filter or join of updating rows depends on the vector, SET '%s' = 'false'"
+      ("If no filter, join or table function of updating rows depends on the vector,"
+              + " SET '%s' = 'false'")
           .formatted(CHECK_CONDITIONS.key());
 
   private RetractionCheck() {}
@@ -68,17 +69,17 @@ public final class RetractionCheck {
    * that only if the condition itself has the call.
    */
   private static void checkCondition(Transformation<?> operator) {
-    for (Transformation<?> input : operator.getInputs()) {
-      Optional<String> condition = Conditions.inexactOn(operator, input);
-      if (condition.isPresent()
-          && embeddersUpFrom(input).anyMatch(Embedders::needsConditionsChecked)) {
-        throw new VicinalException(
-            ErrorCode.INVALID_CONFIGURATION,
-            ("Cannot filter or join by %s after embedding with an endpoint in this query:"
-                    + " a row may pass where its delete does not. Apply the condition before"
-                    + " embedding, or write the vectors to a table and query that. %s")
-                .formatted(Printable.of(condition.get()), WAIVER));
-      }
+    Optional<String> condition = Conditions.of(operator);
+    if (condition.isPresent()
+        && operator.getInputs().stream()
+            .flatMap(RetractionCheck::embeddersUpFrom)
+            .anyMatch(Embedders::needsConditionsChecked)) {
+      throw new VicinalException(
+          ErrorCode.INVALID_CONFIGURATION,
+          ("Cannot filter or join by %s after embedding with an endpoint in this query:"
+                  + " a row may pass where its delete does not. Embed last, or write the vectors"
+                  + " to a table and query that. %s")
+              .formatted(Printable.of(condition.get()), WAIVER));
     }
   }
 

@@ -157,6 +157,13 @@ final class RetractionsTest {
     assertRefused(filter.formatted(embedded("embed", "keyed")), "filter or join by (ITEM(v, 1) <");
     assertRefused(filter.formatted(embedded("embed_async", "keyed")), "filter or join by");
     assertRefused(join.formatted(embedded("embed", "keyed"), near), "filter or join by");
+    String flagged =
+        "SELECT *, IF(%s, 1, 0) AS near FROM (%s) e".formatted(near, embedded("embed", "keyed"));
+    assertRefused(join.formatted(flagged, "e.near = 1"), "filter or join by");
+    String exploded = "SELECT id, ARRAY[x, x, x] FROM (%s), UNNEST(v) AS components (x)";
+    assertRefused(exploded.formatted(embedded("embed", "keyed")), "UNNEST");
+    sql.getConfig().set("table.optimizer.multi-join.enabled", "true");
+    assertRefused(join.formatted(embedded("embed", "keyed"), near), "filter or join by");
   }
 
   @Test
@@ -221,6 +228,7 @@ final class RetractionsTest {
   @Tag("slow") // One more job that deletes by key.
   void deletesByKeyAfterAJoinOfKeys() throws Exception {
     sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
+    sql.getConfig().set(CHECK_CONDITIONS, "false");
     String query = "SELECT e.id, v FROM (%s) e JOIN keyed ON e.id = keyed.id AND e.body <> ''";
 
     assertThat(write(query.formatted(embedded("embed", "keyed")))).containsOnly("2");
