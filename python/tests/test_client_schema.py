@@ -164,3 +164,23 @@ def test_a_collection_is_renamed_with_its_snapshots(db, books, name):
     asyncio.run(there_and_back(aio.AsyncDatabase(db)))
     assert_holds(books, BOOKS.drop_columns("note"))
     assert_holds(books.at("before"), BOOKS)
+
+
+@pytest.mark.slow  # Starts a node of its own.
+def test_a_dropped_collection_comes_back_unless_it_was_purged(tmp_path):
+    with vicinal.local(tmp_path, settings={"data.drop-retention": "1h"}) as db:
+        for rows in (BOOKS, BOOKS.slice(0, 1), BOOKS.slice(1)):
+            db.create_collection("books", rows)
+            db.drop_collection("books")
+        first, second, _ = db.list_dropped()
+        assert (first.name, first.replaced) == ("books", False)
+        assert (first.expires_at - first.dropped_at).total_seconds() == 3600
+
+        assert_holds(db.undrop_collection("books"), BOOKS.slice(1))
+        with pytest.raises(vicinal.AlreadyExistsError, match="another name"):
+            db.undrop_collection("books")
+        assert_holds(db.undrop_collection("books", id=first.id, new_name="all"), BOOKS)
+        db.delete_dropped("books", second.id)
+        db.drop_collection("books", purge=True)
+
+        assert (db.list_dropped(), db.list_collections()) == ([], ["all"])

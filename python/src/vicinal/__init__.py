@@ -6,7 +6,7 @@ films.search([0.1, 0.9], k=3, filter="year > 1950").to_pandas()
 """
 
 from vicinal._collection import Collection, Commit, Facet, Snapshot
-from vicinal._database import Database, connect
+from vicinal._database import Database, DroppedCollection, connect
 from vicinal._inference import Vector
 from vicinal._local import LocalDatabase, local
 from vicinal._result import Result
@@ -37,6 +37,7 @@ __all__ = [
     "Commit",
     "ConflictError",
     "Database",
+    "DroppedCollection",
     "DuplicateKeyWarning",
     "Facet",
     "InvalidInputError",

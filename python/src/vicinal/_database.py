@@ -2,6 +2,8 @@
 
 import os
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import datetime
 from itertools import chain
 from typing import Any, Literal
 
@@ -11,7 +13,7 @@ import pyarrow as pa
 from vicinal import _changes, _frames, _json
 from vicinal._address import DEFAULT_URI, Address
 from vicinal._collection import Collection
-from vicinal._compat import Self
+from vicinal._compat import Self, iso_text
 from vicinal._connection import Connection, Effect, Settings, cleaning_up, empty_batch
 from vicinal._definition import Definition, Embed
 from vicinal._frames import Data, FrameReader
@@ -52,6 +54,27 @@ def connect(
     )
     connection.check()
     return Database(connection)
+
+
+@dataclass(frozen=True)
+class DroppedCollection:
+    """A dropped or replaced collection, which `Database.undrop_collection` brings back."""
+
+    name: str
+    id: int
+    replaced: bool
+    dropped_at: datetime
+    expires_at: datetime
+
+
+def _dropped(document: Mapping[str, Any]) -> DroppedCollection:
+    return DroppedCollection(
+        document["name"],
+        document["id"],
+        document["replaced"],
+        datetime.fromisoformat(iso_text(document["droppedAt"])),
+        datetime.fromisoformat(iso_text(document["expiresAt"])),
+    )
 
 
 class Database:
@@ -153,13 +176,31 @@ class Database:
         self._connection.action("attach-collection", Effect.UNREPEATABLE, **body)
         return Collection(self._connection, name)
 
-    def drop_collection(self, name: str, *, missing_ok: bool = False) -> None:
-        """Deletes a collection with its snapshots."""
+    def drop_collection(self, name: str, *, missing_ok: bool = False, purge: bool = False) -> None:
+        """Deletes a collection with its snapshots. ``purge`` skips the node's retention."""
+        action = "drop-permanently" if purge else "drop-collection"
         try:
-            self._connection.action("drop-collection", Effect.UNREPEATABLE, collection=name)
+            self._connection.action(action, Effect.UNREPEATABLE, collection=name)
         except NotFoundError:
             if not missing_ok:
                 raise
+
+    def list_dropped(self) -> list[DroppedCollection]:
+        """The dropped and replaced collections that are retained, in the order of their drops."""
+        return [_dropped(each) for each in self._connection.action("list-dropped")["dropped"]]
+
+    def undrop_collection(
+        self, name: str, *, id: int | None = None, new_name: str | None = None
+    ) -> Collection:
+        """Brings back a dropped or replaced collection, by default the last of that name."""
+        wanted = name if new_name is None else new_name
+        body = {"collection": name, "id": id, "name": wanted}
+        self._connection.action("undrop-collection", Effect.UNREPEATABLE, **body)
+        return Collection(self._connection, wanted)
+
+    def delete_dropped(self, name: str, id: int) -> None:
+        """Deletes a dropped collection before its retention ends."""
+        self._connection.action("delete-dropped", Effect.UNREPEATABLE, collection=name, id=id)
 
     def rename_collection(self, name: str, new_name: str) -> Collection:
         """Renames a collection with its snapshots. Aliases follow; API keys and handles do not."""

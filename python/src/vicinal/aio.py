@@ -180,6 +180,9 @@ class AsyncDatabase(_Facade[Database]):
     create_collection = _wrapped(write, Database.create_collection, _collection)
     attach_collection = _wrapped(write, Database.attach_collection, _collection)
     drop_collection = _awaited(write, Database.drop_collection)
+    list_dropped = _awaited(read, Database.list_dropped)
+    undrop_collection = _wrapped(write, Database.undrop_collection, _collection)
+    delete_dropped = _awaited(write, Database.delete_dropped)
     rename_collection = _wrapped(write, Database.rename_collection, _collection)
     restore = _wrapped(write, Database.restore, _collection)
 

@@ -19,7 +19,7 @@ public record CollectionSpec(String name, CollectionSchema schema, int shards) {
 
   /** Refuses illegal names and shard counts. */
   public CollectionSpec {
-    Names.checkCollectionOrStaged(name);
+    Names.checkCollectionOrHidden(name);
     if (shards < 1 || shards > MAX_SHARDS) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,

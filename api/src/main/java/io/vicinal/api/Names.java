@@ -1,5 +1,6 @@
 package io.vicinal.api;
 
+import io.vicinal.api.internal.DroppedName;
 import java.util.regex.Pattern;
 
 /** Which names collections, snapshots, fields, writers and owners may have. */
@@ -24,8 +25,8 @@ final class Names {
     }
   }
 
-  static void checkCollectionOrStaged(String name) {
-    if (!StagedName.is(name)) {
+  static void checkCollectionOrHidden(String name) {
+    if (!StagedName.is(name) && !DroppedName.is(name)) {
       checkCollection(name);
     }
   }

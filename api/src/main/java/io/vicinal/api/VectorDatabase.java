@@ -2,6 +2,7 @@ package io.vicinal.api;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -188,11 +189,54 @@ public interface VectorDatabase extends AutoCloseable {
   }
 
   /**
-   * Removes a collection and its records for ever, also one that could not be opened.
+   * Removes a collection and its records, also one that could not be opened. A node with a
+   * retention keeps it among the {@link #droppedCollections}; otherwise it is gone for ever.
    *
    * @throws VicinalException {@link ErrorCode#UNKNOWN_COLLECTION}
    */
   void dropCollection(String name);
+
+  /** As {@link #dropCollection}, whatever the retention: SQL's {@code DROP TABLE … PURGE}. */
+  default void dropCollectionPermanently(String name) {
+    dropCollection(name);
+  }
+
+  /** The dropped and replaced collections that are retained, in the order of their drops. */
+  default List<DroppedCollection> droppedCollections() {
+    return List.of();
+  }
+
+  /** Brings back the collection of that name that was dropped or replaced last. */
+  default VectorCollection undropCollection(String name) {
+    return undropCollection(name, OptionalLong.empty(), name);
+  }
+
+  /**
+   * Brings back a dropped collection with its snapshots and writers, but without its aliases.
+   *
+   * @param id which of those that had the name; the last one if empty
+   * @param newName the name that it gets
+   * @throws VicinalException {@link ErrorCode#UNKNOWN_COLLECTION} if none is retained, or {@link
+   *     ErrorCode#COLLECTION_EXISTS}
+   */
+  default VectorCollection undropCollection(String name, OptionalLong id, String newName) {
+    throw notRetained(name);
+  }
+
+  /**
+   * Deletes a dropped collection before its retention ends.
+   *
+   * @throws VicinalException {@link ErrorCode#UNKNOWN_COLLECTION}
+   */
+  default void deleteDroppedCollection(String name, long id) {
+    throw notRetained(name);
+  }
+
+  private static VicinalException notRetained(String name) {
+    return new VicinalException(
+        ErrorCode.UNKNOWN_COLLECTION,
+        "no dropped collection '" + name + "'; only nodes retain any");
+  }
 
   /**
    * Creates a collection with the records of a snapshot.

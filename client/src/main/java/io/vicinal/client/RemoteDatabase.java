@@ -3,6 +3,7 @@ package io.vicinal.client;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.DroppedCollection;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.FederationMember;
@@ -25,6 +26,7 @@ import io.vicinal.protocol.collection.CollectionList;
 import io.vicinal.protocol.collection.CollectionPublication;
 import io.vicinal.protocol.collection.CollectionReference;
 import io.vicinal.protocol.collection.CollectionStaging;
+import io.vicinal.protocol.collection.DroppedDocument;
 import io.vicinal.protocol.collection.FederationDocument;
 import io.vicinal.protocol.collection.FederationMemberDocument;
 import io.vicinal.protocol.collection.NewName;
@@ -33,6 +35,7 @@ import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.snapshot.RestoreDocument;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -323,6 +326,53 @@ public final class RemoteDatabase implements VectorDatabase {
   @Override
   public void dropCollection(String name) {
     action(Effect.WRITE, Actions.DROP_COLLECTION, new CollectionReference(name));
+  }
+
+  @Override
+  public void dropCollectionPermanently(String name) {
+    try {
+      action(Effect.WRITE, Actions.DROP_PERMANENTLY, new CollectionReference(name));
+    } catch (VicinalException e) {
+      if (!connection.learnsUnknown(Actions.DROP_PERMANENTLY, e)) {
+        throw e;
+      }
+      // A node of an earlier release retains nothing.
+      dropCollection(name);
+    }
+  }
+
+  @Override
+  public List<DroppedCollection> droppedCollections() {
+    return connection
+        .readIfKnown(Actions.LIST_DROPPED, new byte[0])
+        .map(answer -> Json.read(answer, DroppedDocument.Listing.class, "answer").dropped())
+        .orElse(List.of())
+        .stream()
+        .map(DroppedDocument::toDropped)
+        .toList();
+  }
+
+  @Override
+  public RemoteCollection undropCollection(String name) {
+    return undropCollection(name, OptionalLong.empty(), name);
+  }
+
+  /** It is not tried again after an unknown outcome. */
+  @Override
+  public RemoteCollection undropCollection(String name, OptionalLong id, String newName) {
+    try {
+      return RemoteCollection.of(
+          connection,
+          newName,
+          once(Actions.UNDROP_COLLECTION, name, DroppedDocument.Undrop.of(id, newName)));
+    } catch (VicinalException e) {
+      throw connection.learnsUnknown(Actions.UNDROP_COLLECTION, e) ? tooOld("undrop", name, e) : e;
+    }
+  }
+
+  @Override
+  public void deleteDroppedCollection(String name, long id) {
+    action(Effect.WRITE, Actions.DELETE_DROPPED, new DroppedDocument.Reference(name, id));
   }
 
   /**

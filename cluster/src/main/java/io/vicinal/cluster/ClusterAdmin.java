@@ -3,6 +3,7 @@ package io.vicinal.cluster;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.alter.DroppedCollections;
 import io.vicinal.cluster.assembly.NodeParts;
 import io.vicinal.cluster.collection.OpenCollection;
 import io.vicinal.cluster.job.Jobs;
@@ -18,6 +19,7 @@ import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.catalog.ShardLayout;
 import io.vicinal.core.transaction.Writers;
 import io.vicinal.protocol.transaction.WritersDocument;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -200,6 +202,16 @@ public final class ClusterAdmin {
   /** Removes deleted values from the files of all nodes; also of a node alone. */
   public Purges purges() {
     return parts.purges();
+  }
+
+  /** Keeps the collections that this node drops or replaces from now on, for that long. */
+  public void retainDropped(Duration retention) {
+    parts.lifecycle().retention().keepFor(retention);
+  }
+
+  /** The collections that are retained. */
+  public DroppedCollections dropped() {
+    return parts.dropped();
   }
 
   /** How this node is doing. */

@@ -52,9 +52,12 @@ public final class DatabaseStatus {
         && logs().stream().allMatch(LogStatus::isReady);
   }
 
-  /** The collections that exist and could not be opened, each with the reason. */
+  /**
+   * The collections that exist and could not be opened, each with the reason. Dropped ones are left
+   * out, so that dropping a damaged collection makes the node ready.
+   */
   public List<UnopenedCollection> unopened() {
-    return collections.unopened();
+    return collections.unopened().stream().filter(each -> !each.entry().isDropped()).toList();
   }
 
   /** The replicas of open collections that are damaged, or are being repaired. */
@@ -155,7 +158,7 @@ public final class DatabaseStatus {
   /** The records in this node's replicas, by the names of the open collections. */
   public Map<String, Long> localRecords() {
     Map<String, Long> all = new TreeMap<>();
-    for (OpenCollection each : collections.all()) {
+    for (OpenCollection each : served()) {
       all.put(
           each.entry().spec().name(),
           each.shards().stream()
@@ -168,7 +171,7 @@ public final class DatabaseStatus {
   /** The lowest recall of real queries among this node's replicas, by collection and field. */
   public Map<String, Map<String, Double>> observedRecall() {
     Map<String, Map<String, Double>> all = new TreeMap<>();
-    for (OpenCollection each : collections.all()) {
+    for (OpenCollection each : served()) {
       Map<String, Double> lowest = new TreeMap<>();
       each.shards().stream()
           .flatMap(shard -> shard.engine().reader().observedRecall().entrySet().stream())
@@ -187,12 +190,17 @@ public final class DatabaseStatus {
   public Map<String, StagedUse> stagedUse() {
     long now = System.nanoTime();
     Map<String, StagedUse> all = new TreeMap<>();
-    collections.all().forEach(each -> all.put(each.entry().spec().name(), each.stagedUse(now)));
+    served().forEach(each -> all.put(each.entry().spec().name(), each.stagedUse(now)));
     return all;
   }
 
   /** How the cache of repeated searches is doing. */
   public CacheUse cacheUse() {
     return parts.context().cache().use();
+  }
+
+  /** The open collections but those that are dropped. */
+  private List<OpenCollection> served() {
+    return collections.all().stream().filter(each -> !each.entry().isDropped()).toList();
   }
 }

@@ -3,6 +3,7 @@ package io.vicinal.cluster;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.DroppedCollection;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.SchemaChange;
@@ -16,6 +17,7 @@ import io.vicinal.cluster.assembly.NodeParts;
 import io.vicinal.cluster.backup.ClusterBackups;
 import io.vicinal.cluster.collection.CollectionLayout;
 import io.vicinal.cluster.collection.CollectionLifecycle;
+import io.vicinal.cluster.collection.OpenCollection;
 import io.vicinal.cluster.membership.ClusterKey;
 import io.vicinal.cluster.membership.Membership;
 import io.vicinal.cluster.metadata.ApiKeys;
@@ -28,6 +30,7 @@ import io.vicinal.cluster.replica.ShardContext;
 import io.vicinal.cluster.scrub.Scrub;
 import io.vicinal.core.backup.Backup;
 import io.vicinal.core.backup.BackupStore;
+import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.engine.ExpirySweeper;
 import io.vicinal.core.engine.collection.DirectoryFollower;
 import io.vicinal.core.engine.memory.DatabaseMemory;
@@ -36,6 +39,7 @@ import io.vicinal.core.io.StorageDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -76,8 +80,7 @@ public final class ShardedDatabase implements VectorDatabase {
   ShardedDatabase(NodeParts parts) {
     this.parts = parts;
     this.lifecycle = parts.lifecycle();
-    this.alterations =
-        new Alterations(lifecycle, parts.splits(), parts.context().membership().node());
+    this.alterations = new Alterations(lifecycle, parts.splits());
     this.admin = new ClusterAdmin(parts);
     this.status = new DatabaseStatus(parts);
     this.expiry =
@@ -89,7 +92,9 @@ public final class ShardedDatabase implements VectorDatabase {
   private Stream<CollectionSpec> ledHere() {
     return parts.collections().all().stream()
         .filter(open -> open.shard(0).filter(LocalShard::isLeader).isPresent())
-        .map(open -> open.entry().spec());
+        .map(OpenCollection::entry)
+        .filter(entry -> !entry.isDropped())
+        .map(CatalogEntry::spec);
   }
 
   /**
@@ -235,6 +240,27 @@ public final class ShardedDatabase implements VectorDatabase {
   @Override
   public void dropCollection(String name) {
     lifecycle.drop(name);
+  }
+
+  @Override
+  public void dropCollectionPermanently(String name) {
+    lifecycle.dropPermanently(name);
+  }
+
+  @Override
+  public List<DroppedCollection> droppedCollections() {
+    return parts.dropped().list();
+  }
+
+  @Override
+  public ShardedCollection undropCollection(String name, OptionalLong id, String newName) {
+    parts.dropped().undrop(name, id, newName);
+    return collection(newName);
+  }
+
+  @Override
+  public void deleteDroppedCollection(String name, long id) {
+    parts.dropped().delete(name, id);
   }
 
   /** Verifies the files of this node's replicas, once it is started. */

@@ -13,6 +13,7 @@ import io.vicinal.protocol.collection.CollectionReference;
 import io.vicinal.protocol.collection.CollectionStaging;
 import io.vicinal.protocol.collection.CollectionUuid;
 import io.vicinal.protocol.collection.CompactionDocument;
+import io.vicinal.protocol.collection.DroppedDocument;
 import io.vicinal.protocol.collection.FederationDocument;
 import io.vicinal.protocol.collection.NewName;
 import io.vicinal.protocol.collection.PurgeDocument;
@@ -50,6 +51,18 @@ public final class Actions {
 
   /** {@link CollectionReference} to {@link CollectionReference}. */
   public static final String DROP_COLLECTION = "drop-collection";
+
+  /** As {@link #DROP_COLLECTION}, whatever the node's retention. */
+  public static final String DROP_PERMANENTLY = "drop-permanently";
+
+  /** No body, to a {@link DroppedDocument.Listing}. */
+  public static final String LIST_DROPPED = "list-dropped";
+
+  /** A {@link CollectionCall} of a {@link DroppedDocument.Undrop} to a description. */
+  public static final String UNDROP_COLLECTION = "undrop-collection";
+
+  /** A {@link DroppedDocument.Reference} to the same. */
+  public static final String DELETE_DROPPED = "delete-dropped";
 
   /** {@link AttributeAddition} to {@link CollectionDescription}. */
   public static final String ADD_ATTRIBUTES = "add-attributes";

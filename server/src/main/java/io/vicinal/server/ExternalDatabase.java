@@ -3,6 +3,7 @@ package io.vicinal.server;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.DroppedCollection;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.FederationMember;
@@ -21,6 +22,8 @@ import io.vicinal.server.lake.Attachments;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -156,11 +159,36 @@ final class ExternalDatabase implements BatchDatabase {
 
     @Override
     public void dropCollection(String name) {
+      drop(name, inner.database()::dropCollection);
+    }
+
+    @Override
+    public void dropCollectionPermanently(String name) {
+      drop(name, inner.database()::dropCollectionPermanently);
+    }
+
+    /** An external collection has no records here, so it is never retained. */
+    private void drop(String name, Consumer<String> ofShards) {
       if (externals.drop(name)) {
         attachments.followCatalog();
       } else {
-        inner.database().dropCollection(name);
+        ofShards.accept(name);
       }
+    }
+
+    @Override
+    public List<DroppedCollection> droppedCollections() {
+      return inner.database().droppedCollections();
+    }
+
+    @Override
+    public VectorCollection undropCollection(String name, OptionalLong id, String newName) {
+      return inner.database().undropCollection(name, id, newName);
+    }
+
+    @Override
+    public void deleteDroppedCollection(String name, long id) {
+      inner.database().deleteDroppedCollection(name, id);
     }
 
     @Override

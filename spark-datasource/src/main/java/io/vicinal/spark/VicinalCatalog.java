@@ -4,6 +4,7 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.VicinalException;
+import io.vicinal.client.RemoteDatabase;
 import io.vicinal.spark.connection.CachedReads;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.connection.CollectionNames;
@@ -28,6 +29,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.apache.spark.SparkException;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.analysis.NoSuchFunctionException;
@@ -221,12 +223,22 @@ public final class VicinalCatalog extends Spark42Catalog
 
   @Override
   public boolean dropTable(Identifier table) {
+    return drop(table, RemoteDatabase::dropCollection);
+  }
+
+  /** As {@link #dropTable}, whatever the node's retention. */
+  @Override
+  public boolean purgeTable(Identifier table) {
+    return drop(table, RemoteDatabase::dropCollectionPermanently);
+  }
+
+  private boolean drop(Identifier table, BiConsumer<RemoteDatabase, String> how) {
     if (!isNamespace(table.namespace())) {
       return false;
     }
     names().requireExact(table.name());
     try {
-      Connections.to(initialized(connection)).dropCollection(table.name());
+      how.accept(Connections.to(initialized(connection)), table.name());
       CachedReads.refresh(connection(), table.name());
       return true;
     } catch (VicinalException e) {
@@ -235,12 +247,6 @@ public final class VicinalCatalog extends Spark42Catalog
       }
       throw e;
     }
-  }
-
-  /** As {@link #dropTable}: a node has no trash. */
-  @Override
-  public boolean purgeTable(Identifier table) {
-    return dropTable(table);
   }
 
   /** The collection keeps its records, snapshots and aliases. */

@@ -9,14 +9,20 @@ import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.SparseField;
 import io.vicinal.api.VectorField;
+import io.vicinal.server.Node;
+import io.vicinal.server.config.NodeConfiguration;
+import io.vicinal.server.config.Setting;
+import io.vicinal.server.config.Settings;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.table.TableProperties;
 import io.vicinal.spark.table.VicinalTable;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs statements as users of other catalogs write them. */
 @ExtendWith(SparkFixture.Extension.class)
@@ -59,6 +65,32 @@ final class CatalogStatementsTest {
         .hasMessageContaining("spell one of them exactly");
     spark.sql("DROP TABLE vec.cased PURGE");
     assertThat(spark.rows("SELECT s FROM vec.CASED")).hasToString("[[a]]");
+  }
+
+  @Test
+  void aDroppedOrReplacedTableComesBackUnlessItWasPurged(@TempDir Path data) {
+    try (Node node = start(data, "data.drop-retention", "24h")) {
+      spark.catalog("retaining", node.flightUri(), Map.of());
+      spark.sql("CREATE TABLE retaining.t AS SELECT 1 AS id, array(1f) AS v");
+      spark.sql("REPLACE TABLE retaining.t AS SELECT 2 AS id, array(1f) AS v");
+      spark.sql("DROP TABLE retaining.t");
+      String listing = "FROM vicinal_call('retaining.system.list_dropped')";
+      assertThat(
+              spark.rows(
+                  "SELECT name, replaced, datediff(HOUR, dropped_at, expires_at) " + listing))
+          .hasToString("[[t,true,24], [t,false,24]]");
+      long first = spark.sql("SELECT min(id) " + listing).first().getLong(0);
+
+      spark.sql("CALL retaining.system.undrop('t', 'retaining.first', id => " + first + ")");
+      spark.sql("CALL retaining.system.undrop('t')");
+
+      assertThat(spark.rows("SELECT id FROM retaining.first")).hasToString("[[1]]");
+      assertThat(spark.rows("SELECT id FROM retaining.t")).hasToString("[[2]]");
+      spark.sql("DROP TABLE retaining.t PURGE");
+      assertThat(spark.rows("CALL retaining.system.list_dropped()")).isEmpty();
+      assertThatThrownBy(() -> spark.sql("CALL retaining.system.undrop('t')"))
+          .hasMessageContaining("no dropped collection 't'");
+    }
   }
 
   @Test
@@ -110,5 +142,27 @@ final class CatalogStatementsTest {
       spark.sql("INSERT INTO vec.sparsely SELECT * FROM vec.sparsely");
       assertThat(warnings.messages()).singleElement().asString().contains("sparse fields [words]");
     }
+  }
+
+  /** A node of its own, with one setting. */
+  private static Node start(Path folder, String key, String value) {
+    Map<String, String> settings =
+        Map.of(
+            "data.directory",
+            folder.resolve("data").toString(),
+            "rest.port",
+            "0",
+            "flight.port",
+            "0",
+            "search.warm-up",
+            "0s",
+            key,
+            value);
+    return Node.start(
+        NodeConfiguration.of(
+            Settings.of(
+                settings.entrySet().stream()
+                    .map(each -> new Setting(each.getKey(), each.getValue(), "test"))
+                    .toList())));
   }
 }

@@ -9,9 +9,6 @@ import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.collection.CollectionLayout;
 import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.metadata.MetadataLog;
-import io.vicinal.cluster.node.Futures;
-import io.vicinal.cluster.peer.PeerRequest;
-import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.raft.entry.Alteration;
 import io.vicinal.cluster.raft.entry.EntryHeader;
 import io.vicinal.cluster.raft.entry.MetadataResult;
@@ -20,13 +17,7 @@ import io.vicinal.cluster.split.SplitCoordinator;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.SpecJson;
 import io.vicinal.core.catalog.SplitAlteration;
-import io.vicinal.core.engine.FutureValue;
-import java.nio.ByteBuffer;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Changes the schema or the name of a collection by one entry in the log of the metadata. No shard
@@ -34,13 +25,8 @@ import org.slf4j.LoggerFactory;
  * safe.
  *
  * @param splits for the changes that need frozen shards; see {@link SplitAlteration}
- * @param self the name of this node
  */
-public record Alterations(CollectionLifecycle lifecycle, SplitCoordinator splits, String self) {
-  private static final Logger logger = LoggerFactory.getLogger(Alterations.class);
-
-  /** For how long other nodes are waited for. One that is slower follows by itself. */
-  private static final Duration ANNOUNCEMENT = Duration.ofSeconds(2);
+public record Alterations(CollectionLifecycle lifecycle, SplitCoordinator splits) {
 
   /**
    * Gives a collection what a function makes of its current schema, and asks again if overtaken.
@@ -66,7 +52,7 @@ public record Alterations(CollectionLifecycle lifecycle, SplitCoordinator splits
     }
     boolean isDone = lifecycle.update(log -> log.alter(alteration)) == MetadataResult.DONE;
     if (isDone) {
-      announce();
+      lifecycle.announce();
     }
     return isDone;
   }
@@ -99,7 +85,7 @@ public record Alterations(CollectionLifecycle lifecycle, SplitCoordinator splits
     CatalogEntry entry = latest(name);
     Renaming renaming = new Renaming(entry.id(), name, entry.spec().named(newName).name());
     switch (lifecycle.update(log -> log.rename(renaming))) {
-      case DONE -> announce();
+      case DONE -> lifecycle.announce();
       case NAME_TAKEN -> throw MetadataLog.nameTaken(newName);
       default ->
           throw new VicinalException(
@@ -115,26 +101,5 @@ public record Alterations(CollectionLifecycle lifecycle, SplitCoordinator splits
     CatalogEntry entry = lifecycle.latest(name);
     CollectionLayout unused = lifecycle.find(name);
     return entry;
-  }
-
-  /** Has the other nodes follow now, so that the caller's next request may go to any of them. */
-  private void announce() {
-    MetadataLog metadata = lifecycle.metadata();
-    ByteBuffer request =
-        new PeerRequest(Kind.FOLLOW_CATALOG, metadata.cluster(), ByteBuffer.allocate(0)).encode();
-    metadata.members().stream()
-        .filter(node -> !node.equals(self))
-        .map(node -> tell(node, request.duplicate()))
-        .toList()
-        .forEach(FutureValue::of);
-  }
-
-  private CompletableFuture<Void> tell(String node, ByteBuffer request) {
-    return Futures.within(lifecycle.peers().ask(node, request).thenAccept(done -> {}), ANNOUNCEMENT)
-        .exceptionally(
-            failure -> {
-              logger.info("node {} will follow an alteration later: {}", node, failure.toString());
-              return null;
-            });
   }
 }

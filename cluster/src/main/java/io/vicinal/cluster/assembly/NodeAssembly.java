@@ -1,5 +1,6 @@
 package io.vicinal.cluster.assembly;
 
+import io.vicinal.cluster.alter.DroppedCollections;
 import io.vicinal.cluster.backup.BackupRestore;
 import io.vicinal.cluster.backup.StagedCollections;
 import io.vicinal.cluster.collection.CollectionLifecycle;
@@ -38,6 +39,7 @@ import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.DataDirectory;
 import io.vicinal.core.encryption.KeyRing;
+import io.vicinal.core.engine.ExpiryClock;
 import io.vicinal.core.engine.memory.DatabaseMemory;
 import io.vicinal.core.io.DamageRemedy;
 import io.vicinal.core.io.StorageDirectory;
@@ -174,6 +176,9 @@ public final class NodeAssembly {
             lifecycle, collections, storage.prepared(), membership.node(), logs.peers());
     StagedCollections staged = new StagedCollections(lifecycle, backups, collections.clock());
     threads.repeat(staged::dropExpired);
+    DroppedCollections dropped =
+        new DroppedCollections(lifecycle, new ExpiryClock(collections.clock()));
+    threads.repeat(dropped::deleteExpired);
 
     LocalJobs local = LocalJobs.open(membership.node(), storage.directory(), collections.clock());
     closer.add(local::close);
@@ -194,6 +199,7 @@ public final class NodeAssembly {
         rebalancer,
         backups,
         staged,
+        dropped,
         jobs,
         scrub,
         new Purges(requests.purges(), jobs),

@@ -1,5 +1,6 @@
 package io.vicinal.cluster.assembly;
 
+import io.vicinal.cluster.alter.DroppedCollections;
 import io.vicinal.cluster.backup.BackupRestore;
 import io.vicinal.cluster.backup.StagedCollections;
 import io.vicinal.cluster.collection.CollectionLifecycle;
@@ -38,6 +39,7 @@ public record NodeParts(
     Optional<Rebalancer> rebalancer,
     BackupRestore backups,
     StagedCollections staged,
+    DroppedCollections dropped,
     Jobs jobs,
     Scrub scrub,
     Purges purges,

@@ -321,6 +321,8 @@ public final class BackupRestore {
               + name
               + "' exists already; expected a free name, or ask to replace it (--replace)");
     }
+    // Refuses before any file is copied if it cannot be retained.
+    present.ifPresent(gone -> lifecycle.retention().of(gone.spec(), Optional.empty()));
     return present;
   }
 

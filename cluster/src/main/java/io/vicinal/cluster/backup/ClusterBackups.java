@@ -209,7 +209,7 @@ public final class ClusterBackups {
     lifecycle.catchUp();
     SortedMap<String, UUID> collections = new TreeMap<>();
     lifecycle.metadata().entries().stream()
-        .filter(entry -> !StagedName.is(entry.spec().name()))
+        .filter(entry -> !StagedName.is(entry.spec().name()) && !entry.isDropped())
         .forEach(entry -> collections.put(entry.spec().name(), entry.uuid()));
     return new Contents(
         collections,

@@ -1,5 +1,6 @@
 package io.vicinal.cluster.collection;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.Snapshot;
@@ -43,7 +44,7 @@ public final class CollectionLayout {
   /** What a writer knows of the collection. */
   private record Version(String name, int schemaId) {}
 
-  private record Writes(ShardedWriter writer, ShardedStaging staging) {}
+  private record Writes(CollectionSchema schema, ShardedWriter writer, ShardedStaging staging) {}
 
   /**
    * A layout.
@@ -79,6 +80,7 @@ public final class CollectionLayout {
                   context.memory(),
                   epoch.map(next -> next.staging(known.schemaId())));
           return new Writes(
+              version.schema(),
               new ShardedWriter(
                   spec,
                   version.id(),
@@ -98,9 +100,13 @@ public final class CollectionLayout {
     this.searchers = context.searchers();
   }
 
-  /** The collection as this layout has it now. */
+  /** The collection as this layout has it now; a dropped one under the name that it had. */
   public CollectionSpec spec() {
-    return entry.get().spec();
+    CatalogEntry present = entry.get();
+    return present
+        .dropped()
+        .map(former -> present.spec().named(former.name()))
+        .orElse(present.spec());
   }
 
   /** The same in one of its schemas. */
@@ -147,8 +153,16 @@ public final class CollectionLayout {
     return writes(schemaId).staging();
   }
 
+  /** Writers are made anew when the properties of their schema change, which keeps its version. */
+  @SuppressWarnings("ReferenceEquality") // An equal copy only costs a new writer.
   private Writes writes(int schemaId) {
-    return writes.computeIfAbsent(new Version(spec().name(), schemaId), opening);
+    Version version = new Version(spec().name(), schemaId);
+    Writes known = writes.get(version);
+    if (known == null || known.schema() != schemas().writable(schemaId).schema()) {
+      known = opening.apply(version);
+      writes.put(version, known);
+    }
+    return known;
   }
 
   /** The snapshots of this layout. */

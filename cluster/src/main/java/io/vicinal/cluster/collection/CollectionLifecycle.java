@@ -5,6 +5,7 @@ import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.DroppedName;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.membership.ClusterNodes;
 import io.vicinal.cluster.membership.JoinHandshake;
@@ -13,6 +14,9 @@ import io.vicinal.cluster.membership.Zones;
 import io.vicinal.cluster.metadata.Aliases;
 import io.vicinal.cluster.metadata.MetadataLog;
 import io.vicinal.cluster.node.DatabaseThreads;
+import io.vicinal.cluster.node.Futures;
+import io.vicinal.cluster.peer.PeerRequest;
+import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.placement.Placement;
 import io.vicinal.cluster.placement.ReplicaPlacement;
@@ -22,17 +26,24 @@ import io.vicinal.cluster.raft.entry.MetadataResult;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.replica.ShardContext;
 import io.vicinal.core.catalog.CatalogEntry;
+import io.vicinal.core.catalog.Retention;
 import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.core.engine.CloseReason;
+import io.vicinal.core.engine.FutureValue;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates, drops and looks up collections. A change goes to the catalog first, through the
@@ -42,12 +53,18 @@ import java.util.function.Supplier;
  * is unknown here, since another node may have just created it.
  */
 public final class CollectionLifecycle implements JoinHandshake.RunningNode {
+  private static final Logger logger = LoggerFactory.getLogger(CollectionLifecycle.class);
+
+  /** For how long other nodes are waited for. One that is slower follows by itself. */
+  private static final Duration ANNOUNCEMENT = Duration.ofSeconds(2);
+
   private final String location;
   private final MetadataLog metadata;
   private final OpenCollections collections;
   private final ReplicatedLogs logs;
   private final Membership membership;
   private final ClusterNodes nodes;
+  private final RetentionPolicy retention;
   private final AtomicBoolean followed = new AtomicBoolean(true);
   private volatile boolean closed;
 
@@ -68,6 +85,7 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
     this.logs = logs;
     this.membership = context.membership();
     this.nodes = context.nodes();
+    this.retention = new RetentionPolicy(collections.clock(), logs.peers());
   }
 
   /** From now on opens and drops here what other members create and drop. */
@@ -116,7 +134,19 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
    * @param replicas the nodes that are to have each shard, as {@link #place} has them
    * @param place finds the collection whose place it takes, if there is one and it may
    */
-  public synchronized void enter(
+  public void enter(
+      UUID files,
+      CollectionSpec spec,
+      SchemaHistory schemas,
+      List<List<String>> replicas,
+      Supplier<Optional<CatalogEntry>> place) {
+    if (enterHere(files, spec, schemas, replicas, place).isPresent()) {
+      announce();
+    }
+  }
+
+  /** Returns the retention of the collection that it has replaced. */
+  private synchronized Optional<Retention> enterHere(
       UUID files,
       CollectionSpec spec,
       SchemaHistory schemas,
@@ -136,8 +166,10 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
             replaced,
             origin,
             ShardNodes.ofAll(replicas),
-            schemas);
+            schemas,
+            present.flatMap(gone -> retention.of(gone.spec(), Optional.of(spec))));
     requireCreated(spec, changeOf(present, () -> metadata.create(creation)));
+    return creation.retention();
   }
 
   private static void requireCreated(CollectionSpec spec, MetadataResult result) {
@@ -174,15 +206,59 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
     return nodes.zones();
   }
 
-  /** Drops a collection. */
-  public synchronized void drop(String name) {
+  /** For how long dropped and replaced collections are kept. */
+  public RetentionPolicy retention() {
+    return retention;
+  }
+
+  /** Drops a collection, which is kept if there is a retention. */
+  public void drop(String name) {
+    if (dropHere(name, gone -> retention.of(gone, Optional.empty())).isPresent()) {
+      announce();
+    }
+  }
+
+  /** Drops a collection and deletes its files. */
+  public void dropPermanently(String name) {
+    dropHere(name, gone -> Optional.empty());
+  }
+
+  private synchronized Optional<Retention> dropHere(
+      String name, Function<CollectionSpec, Optional<Retention>> policy) {
     awaitLatest();
     SnapshotAddress.requireCollection(name);
     aliases().requireNone(name);
-    CatalogEntry entry = metadata.find(name).orElseThrow(() -> unknown(name));
-    if (changeOf(Optional.of(entry), () -> metadata.drop(entry)) != MetadataResult.DONE) {
+    CatalogEntry entry = entry(name).orElseThrow(() -> unknown(name));
+    Optional<Retention> kept = policy.apply(entry.spec());
+    Supplier<MetadataResult> submission =
+        () -> kept.isPresent() ? metadata.drop(entry, kept.get()) : metadata.drop(entry);
+    if (changeOf(Optional.of(entry), submission) != MetadataResult.DONE) {
       throw unknown(name);
     }
+    return kept;
+  }
+
+  /**
+   * Has the other nodes follow now, so that the caller's next request may go to any of them. Not
+   * under the monitor, since two nodes may ask each other.
+   */
+  public void announce() {
+    ByteBuffer request =
+        new PeerRequest(Kind.FOLLOW_CATALOG, metadata.cluster(), ByteBuffer.allocate(0)).encode();
+    metadata.members().stream()
+        .filter(node -> !node.equals(membership.node()))
+        .map(node -> tell(node, request.duplicate()))
+        .toList()
+        .forEach(FutureValue::of);
+  }
+
+  private CompletableFuture<Void> tell(String node, ByteBuffer request) {
+    return Futures.within(peers().ask(node, request).thenAccept(done -> {}), ANNOUNCEMENT)
+        .exceptionally(
+            failure -> {
+              logger.info("node {} will follow the catalog later: {}", node, failure.toString());
+              return null;
+            });
   }
 
   /** Submits a change of an open collection, and returns when this node has followed it. */
@@ -205,9 +281,9 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
     return metadata;
   }
 
-  /** What the catalog has under a name. */
+  /** What the catalog has under a name, unless it is a dropped collection. */
   public Optional<CatalogEntry> entry(String name) {
-    return metadata.find(name);
+    return metadata.find(name).filter(entry -> !entry.isDropped());
   }
 
   /**
@@ -229,6 +305,12 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
 
   /** What the catalog has under a name now, with the names of its nodes; it need not be open. */
   public CatalogEntry latest(String name) {
+    requireNotDropped(name);
+    return placement(name);
+  }
+
+  /** As {@link #latest}, also of a dropped collection, whose shards move like any others. */
+  public CatalogEntry placement(String name) {
     catchUp();
     aliases().requireNone(name);
     metadata.requireNotAttached(name);
@@ -240,8 +322,22 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
     return metadata.find(name).orElseThrow(() -> unknown(name)).naming(membership.names());
   }
 
+  private void requireNotDropped(String name) {
+    if (DroppedName.is(name)) {
+      throw unknown(name);
+    }
+  }
+
+  /** Whether a log is that of a shard of a dropped collection. */
+  public boolean isDropped(UUID group) {
+    return collections.all().stream()
+        .filter(open -> open.shards().stream().anyMatch(shard -> shard.group().equals(group)))
+        .anyMatch(open -> open.entry().isDropped());
+  }
+
   private OpenCollection opened(String name) {
     requireOpen();
+    requireNotDropped(name);
     Optional<OpenCollection> found = collections.find(name);
     if (found.isEmpty()) {
       collections.mode().afterFailedLookup(this);
@@ -277,7 +373,8 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
           ErrorCode.INVALID_CONFIGURATION,
           ("Cannot admit node '%s' with an empty directory: it has the only replica of shards of"
                   + " the collections %s. Put its data directory back and back them up first."
-                  + " Once they are saved, or if that directory is lost, drop them")
+                  + " Once they are saved, or if that directory is lost, drop them"
+                  + " with --purge")
               .formatted(node, lost));
     }
   }

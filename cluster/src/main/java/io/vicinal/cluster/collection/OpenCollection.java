@@ -1,5 +1,6 @@
 package io.vicinal.cluster.collection;
 
+import io.vicinal.api.DroppedCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.peer.Peers;
@@ -88,9 +89,23 @@ public final class OpenCollection {
     homes().forEach(home -> accesses.add(access(home, null)));
     LayoutEpoch<CollectionLayout> epoch =
         new LayoutEpoch<>(
-            entry.splits().sequenceBase(), () -> entry().splits().pending().isPresent(), successor);
+            entry.splits().sequenceBase(),
+            () -> entry().splits().pending().isPresent(),
+            this::requireServed,
+            successor);
     this.layout =
         new CollectionLayout(this::entry, accesses, commits, directory, context, mode, epoch);
+  }
+
+  /**
+   * Gives those who still hold a retained collection the error that they get without a retention.
+   */
+  private void requireServed() {
+    DroppedCollection dropped = entry.dropped().orElse(null);
+    if (dropped != null) {
+      CloseReason how = dropped.replaced() ? CloseReason.REPLACED : CloseReason.DROPPED;
+      throw how.error("collection '" + dropped.name() + "'");
+    }
   }
 
   private void put(int number, LocalShard shard) {

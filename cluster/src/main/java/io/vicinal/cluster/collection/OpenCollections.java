@@ -1,8 +1,11 @@
 package io.vicinal.cluster.collection;
 
+import static java.util.Objects.requireNonNull;
+
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.StagedName;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.DroppedName;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.node.Closer;
 import io.vicinal.cluster.node.Futures;
@@ -89,11 +92,11 @@ public final class OpenCollections {
     return open.values();
   }
 
-  /** The names of all collections but those that are staged, sorted. */
+  /** The names of all collections but those that are staged or dropped, sorted. */
   List<String> names() {
     return Stream.of(open, unopened)
         .flatMap(each -> each.keySet().stream())
-        .filter(name -> !StagedName.is(name))
+        .filter(name -> !StagedName.is(name) && !DroppedName.is(name))
         .distinct()
         .sorted()
         .toList();
@@ -153,10 +156,11 @@ public final class OpenCollections {
 
   /**
    * Whether this node has every shard that it answers for, with a leader and everything that was
-   * acknowledged before it was opened. Those that come or go are not asked, and do not count.
+   * acknowledged before it was opened. Those that come or go are not asked, and do not count; nor
+   * do those of dropped collections.
    */
   public boolean areReady() {
-    return open.values().stream().allMatch(OpenCollection::isCaughtUp);
+    return open.values().stream().allMatch(each -> each.entry().isDropped() || each.isCaughtUp());
   }
 
   private List<ShardLocation> missing() {
@@ -226,6 +230,7 @@ public final class OpenCollections {
     SortedMap<String, OpenCollection> next = byPresentName(open, OpenCollection::entry, named);
     SortedMap<String, UnopenedCollection> broken =
         byPresentName(unopened, UnopenedCollection::entry, named);
+    broken.replaceAll((name, each) -> each.as(requireNonNull(named.get(each.entry().id()))));
     // First, since a replica may be waiting for a schema.
     catalog.forEach(entry -> followChanges(entry, next));
     List<OpenCollection> dropped =
@@ -399,6 +404,8 @@ public final class OpenCollections {
   private static void logDrop(String name) {
     if (StagedName.is(name)) {
       logger.info("cleaned up the temporary collection '{}' of an import or a bulk write", name);
+    } else if (DroppedName.is(name)) {
+      logger.info("deleted the dropped collection '{}'", name);
     } else {
       logger.info("collection '{}' was dropped", name);
     }

@@ -55,7 +55,7 @@ public final class Aliases {
     CollectionSpec named =
         metadata
             .find(collection)
-            .filter(entry -> !StagedName.is(collection))
+            .filter(entry -> !StagedName.is(collection) && !entry.isDropped())
             .orElseThrow(() -> unknown(collection))
             .spec()
             .named(alias);

@@ -26,6 +26,7 @@ import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.CatalogSnapshot;
 import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.catalog.ExternalEntry;
+import io.vicinal.core.catalog.Retention;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -105,7 +106,7 @@ public abstract sealed class MetadataLog permits StandaloneMetadataLog, Replicat
         : log().submit(request.body());
   }
 
-  /** The collections, the oldest first. */
+  /** The collections, the oldest first, with staged and dropped ones. */
   public List<CatalogEntry> entries() {
     return machine.entries();
   }
@@ -121,6 +122,10 @@ public abstract sealed class MetadataLog permits StandaloneMetadataLog, Replicat
 
   public MetadataResult drop(CatalogEntry entry) {
     return submit(MetadataEntries.drop(entry.id(), entry.spec().name()));
+  }
+
+  public MetadataResult drop(CatalogEntry entry, Retention retention) {
+    return submit(MetadataEntries.drop(entry.id(), entry.spec().name(), retention));
   }
 
   public MetadataResult move(ShardMove move) {

@@ -19,6 +19,7 @@ import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.CatalogSnapshot;
 import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.catalog.ExternalEntry;
+import io.vicinal.core.catalog.Retention;
 import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.log.LogPosition;
@@ -140,7 +141,8 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
               drop(
                   position,
                   MetadataEntries.droppedId(entry, location),
-                  MetadataEntries.droppedName(entry, location));
+                  MetadataEntries.droppedName(entry, location),
+                  MetadataEntries.retention(entry, location));
           case CREATE_EXTERNAL ->
               createExternal(position, ExternalEntries.created(entry, location));
           case DROP_EXTERNAL -> dropExternal(position, ExternalEntries.dropped(entry, location));
@@ -207,23 +209,30 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
         && (creation.nodes().isEmpty() || !creation.nodes().stream().allMatch(this::exist))) {
       return MetadataResult.CHANGED_MEANWHILE;
     }
-    catalog.add(
+    CatalogEntry created =
         catalog
             .prepare(
                 position, creation.uuid(), creation.spec(), creation.origin(), creation.nodes())
-            .with(creation.schemas()),
-        position);
+            .with(creation.schemas());
+    if (present.isPresent() && creation.retention().isPresent()) {
+      catalog.retain(present.get(), creation.retention().get(), Optional.of(created), position);
+    } else {
+      catalog.add(created, position);
+    }
     publish();
     return MetadataResult.DONE;
   }
 
-  private MetadataResult drop(LogPosition position, long id, Optional<String> name) {
+  private MetadataResult drop(
+      LogPosition position, long id, Optional<String> name, Optional<Retention> retention) {
     Optional<CatalogEntry> dropped =
         catalog.find(id).filter(entry -> name.map(entry.spec().name()::equals).orElse(true));
     if (dropped.isEmpty()) {
       return MetadataResult.NO_COLLECTION;
     }
-    catalog.remove(dropped.get(), position);
+    retention.ifPresentOrElse(
+        kept -> catalog.retain(dropped.get(), kept, Optional.empty(), position),
+        () -> catalog.remove(dropped.get(), position));
     publish();
     return MetadataResult.DONE;
   }

@@ -96,7 +96,7 @@ public final class ShardMoves {
     // A former move of the shard may take a step between the look at the catalog and the entry.
     MetadataResult result;
     do {
-      result = lifecycle.metadata().move(move(lifecycle.latest(collection), shard, from, to));
+      result = lifecycle.metadata().move(move(lifecycle.placement(collection), shard, from, to));
     } while (result != MetadataResult.DONE);
   }
 

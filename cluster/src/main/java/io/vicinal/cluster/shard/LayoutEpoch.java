@@ -26,33 +26,42 @@ public final class LayoutEpoch<T> {
 
   private final long sequenceBase;
   private final BooleanSupplier isPending;
+  private final Runnable requireServed;
   private final CompletableFuture<?> end;
   private final Supplier<T> successor;
 
   /**
    * The epoch of a layout whose sequence numbers count on from a base.
    *
+   * @param requireServed throws while the collection is dropped, though its shards are open
    * @param next completes with the next layout before that takes a write on this node, or with why
    *     it could not be opened
    */
-  public LayoutEpoch(long sequenceBase, BooleanSupplier isPending, CompletableFuture<T> next) {
-    this(sequenceBase, isPending, next, () -> FutureValue.of(next));
+  public LayoutEpoch(
+      long sequenceBase,
+      BooleanSupplier isPending,
+      Runnable requireServed,
+      CompletableFuture<T> next) {
+    this(sequenceBase, isPending, requireServed, next, () -> FutureValue.of(next));
   }
 
   private LayoutEpoch(
       long sequenceBase,
       BooleanSupplier isPending,
+      Runnable requireServed,
       CompletableFuture<?> end,
       Supplier<T> successor) {
     this.sequenceBase = sequenceBase;
     this.isPending = isPending;
+    this.requireServed = requireServed;
     this.end = end;
     this.successor = successor;
   }
 
   /** The same epoch for a part of the layout, whose successor is the same part of the next one. */
   public <P> LayoutEpoch<P> map(Function<T, P> part) {
-    return new LayoutEpoch<>(sequenceBase, isPending, end, () -> part.apply(successor.get()));
+    return new LayoutEpoch<>(
+        sequenceBase, isPending, requireServed, end, () -> part.apply(successor.get()));
   }
 
   /**
@@ -67,10 +76,11 @@ public final class LayoutEpoch<T> {
     long firstRefusal = 0;
     for (int attempt = 1; ; attempt++) {
       L layout = newest.get();
+      LayoutEpoch<?> epoch = link.apply(layout);
+      epoch.requireServed.run();
       try {
         return call.apply(layout);
       } catch (VicinalException e) {
-        LayoutEpoch<?> epoch = link.apply(layout);
         long now = System.nanoTime();
         firstRefusal = attempt == 1 ? now : firstRefusal;
         if (!epoch.explains(e) || now - firstRefusal > TIMEOUT.toNanos()) {

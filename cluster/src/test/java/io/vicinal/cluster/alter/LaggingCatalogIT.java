@@ -1,8 +1,12 @@
 package io.vicinal.cluster.alter;
 
+import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Projection;
+import io.vicinal.api.RecordId;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.filter.FilterParser;
@@ -21,11 +25,13 @@ import io.vicinal.cluster.raft.entry.EntryType;
 import io.vicinal.core.log.LogPosition;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,20 +41,13 @@ class LaggingCatalogIT {
 
   private final CompletableFuture<Void> released = new CompletableFuture<>();
   private volatile String lagging = "";
+  private volatile EntryType held = EntryType.ALTER_COLLECTION;
 
   @Test
   void appliesAWriteOnlyOnceItKnowsItsSchema(@TempDir Path folder) {
     try (TestCluster cluster =
         new TestCluster(folder, SimulatedDatabase.OPTIONS, 0, NODES, HeldCatalog::new)) {
-      await()
-          .atMost(TestCluster.PATIENCE)
-          .until(
-              () ->
-                  NODES.stream()
-                      .allMatch(
-                          node ->
-                              cluster.node(node).status().versions().agreed()
-                                  == EntryHeader.NEWEST));
+      awaitNewestVersion(cluster);
       cluster.node("a").createCollection(Points.spec(1)).upsert(Points.points(0, 3));
       NODES.forEach(node -> cluster.node(node).collection("points").awaitLatest());
       List<String> leaders =
@@ -83,7 +82,51 @@ class LaggingCatalogIT {
     }
   }
 
-  /** Keeps the lagging node from applying alterations until it is released. */
+  @Test
+  @Tag("slow") // The drop waits for the lagging node.
+  void writesNothingToACollectionThatIsOnlyRetained(@TempDir Path folder) {
+    try (TestCluster cluster =
+        new TestCluster(folder, SimulatedDatabase.OPTIONS, 0, NODES, HeldCatalog::new)) {
+      awaitNewestVersion(cluster);
+      cluster.node("a").createCollection(Points.spec(1)).upsert(Points.points(0, 3));
+      NODES.forEach(node -> cluster.node(node).collection("points").awaitLatest());
+      List<String> leaders =
+          cluster.node("a").status().logs().stream().flatMap(log -> log.leader().stream()).toList();
+      String follower =
+          NODES.stream().filter(node -> !leaders.contains(node)).findAny().orElseThrow();
+      ShardedCollection stale = cluster.node(follower).collection("points");
+      ShardedDatabase leader = cluster.node(leaders.get(0));
+      leader.admin().retainDropped(Duration.ofHours(1));
+
+      held = EntryType.DROP_COLLECTION;
+      lagging = follower;
+      try {
+        leader.dropCollection("points");
+        assertRefused(ErrorCode.UNKNOWN_COLLECTION, () -> stale.upsert(Points.points(3, 4)));
+      } finally {
+        released.complete(null);
+      }
+
+      assertThat(
+              leader
+                  .undropCollection("points")
+                  .get(List.of(RecordId.of(2), RecordId.of(3)), Projection.ALL))
+          .containsExactly(Points.point(2));
+    }
+  }
+
+  private static void awaitNewestVersion(TestCluster cluster) {
+    await()
+        .atMost(TestCluster.PATIENCE)
+        .until(
+            () ->
+                NODES.stream()
+                    .allMatch(
+                        node ->
+                            cluster.node(node).status().versions().agreed() == EntryHeader.NEWEST));
+  }
+
+  /** Keeps the lagging node from applying entries of one type until it is released. */
   private final class HeldCatalog extends ForwardingLogs {
     private final String node;
 
@@ -99,8 +142,7 @@ class LaggingCatalogIT {
           new ReplicatedStateMachine() {
             @Override
             public ByteBuffer apply(LogPosition position, ByteBuffer entry) {
-              if (node.equals(lagging)
-                  && EntryHeader.of(entry).type() == EntryType.ALTER_COLLECTION) {
+              if (node.equals(lagging) && EntryHeader.of(entry).type() == held) {
                 released.join();
               }
               return machine.apply(position, entry);

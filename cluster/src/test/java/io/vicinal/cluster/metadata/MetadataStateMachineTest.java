@@ -12,12 +12,15 @@ import io.vicinal.cluster.raft.entry.ShardMove;
 import io.vicinal.cluster.raft.entry.SplitStep;
 import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.catalog.ClusterNode;
+import io.vicinal.core.catalog.Retention;
 import io.vicinal.core.catalog.ShardLayout;
 import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.testkit.history.HistoryRun;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -105,5 +108,20 @@ class MetadataStateMachineTest {
     assertThat(split(SplitStep.Phase.CANCEL)).isEqualTo(MetadataResult.NO_COLLECTION);
     assertThat(split(SplitStep.Phase.FINISH)).isEqualTo(MetadataResult.NO_COLLECTION);
     assertThat(machine.entries().get(0).replicas()).containsExactly(LEFT, LEFT);
+  }
+
+  @Test
+  void aRetainingDropCancelsASplitAndLetsNoOtherBegin() {
+    create(ShardNodes.of(LEFT));
+    split(SplitStep.Phase.BEGIN);
+    LogEntry drop =
+        MetadataEntries.drop(1, "points", Retention.of(Instant.EPOCH, Duration.ofHours(1)));
+
+    assertThat(apply(drop)).isEqualTo(MetadataResult.DONE);
+
+    assertThat(apply(drop)).isEqualTo(MetadataResult.NO_COLLECTION);
+    assertThat(split(SplitStep.Phase.FINISH)).isEqualTo(MetadataResult.NO_COLLECTION);
+    assertThat(split(SplitStep.Phase.BEGIN)).isEqualTo(MetadataResult.NO_COLLECTION);
+    assertThat(machine.find("points~dropped~3~0~3600").orElseThrow().splits().pending()).isEmpty();
   }
 }

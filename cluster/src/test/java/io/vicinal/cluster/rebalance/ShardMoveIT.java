@@ -7,11 +7,14 @@ import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.cluster.Points;
 import io.vicinal.cluster.ShardedCollection;
+import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.TestCluster;
 import io.vicinal.cluster.node.ShardedOptions;
+import io.vicinal.cluster.raft.entry.EntryHeader;
 import io.vicinal.cluster.raft.ratis.RatisOptions;
 import io.vicinal.core.catalog.ShardNodes;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -132,5 +136,33 @@ class ShardMoveIT {
           .containsExactlyInAnyOrderElementsOf(
               IntStream.range(0, count).mapToObj(RecordId::of).toList());
     }
+  }
+
+  @Test
+  @Tag("slow") // DroppedCollectionsTest is the quick test.
+  void aDroppedCollectionLeavesADrainedNodeAndComesBackThroughAnyOther() {
+    ShardedDatabase first = cluster.node("a");
+    await()
+        .atMost(TestCluster.PATIENCE)
+        .until(() -> first.status().versions().agreed() == EntryHeader.NEWEST);
+    first.createCollection(Points.spec(1)).upsert(Points.points(0, 100));
+    points("a").createSnapshot("monday", Optional.empty());
+    List<String> before = nodes("a").replicas();
+    String to = spare(before);
+    String from = before.get(0);
+    first.admin().retainDropped(Duration.ofHours(1));
+    first.dropCollection("points");
+
+    assertThat(cluster.node(to).admin().drain(from)).isOne();
+    await().atMost(TestCluster.PATIENCE).until(() -> !cluster.hasShardFiles(from));
+    cluster.stop(to);
+    cluster.start(to);
+    cluster.awaitCaughtUp(to);
+
+    assertThat(cluster.node(to).collectionNames()).isEmpty();
+    cluster.node(to).undropCollection("points").awaitLatest();
+    assertThat(settled(to)).contains(to).doesNotContain(from);
+    assertThat(Points.all(points(to)).values()).containsExactlyElementsOf(Points.points(0, 100));
+    assertThat(Points.all(cluster.node(from).collection("points@monday"))).hasSize(100);
   }
 }

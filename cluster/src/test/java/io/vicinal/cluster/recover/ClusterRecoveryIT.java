@@ -104,6 +104,10 @@ class ClusterRecoveryIT {
       capture(cluster, folder, "c", "unsplit");
       node.admin().split(POINTS, 4);
       capture(cluster, folder, "c", "split");
+      node.admin().retainDropped(KEEP);
+      node.dropCollection(POINTS);
+      assertThat(cluster.node("c").droppedCollections()).hasSize(1);
+      images.put("dropped", Images.copy(folder.resolve("c"), folder.resolve("images/dropped")));
     }
   }
 
@@ -180,6 +184,15 @@ class ClusterRecoveryIT {
       assertTakesACommit(node);
     }
     assertReported("torn write", "is MISSING: its end or its schema is lost");
+  }
+
+  @Test
+  void keepsAndNamesADroppedCollection(@TempDir Path folder) {
+    try (ShardedDatabase node = recover(folder, image("dropped"))) {
+      assertThat(node.collectionNames()).isEmpty();
+      assertThat(Points.all(node.undropCollection(POINTS))).isEqualTo(records.get("split"));
+    }
+    assertReported("collection 'points~dropped~");
   }
 
   @Test

@@ -180,6 +180,7 @@ class RollingUpgradeIT {
       assertDeletesHaveNoVersion(database);
       assertDocumentsAreNotReplaced(database);
       assertTextsAreNotIndexed(database);
+      assertNoDropLosesWhatIsToBeRetained(database);
     }
   }
 
@@ -408,5 +409,24 @@ class RollingUpgradeIT {
         ErrorCode.INVALID_ARGUMENT,
         () -> database.alterCollection("texts", any -> indexed),
         "needs format version 16");
+  }
+
+  private static void assertNoDropLosesWhatIsToBeRetained(ShardedDatabase database) {
+    database.collection("points").createSnapshot("kept", Optional.empty());
+    database.restoreCollection("points@kept", "copy", Existing.KEPT);
+    database.dropCollection("copy");
+    database.admin().retainDropped(Duration.ofHours(1));
+
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT,
+        () -> database.dropCollection("points"),
+        "data.drop-retention needs format version 16",
+        "with purge");
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT,
+        () -> database.restoreCollection("points@kept", "points", Existing.REPLACED),
+        "needs format version 16");
+    database.dropCollectionPermanently("points");
+    assertThat(database.collectionNames()).doesNotContain("points", "copy");
   }
 }

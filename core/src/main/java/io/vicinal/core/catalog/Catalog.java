@@ -1,6 +1,7 @@
 package io.vicinal.core.catalog;
 
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.DroppedCollection;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.access.ApiKey;
@@ -229,9 +230,12 @@ public final class Catalog {
       CollectionSpec spec,
       Optional<String> origin,
       List<ShardNodes> nodes) {
-    // Used up with the entry that is applied, and not before: it may be applied again.
-    long id = Math.max(content.nextId(), logEntry.sequenceNumber());
-    return new CatalogEntry(id, uuid, spec, origin, nodes);
+    return new CatalogEntry(nextId(logEntry), uuid, spec, origin, nodes);
+  }
+
+  /** Used up with the entry that is applied, and not before: it may be applied again. */
+  private long nextId(LogPosition logEntry) {
+    return Math.max(content.nextId(), logEntry.sequenceNumber());
   }
 
   /** Adds a collection, durably, in place of one that has its name. */
@@ -262,6 +266,31 @@ public final class Catalog {
     List<CatalogEntry> renamed =
         entries().stream().map(each -> each.id() == entry.id() ? each.named(name) : each).toList();
     write(content.withEntries(renamed, logEntry).withAliases(aliases, logEntry));
+  }
+
+  /**
+   * Frees the name of a collection, but keeps it as a dropped one; otherwise as {@link #replace}.
+   *
+   * @param successor takes its name and its aliases in the same step
+   */
+  public void retain(
+      CatalogEntry entry,
+      Retention retention,
+      Optional<CatalogEntry> successor,
+      LogPosition logEntry) {
+    long id = nextId(logEntry);
+    CatalogEntry retained =
+        entry.retained(
+            new DroppedCollection(
+                entry.spec().name(),
+                id,
+                successor.isPresent(),
+                retention.from(),
+                retention.until()));
+    List<CatalogEntry> next = new ArrayList<>(entries());
+    next.replaceAll(each -> each.id() == entry.id() ? retained : each);
+    successor.ifPresent(next::add);
+    write(content.withEntries(next, logEntry).behind(id));
   }
 
   /** Removes a collection, durably; the caller deletes its directory. */

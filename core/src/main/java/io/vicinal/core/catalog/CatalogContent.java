@@ -73,8 +73,8 @@ record CatalogContent(
   private static final int WITH_KEY_LIMITS = 13;
 
   /**
-   * The first version with collections that have had several schemas, attachments, and nodes under
-   * maintenance.
+   * The first version with collections that have had several schemas or are dropped, attachments,
+   * and nodes under maintenance.
    */
   private static final int WITH_HISTORY = 14;
 
@@ -162,7 +162,7 @@ record CatalogContent(
 
   /** The oldest that all of it can be written in: what needs no newer release goes without. */
   private int version() {
-    if (entries.stream().anyMatch(entry -> entry.schemas().hasEvolved())
+    if (entries.stream().anyMatch(entry -> entry.schemas().hasEvolved() || entry.isDropped())
         || externals.stream().anyMatch(AttachmentEntry.class::isInstance)
         || nodes.stream().anyMatch(ClusterNode::maintenance)
         || specs().anyMatch(spec -> SpecJson.needsIndexTypes(spec.schema()))) {

@@ -1,6 +1,8 @@
 package io.vicinal.core.catalog;
 
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.DroppedCollection;
+import io.vicinal.api.internal.DroppedName;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -82,6 +84,24 @@ public record CatalogEntry(
   /** The same collection under another name. */
   public CatalogEntry named(String name) {
     return new CatalogEntry(id, uuid, spec.named(name), origin, nodes, splits, schemas);
+  }
+
+  /** Present if it was dropped or replaced, and is only retained. */
+  public Optional<DroppedCollection> dropped() {
+    return DroppedName.parse(spec.name());
+  }
+
+  /** Whether it is only retained. */
+  public boolean isDropped() {
+    return dropped().isPresent();
+  }
+
+  /** The same collection under its {@link DroppedName}. A pending split is cancelled. */
+  CatalogEntry retained(DroppedCollection dropped) {
+    CollectionSpec hidden =
+        new CollectionSpec(DroppedName.of(dropped), spec.schema(), spec.shards());
+    return new CatalogEntry(
+        id, uuid, hidden, origin, nodes, splits.withPending(Optional.empty()), schemas);
   }
 
   /** The same collection with other splits. */

@@ -23,6 +23,11 @@ public record UnopenedCollection(
     this(entry, part, cause, DamageRemedy.ONLY_COPY);
   }
 
+  /** The same, as a later catalog has it. */
+  public UnopenedCollection as(CatalogEntry latest) {
+    return new UnopenedCollection(latest, part, cause, remedy);
+  }
+
   /** The name of the collection. */
   public String name() {
     return entry.spec().name();

@@ -15,6 +15,7 @@ import java.util.List;
  *     former name of this one: they began with the same columns, or cannot be read
  * @param unfinishedBackups cluster backups that are not complete, and the bare names of collections
  *     with files of no complete backup
+ * @param droppedCollections the retained ones that this one may have succeeded
  * @param absentNodes those that did not answer; each purges when it is back
  * @param stagedBatches how many are neither committed nor discarded
  */
@@ -25,6 +26,7 @@ public record PurgeDocument(
     List<StoredBackup> orphanedBackups,
     List<StoredBackup> similarBackups,
     List<StoredBackup> unfinishedBackups,
+    List<DroppedDocument> droppedCollections,
     List<String> absentNodes,
     int stagedBatches) {
 
@@ -39,7 +41,8 @@ public record PurgeDocument(
    * One such place.
    *
    * @param kind {@code snapshot}, {@code backup}, {@code orphaned backup}, {@code similar backup},
-   *     {@code unfinished backup}, {@code absent node} or {@code staged batches}
+   *     {@code unfinished backup}, {@code dropped collection}, {@code absent node} or {@code staged
+   *     batches}
    */
   public record Holder(String kind, String name) {}
 
@@ -51,6 +54,8 @@ public record PurgeDocument(
     orphanedBackups.forEach(each -> all.add(new Holder("orphaned backup", name(each))));
     similarBackups.forEach(each -> all.add(new Holder("similar backup", name(each))));
     unfinishedBackups.forEach(each -> all.add(new Holder("unfinished backup", name(each))));
+    droppedCollections.forEach(
+        each -> all.add(new Holder("dropped collection", each.name() + " with id " + each.id())));
     absentNodes.forEach(node -> all.add(new Holder("absent node", node)));
     if (stagedBatches > 0) {
       all.add(new Holder("staged batches", stagedBatches + " uncommitted"));

@@ -3,6 +3,7 @@ package io.vicinal.server.access;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.DroppedCollection;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.FederationMember;
@@ -16,6 +17,8 @@ import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -127,11 +130,7 @@ public final class GuardedDatabase implements BatchDatabase {
 
     @Override
     public VectorCollection renameCollection(String name, String newName) {
-      // The check that fails comes first: a refused request is no administration.
-      if (caller.may(Role.ADMIN, name)) {
-        caller.require(Role.ADMIN, newName);
-      }
-      caller.require(Role.ADMIN, name);
+      requireAdminOfBoth(name, newName);
       if (!inner.resolve(name).equals(name)) {
         throw new VicinalException(
             ErrorCode.INVALID_ARGUMENT,
@@ -163,13 +162,49 @@ public final class GuardedDatabase implements BatchDatabase {
 
     @Override
     public void dropCollection(String name) {
+      drop(name, inner.database()::dropCollection);
+    }
+
+    @Override
+    public void dropCollectionPermanently(String name) {
+      drop(name, inner.database()::dropCollectionPermanently);
+    }
+
+    private void drop(String name, Consumer<String> drop) {
       caller.require(Role.ADMIN, name);
       find(
           name,
           () -> {
-            inner.database().dropCollection(name);
+            drop.accept(name);
             return true;
           });
+    }
+
+    @Override
+    public List<DroppedCollection> droppedCollections() {
+      return inner.database().droppedCollections().stream()
+          .filter(dropped -> caller.may(Role.ADMIN, dropped.name()))
+          .toList();
+    }
+
+    @Override
+    public VectorCollection undropCollection(String name, OptionalLong id, String newName) {
+      requireAdminOfBoth(name, newName);
+      return guarded(inner.database().undropCollection(name, id, newName));
+    }
+
+    @Override
+    public void deleteDroppedCollection(String name, long id) {
+      caller.require(Role.ADMIN, name);
+      inner.database().deleteDroppedCollection(name, id);
+    }
+
+    /** The check that fails comes first: a refused request is no administration. */
+    private void requireAdminOfBoth(String name, String newName) {
+      if (caller.may(Role.ADMIN, name)) {
+        caller.require(Role.ADMIN, newName);
+      }
+      caller.require(Role.ADMIN, name);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.vicinal.server.backup;
 
+import io.vicinal.api.DroppedCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.ClusterAdmin;
@@ -8,6 +9,7 @@ import io.vicinal.cluster.job.JobKind;
 import io.vicinal.cluster.job.Purges;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.backup.ShelvedBackup;
+import io.vicinal.protocol.collection.DroppedDocument;
 import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.collection.PurgeDocument.StoredBackup;
 import java.util.ArrayList;
@@ -17,7 +19,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Starts purges as jobs, and adds the backups to what they leave. Thread safe. */
+/**
+ * Starts purges as jobs, and adds backups and dropped collections to what they leave. Thread safe.
+ */
 public record PurgeJobs(ClusterAdmin admin, List<ConfiguredStore> stores) {
 
   /** Starts a job whose result is a {@link PurgeDocument}. */
@@ -34,6 +38,14 @@ public record PurgeJobs(ClusterAdmin admin, List<ConfiguredStore> stores) {
     Purges.Remains remains = admin.purges().purge(collection, job.progress());
     Set<String> present = admin.purges().collectionNames();
     Predicate<String> isOfNoOther = name -> name.equals(collection) || !present.contains(name);
+    // Like backups: it may have been renamed since it replaced one of them.
+    List<DroppedCollection> dropped =
+        admin
+            .dropped()
+            .matching(
+                entry ->
+                    isOfNoOther.test(entry.dropped().orElseThrow().name())
+                        || firstColumns(entry.schemas()).equals(columns));
     List<StoredBackup> own = new ArrayList<>();
     List<StoredBackup> orphaned = new ArrayList<>();
     List<StoredBackup> similar = new ArrayList<>();
@@ -60,6 +72,7 @@ public record PurgeJobs(ClusterAdmin admin, List<ConfiguredStore> stores) {
         orphaned,
         similar,
         unfinished,
+        dropped.stream().map(DroppedDocument::of).toList(),
         remains.absentNodes(),
         remains.stagedBatches());
   }

@@ -50,7 +50,9 @@ import picocli.CommandLine.Parameters;
       CollectionsCommand.Rename.class,
       CompactCommand.class,
       PurgeCommand.class,
-      CollectionsCommand.Drop.class
+      CollectionsCommand.Drop.class,
+      UndropCommand.class,
+      DroppedCommand.class
     })
 final class CollectionsCommand extends CommandGroup {
   private static final String COLLECTIONS = NodeTarget.COLLECTIONS;
@@ -292,7 +294,7 @@ final class CollectionsCommand extends CommandGroup {
   /** Removes one. */
   @Command(
       name = "drop",
-      description = "Permanently drops a collection and its records.",
+      description = "Drops a collection: for ever, unless the node has data.drop-retention.",
       mixinStandardHelpOptions = true,
       versionProvider = Vicinal.Version.class,
       footerHeading = "%nExample:%n",
@@ -304,8 +306,11 @@ final class CollectionsCommand extends CommandGroup {
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String name;
 
-    @Option(names = "--yes", description = "Confirm the drop, which cannot be undone.")
+    @Option(names = "--yes", description = "Confirm the drop.")
     private boolean confirmed;
+
+    @Option(names = "--purge", description = "Delete it now, whatever the retention.")
+    private boolean purge;
 
     @Override
     public void run() {
@@ -314,7 +319,7 @@ final class CollectionsCommand extends CommandGroup {
         throw new VicinalException(
             ErrorCode.INVALID_ARGUMENT, "dropping '" + name + "' " + effect(client));
       }
-      client.delete(target.path(name), CollectionReference.class);
+      client.delete(target.path(name) + (purge ? "?purge=true" : ""), CollectionReference.class);
       target.print(List.of("dropped " + name));
     }
 
@@ -331,7 +336,9 @@ final class CollectionsCommand extends CommandGroup {
             described.members() == null
                 ? described.statistics().records() + " records"
                 : "the federation, but no record of its members,";
-        return "removes " + removed + " for ever; confirm with --yes";
+        boolean mayBeKept = !purge && described.members() == null;
+        String unless = mayBeKept ? ", unless the node has data.drop-retention" : "";
+        return "removes " + removed + " for ever" + unless + "; confirm with --yes";
       } catch (VicinalException e) {
         if (ExitCodes.of(e.code()) != ExitCodes.DAMAGED) {
           throw e;

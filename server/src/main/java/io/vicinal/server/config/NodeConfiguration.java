@@ -233,6 +233,7 @@ public record NodeConfiguration(
    * @param warmUp how long a starting node may search its own data before it is ready
    * @param models a directory with the folders of embedding models
    * @param scrub how files are verified in the background
+   * @param dropRetention for how long dropped and replaced collections are kept
    */
   public record Engine(
       long mergeBytesPerSecond,
@@ -241,7 +242,8 @@ public record NodeConfiguration(
       OptionalLong searchCacheBytes,
       Duration warmUp,
       Optional<Path> models,
-      Scrubbing scrub) {
+      Scrubbing scrub,
+      Optional<Duration> dropRetention) {
 
     /** An engine without a warm-up. */
     public Engine(
@@ -256,7 +258,8 @@ public record NodeConfiguration(
           searchCacheBytes,
           Duration.ZERO,
           Optional.empty(),
-          Scrubbing.of(Settings.of()));
+          Scrubbing.of(Settings.of()),
+          Optional.empty());
     }
 
     /** The options of a node with that memory. */
@@ -490,7 +493,8 @@ public record NodeConfiguration(
                 settings.value(Options.SEARCH_CACHE),
                 settings.value(Options.SEARCH_WARM_UP),
                 settings.value(Options.EMBEDDING_MODELS),
-                Scrubbing.of(settings)),
+                Scrubbing.of(settings),
+                settings.value(Options.DROP_RETENTION)),
             new Rest(
                 settings.value(Options.REST_HOST),
                 settings.value(Options.REST_PORT),

@@ -20,6 +20,14 @@ public final class Options {
           "data",
           "The node's own directory; created if missing, and used by one process at a time.");
 
+  /** For how long a drop can be undone. */
+  public static final Option<Optional<Duration>> DROP_RETENTION =
+      new Option<>(
+          "data.drop-retention",
+          ValueType.retention(),
+          "none",
+          "How long dropped and replaced collections can be brought back, as in 168h, or none.");
+
   /** The key under which the files are encrypted. */
   public static final Option<Optional<KeyReference>> ENCRYPTION_KEY =
       new Option<>(
@@ -481,6 +489,7 @@ public final class Options {
   public static final List<Option<?>> ALL =
       List.of(
           DATA_DIRECTORY,
+          DROP_RETENTION,
           ENCRYPTION_KEY,
           ENCRYPTION_FORMER_KEY,
           ACCESS_ADMIN_KEY_FILE,

@@ -1,5 +1,6 @@
 package io.vicinal.server.config;
 
+import io.vicinal.cluster.collection.RetentionPolicy;
 import io.vicinal.cluster.raft.LogMember;
 import io.vicinal.core.encryption.KeyReference;
 import java.net.InetAddress;
@@ -15,6 +16,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -250,6 +252,18 @@ public record ValueType<T>(
         duration().expected() + ", more than 0, or none",
         text ->
             any.parse().apply(text).filter(period -> period.filter(Duration::isZero).isEmpty()));
+  }
+
+  /** For how long dropped collections are kept, if at all. */
+  static ValueType<Optional<Duration>> retention() {
+    ValueType<Optional<Duration>> any = durationOrNone();
+    Predicate<Duration> isOutOfRange =
+        time ->
+            time.compareTo(RetentionPolicy.SHORTEST) < 0
+                || time.compareTo(RetentionPolicy.LONGEST) > 0;
+    return new ValueType<>(
+        duration().expected() + ", from 1s to " + RetentionPolicy.LONGEST.toHours() + "h, or none",
+        text -> any.parse().apply(text).filter(time -> time.filter(isOutOfRange).isEmpty()));
   }
 
   private static Optional<Long> measure(String text, Function<String, Long> factors) {

@@ -31,6 +31,7 @@ import io.vicinal.protocol.collection.CollectionReference;
 import io.vicinal.protocol.collection.CollectionStaging;
 import io.vicinal.protocol.collection.CollectionUuid;
 import io.vicinal.protocol.collection.CompactionDocument;
+import io.vicinal.protocol.collection.DroppedDocument;
 import io.vicinal.protocol.collection.FederationDocument;
 import io.vicinal.protocol.collection.NewAttributes;
 import io.vicinal.protocol.collection.NewName;
@@ -56,6 +57,7 @@ import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
 import io.vicinal.server.flight.search.SearchAction;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import org.apache.arrow.flight.ActionType;
 import org.apache.arrow.memory.BufferAllocator;
@@ -68,6 +70,10 @@ final class FlightActions {
           new ActionType(Actions.CREATE_FEDERATION, "Creates a view over other clusters."),
           new ActionType(Actions.ATTACH_COLLECTION, "Serves an index directory, read-only."),
           new ActionType(Actions.DROP_COLLECTION, "Removes a collection and its records."),
+          new ActionType(Actions.DROP_PERMANENTLY, "Removes one, whatever the retention."),
+          new ActionType(Actions.LIST_DROPPED, "Lists the dropped collections that are retained."),
+          new ActionType(Actions.UNDROP_COLLECTION, "Brings a dropped collection back."),
+          new ActionType(Actions.DELETE_DROPPED, "Deletes a dropped collection now."),
           new ActionType(Actions.ADD_ATTRIBUTES, "Adds attributes to a collection."),
           new ActionType(Actions.ALTER_COLLECTION, "Gives a collection a new schema."),
           new ActionType(Actions.UPDATE_SCHEMA, "Adds, drops, renames or widens columns."),
@@ -164,6 +170,10 @@ final class FlightActions {
       case Actions.ATTACH_COLLECTION ->
           attach(Json.readRequest(body, AttachDocument.class, "body"));
       case Actions.DROP_COLLECTION -> drop(reference(body));
+      case Actions.DROP_PERMANENTLY -> dropPermanently(reference(body));
+      case Actions.LIST_DROPPED -> DroppedDocument.Listing.of(database.droppedCollections());
+      case Actions.UNDROP_COLLECTION -> undrop(body);
+      case Actions.DELETE_DROPPED -> deleteDropped(body);
       case Actions.ADD_ATTRIBUTES -> add(Json.readRequest(body, AttributeAddition.class, "body"));
       case Actions.ALTER_COLLECTION -> describe(alteration(body).applyTo(database));
       case Actions.UPDATE_SCHEMA -> update(CollectionCall.parse(body, SchemaUpdate.class));
@@ -201,16 +211,8 @@ final class FlightActions {
       case Actions.CREATE_SNAPSHOT ->
           createSnapshot(Json.readRequest(body, SnapshotCreation.class, "body"));
       case Actions.LIST_SNAPSHOTS -> snapshots(reference(body));
-      case Actions.VERIFY_SNAPSHOT -> {
-        SnapshotReference verified = Json.readRequest(body, SnapshotReference.class, "body");
-        database.collection(verified.collection()).verifySnapshot(verified.snapshot());
-        yield verified;
-      }
-      case Actions.DELETE_SNAPSHOT -> {
-        SnapshotReference deleted = Json.readRequest(body, SnapshotReference.class, "body");
-        database.collection(deleted.collection()).deleteSnapshot(deleted.snapshot());
-        yield deleted;
-      }
+      case Actions.VERIFY_SNAPSHOT -> onSnapshot(body, VectorCollection::verifySnapshot);
+      case Actions.DELETE_SNAPSHOT -> onSnapshot(body, VectorCollection::deleteSnapshot);
       case Actions.RESTORE_COLLECTION ->
           restore(Json.readRequest(body, RestoreDocument.class, "body"));
       case Actions.COUNT_CHANGES ->
@@ -232,6 +234,30 @@ final class FlightActions {
   private CollectionReference drop(CollectionReference reference) {
     database.dropCollection(reference.collection());
     return reference;
+  }
+
+  private CollectionReference dropPermanently(CollectionReference reference) {
+    database.dropCollectionPermanently(reference.collection());
+    return reference;
+  }
+
+  private CollectionDescription undrop(byte[] body) {
+    CollectionCall<DroppedDocument.Undrop> call =
+        CollectionCall.parse(body, DroppedDocument.Undrop.class);
+    return describe(call.document().applyTo(database, call.collection()));
+  }
+
+  private DroppedDocument.Reference deleteDropped(byte[] body) {
+    DroppedDocument.Reference wanted =
+        Json.readRequest(body, DroppedDocument.Reference.class, "body");
+    database.deleteDroppedCollection(wanted.collection(), wanted.id());
+    return wanted;
+  }
+
+  private SnapshotReference onSnapshot(byte[] body, BiConsumer<VectorCollection, String> action) {
+    SnapshotReference wanted = Json.readRequest(body, SnapshotReference.class, "body");
+    action.accept(database.collection(wanted.collection()), wanted.snapshot());
+    return wanted;
   }
 
   private CollectionDescription add(AttributeAddition wanted) {

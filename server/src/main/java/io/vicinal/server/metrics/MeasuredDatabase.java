@@ -3,6 +3,7 @@ package io.vicinal.server.metrics;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.DroppedCollection;
 import io.vicinal.api.Existing;
 import io.vicinal.api.FederationMember;
 import io.vicinal.api.SchemaChange;
@@ -12,6 +13,7 @@ import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -131,12 +133,40 @@ public final class MeasuredDatabase implements BatchDatabase {
 
     @Override
     public void dropCollection(String name) {
+      measureDrop(() -> inner.database().dropCollection(name));
+    }
+
+    @Override
+    public void dropCollectionPermanently(String name) {
+      measureDrop(() -> inner.database().dropCollectionPermanently(name));
+    }
+
+    private void measureDrop(Runnable drop) {
       metrics.measure(
           Operation.DROP_COLLECTION,
           () -> {
-            inner.database().dropCollection(name);
+            drop.run();
             return true;
           });
+    }
+
+    @Override
+    public List<DroppedCollection> droppedCollections() {
+      return inner.database().droppedCollections();
+    }
+
+    @Override
+    public VectorCollection undropCollection(String name, OptionalLong id, String newName) {
+      return metrics.measure(
+          Operation.RESTORE_COLLECTION,
+          () ->
+              new MeasuredCollection(
+                  inner.database().undropCollection(name, id, newName), metrics));
+    }
+
+    @Override
+    public void deleteDroppedCollection(String name, long id) {
+      measureDrop(() -> inner.database().deleteDroppedCollection(name, id));
     }
 
     @Override

@@ -87,7 +87,7 @@ record BackupRequests(Supplier<BackupService> service) {
     return service.get().in(single(exchange, STORE));
   }
 
-  private static Optional<Boolean> flag(Exchange exchange, String name) {
+  static Optional<Boolean> flag(Exchange exchange, String name) {
     Optional<String> value = single(exchange, name);
     if (value.isPresent() && !List.of("true", "false").contains(value.get())) {
       throw new VicinalException(

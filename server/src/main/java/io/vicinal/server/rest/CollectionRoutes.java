@@ -29,6 +29,8 @@ final class CollectionRoutes {
   static final String COLLECTIONS = "/v1/collections";
   static final String COLLECTION = COLLECTIONS + "/{name}";
 
+  private static final String PURGE = "purge";
+
   private final Function<Caller, VectorDatabase> database;
 
   CollectionRoutes(Function<Caller, VectorDatabase> database) {
@@ -80,8 +82,13 @@ final class CollectionRoutes {
   }
 
   private void drop(Exchange exchange) {
-    exchange.allowParameters();
-    database.apply(exchange.caller()).dropCollection(exchange.collectionName());
+    exchange.allowParameters(PURGE);
+    VectorDatabase allowed = database.apply(exchange.caller());
+    if (BackupRequests.flag(exchange, PURGE).orElse(false)) {
+      allowed.dropCollectionPermanently(exchange.collectionName());
+    } else {
+      allowed.dropCollection(exchange.collectionName());
+    }
     exchange.answer(200, new CollectionReference(exchange.collectionName()));
   }
 

@@ -92,6 +92,7 @@ public final class RestService implements AutoCloseable {
             new ClusterBackupRoutes(served.backups(), served.keys()).routes(),
             new JobRoutes(() -> served.admin().get().jobs()).routes(),
             new PurgeRoutes(served.database(), served.admin(), served.backups()).routes(),
+            new DroppedRoutes(served.database()).routes(),
             new SampleRoutes(served.database()).routes(),
             new WriterRoutes(served.database(), served.admin()).routes(),
             new RecallRoutes(served.database(), () -> metrics.observedRecall()).routes(),

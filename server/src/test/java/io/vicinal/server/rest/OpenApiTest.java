@@ -50,6 +50,7 @@ import io.vicinal.protocol.collection.CollectionDefinition;
 import io.vicinal.protocol.collection.CollectionDescription;
 import io.vicinal.protocol.collection.CollectionDocument;
 import io.vicinal.protocol.collection.CompactionDocument;
+import io.vicinal.protocol.collection.DroppedDocument;
 import io.vicinal.protocol.collection.FederationDocument;
 import io.vicinal.protocol.collection.FederationMemberDocument;
 import io.vicinal.protocol.collection.PurgeDocument;
@@ -141,6 +142,10 @@ class OpenApiTest {
           Map.entry("Compaction", CompactionDocument.class),
           Map.entry("Purge", PurgeDocument.class),
           Map.entry("StoredBackup", PurgeDocument.StoredBackup.class),
+          Map.entry("Dropped", DroppedDocument.class),
+          Map.entry("DroppedListing", DroppedDocument.Listing.class),
+          Map.entry("DroppedReference", DroppedDocument.Reference.class),
+          Map.entry("Undrop", DroppedDocument.Undrop.class),
           Map.entry("Scrub", ScrubDocument.class),
           Map.entry("ScrubPass", ScrubDocument.Pass.class),
           Map.entry("Job", JobDocument.class),

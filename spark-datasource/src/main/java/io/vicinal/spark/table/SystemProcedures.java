@@ -61,7 +61,9 @@ public final class SystemProcedures {
   }
 
   private List<SystemProcedure> all() {
-    return Stream.concat(own().stream(), others.stream()).toList();
+    return Stream.of(own(), new UndropProcedures(names).all(), others)
+        .flatMap(List::stream)
+        .toList();
   }
 
   private List<SystemProcedure> own() {

@@ -46,7 +46,7 @@ public record Alteration(long collection, SchemaVersion from, SchemaVersion to) 
   /** Changes a catalog, if that is possible, in one step with the position of the entry. */
   public MetadataResult apply(Catalog catalog, LogPosition position) {
     CatalogEntry present = catalog.find(collection).orElse(null);
-    if (present == null) {
+    if (present == null || present.isDropped()) {
       return MetadataResult.NO_COLLECTION;
     }
     if (!present.schemas().current().isIdenticalTo(from)

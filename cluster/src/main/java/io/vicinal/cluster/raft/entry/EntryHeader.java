@@ -53,6 +53,9 @@ public record EntryHeader(int version, EntryType type) {
   /** Of entries that purge a shard. */
   public static final int WITH_PURGES = 16;
 
+  /** Of entries that retain the collection which they drop or replace. */
+  public static final int WITH_RETENTION = 16;
+
   /**
    * Reads the header of an entry. A first slice has the version of the entry that was cut.
    *

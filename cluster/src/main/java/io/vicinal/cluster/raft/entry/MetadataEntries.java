@@ -8,6 +8,7 @@ import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.ApiKeyJson;
 import io.vicinal.core.catalog.ReplicasJson;
+import io.vicinal.core.catalog.Retention;
 import io.vicinal.core.catalog.SchemaJson;
 import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.core.catalog.SpecJson;
@@ -39,6 +40,7 @@ public final class MetadataEntries {
    * @param origin the node that has its first records, if there are any and others need them
    * @param nodes that are to have each shard; none if every node has every shard
    * @param schemas in which its first records and snapshots name their columns
+   * @param retention for how long the replaced collection is kept
    */
   public record Creation(
       UUID uuid,
@@ -46,7 +48,8 @@ public final class MetadataEntries {
       OptionalLong replaced,
       Optional<String> origin,
       List<ShardNodes> nodes,
-      SchemaHistory schemas) {
+      SchemaHistory schemas,
+      Optional<Retention> retention) {
     /** An empty collection that takes no other's place. */
     public Creation(UUID uuid, CollectionSpec spec, List<ShardNodes> nodes) {
       this(
@@ -55,10 +58,14 @@ public final class MetadataEntries {
           OptionalLong.empty(),
           Optional.empty(),
           nodes,
-          SchemaHistory.of(spec.schema()));
+          SchemaHistory.of(spec.schema()),
+          Optional.empty());
     }
 
     private int version() {
+      if (retention.isPresent()) {
+        return EntryHeader.WITH_RETENTION;
+      }
       if (schemas.hasEvolved()) {
         return EntryHeader.WITH_SCHEMA_IDS;
       }
@@ -86,6 +93,7 @@ public final class MetadataEntries {
     SpecJson.write(creation.spec(), collection);
     SchemaJson.write(creation.schemas(), collection);
     creation.replaced().ifPresent(id -> json.put(REPLACED, id));
+    creation.retention().ifPresent(retention -> retention.write(json));
     creation.origin().ifPresent(node -> json.put(ORIGIN, node));
     ReplicasJson.write(creation.nodes(), json);
     return new LogEntry(
@@ -97,6 +105,14 @@ public final class MetadataEntries {
     ObjectNode json = JsonPart.create();
     json.put("id", collectionId).put("name", name);
     return LogEntry.of(EntryType.DROP_COLLECTION, JsonPart.encode(json));
+  }
+
+  /** As above, but the collection is retained. */
+  public static LogEntry drop(long collectionId, String name, Retention retention) {
+    ObjectNode json = JsonPart.create().put("id", collectionId).put(NAME, name);
+    retention.write(json);
+    return new LogEntry(
+        EntryHeader.WITH_RETENTION, EntryType.DROP_COLLECTION, List.of(JsonPart.encode(json)));
   }
 
   /** An entry that adds an API key. */
@@ -155,7 +171,8 @@ public final class MetadataEntries {
           json.has(REPLACED) ? OptionalLong.of(id(json, REPLACED, location)) : OptionalLong.empty(),
           json.has(ORIGIN) ? Optional.of(json.path(ORIGIN).asText()) : Optional.empty(),
           ReplicasJson.read(json, spec.shards()),
-          SchemaJson.read(json.path("collection"), spec.schema()));
+          SchemaJson.read(json.path("collection"), spec.schema()),
+          retention(entry, location));
     } catch (IllegalArgumentException | VicinalException e) {
       throw new DamagedFileException(location, 0, "a collection to create", "" + e.getMessage());
     }
@@ -169,6 +186,11 @@ public final class MetadataEntries {
   /** The name that the collection must have to be dropped; entries of 0.2.0 have none. */
   public static Optional<String> droppedName(LogEntry entry, String location) {
     return Optional.ofNullable(JsonPart.decode(entry, location).node().path("name").textValue());
+  }
+
+  /** For how long the collection is kept that an entry drops or replaces. */
+  public static Optional<Retention> retention(LogEntry entry, String location) {
+    return Retention.read(JsonPart.decode(entry, location));
   }
 
   private static long id(JsonNode json, String key, String location) {

@@ -126,7 +126,7 @@ public record SplitStep(
   /** Changes a catalog, if the step is possible, in one step with the position of its entry. */
   public MetadataResult apply(Catalog catalog, LogPosition position) {
     CatalogEntry present = catalog.find(collection).orElse(null);
-    if (present == null) {
+    if (present == null || present.isDropped()) {
       return MetadataResult.NO_COLLECTION;
     }
     if (!isPossible(present)) {
