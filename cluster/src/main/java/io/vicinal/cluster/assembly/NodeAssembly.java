@@ -23,6 +23,7 @@ import io.vicinal.cluster.raft.EncryptedLogs;
 import io.vicinal.cluster.raft.ProcessLimit;
 import io.vicinal.cluster.raft.ReplicatedLogs;
 import io.vicinal.cluster.raft.entry.EntryHeader;
+import io.vicinal.cluster.raft.ratis.RatisVersion;
 import io.vicinal.cluster.rebalance.RaftReconfiguration;
 import io.vicinal.cluster.rebalance.Rebalancer;
 import io.vicinal.cluster.replica.ShardContext;
@@ -90,6 +91,7 @@ public final class NodeAssembly {
     closer.add(memory::release);
     closer.add(threads::close);
     try {
+      RatisVersion.requireTested();
       DataDirectory.NODE.require(home);
       closer.add(home.lock()::close);
       KeyRing keys = options.encryption().open(home);
