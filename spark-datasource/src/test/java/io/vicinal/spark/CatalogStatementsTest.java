@@ -16,6 +16,7 @@ import io.vicinal.server.config.Settings;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.table.TableProperties;
 import io.vicinal.spark.table.VicinalTable;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -90,6 +91,21 @@ final class CatalogStatementsTest {
       assertThat(spark.rows("CALL retaining.system.list_dropped()")).isEmpty();
       assertThatThrownBy(() -> spark.sql("CALL retaining.system.undrop('t')"))
           .hasMessageContaining("no dropped collection 't'");
+    }
+  }
+
+  @Test
+  void aDeleteWithAConditionIsAudited(@TempDir Path folder) {
+    try (Node node = start(folder, "audit.directory", folder.resolve("audit").toString())) {
+      spark.catalog("audited", node.flightUri(), Map.of());
+      spark.sql("CREATE TABLE audited.t AS SELECT id, array(1f) AS v FROM range(5)");
+
+      spark.sql("DELETE FROM audited.t WHERE id > 1");
+
+      assertThat(spark.rows("SELECT id FROM audited.t ORDER BY id")).hasToString("[[0], [1]]");
+      assertThat(folder.resolve("audit/deletions.jsonl"))
+          .content(StandardCharsets.UTF_8)
+          .contains("{\"collection\":\"t\"},\"count\":3");
     }
   }
 
