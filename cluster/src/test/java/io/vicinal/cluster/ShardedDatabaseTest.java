@@ -4,10 +4,21 @@ import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vicinal.api.Attribute;
+import io.vicinal.api.Chunking;
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.Metric;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.ScalarType;
+import io.vicinal.api.SchemaChange;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.internal.document.ChunkDigest;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.raft.SimulatedReplicatedLogs;
 import io.vicinal.cluster.raft.ratis.RatisOptions;
@@ -22,6 +33,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -174,5 +186,36 @@ class ShardedDatabaseTest {
     Files.delete(file);
     Files.createFile(path.resolve("LOCK"));
     ShardedDatabase.open(path, OPTIONS).close();
+  }
+
+  @Test
+  void checksWritesByPropertiesThatWereSetAfterTheFirst() {
+    CollectionSchema chunks =
+        Chunking.of("body", "v")
+            .chunks(
+                CollectionSchema.ofTable(
+                    List.of(
+                        new Attribute("doc", ScalarType.INT64),
+                        new Attribute("body", ScalarType.STRING),
+                        VectorField.of("v", 1, Metric.EUCLIDEAN)),
+                    List.of("doc")),
+                "chunk");
+    long digest = new ChunkDigest(chunks.vectorField("v"), "model").of("old", new float[] {1});
+    VectorRecord old =
+        VectorRecord.of(RecordId.of("[1,0]"), "v", DenseVector.of(1))
+            .withAttributes(Map.of("body", "old", Chunking.DIGEST, digest));
+    List<VectorRecord> edited =
+        List.of(old.withAttributes(Map.of("body", "new", Chunking.DIGEST, digest)));
+    try (ShardedDatabase database =
+        SimulatedDatabase.open(SimulatedDatabase.OPTIONS, SimulatedReplicatedLogs.create())) {
+      database.createCollection(CollectionSpec.of("chunks", chunks)).upsert(List.of(old));
+      database.updateSchema(
+          "chunks",
+          List.of(
+              new SchemaChange.SetProperty(EmbeddingModel.property("v"), Optional.of("model"))));
+
+      assertThatThrownBy(() -> database.collection("chunks").upsert(edited))
+          .hasMessageContaining("text of chunk");
+    }
   }
 }
