@@ -243,6 +243,9 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
    * under the monitor, since two nodes may ask each other.
    */
   public void announce() {
+    if (membership.members().isEmpty()) {
+      return;
+    }
     ByteBuffer request =
         new PeerRequest(Kind.FOLLOW_CATALOG, metadata.cluster(), ByteBuffer.allocate(0)).encode();
     metadata.members().stream()
