@@ -82,6 +82,20 @@ def test_a_round_trip_through_pandas_changes_any_column_of_a_chunk_but_its_text(
     assert_vectors_are_of(manuals, "body")
 
 
+def test_chunks_with_a_text_and_no_vector_are_warned_of(db, name, recwarn):
+    documents = [{"id": 1, "Body": "Cats purr."}]
+    manuals = db.create_collection(name, documents, chunk="body", text={"body": "english"})
+    chunks = [{"id": 2, "chunk": 0, "Body": "Penguins live on ice."}]
+
+    for write in (manuals.upsert, manuals.replace_documents):
+        with pytest.warns(UserWarning, match="pass embed={'embedding': 'Body'}"):
+            write(chunks)
+        write(chunks, embed={"embedding": "Body"})
+
+    assert not [each for each in recwarn if "chunks have no" in str(each.message)]
+    assert_vectors_are_of(manuals, "Body")
+
+
 def test_edits_over_broken_connections_equal_a_fresh_load_and_no_reader_sees_two_versions(
     db, name, proxy
 ):

@@ -33,7 +33,9 @@ def upserts(definition: Definition, data: Data, ids: Ids) -> Iterator[pa.Table]:
     elif _frames.is_matrix(data):
         raise InvalidInputError("a matrix without keys; pass one for each row as ids=")
     for table in FrameReader(definition.types).tables(data):
-        yield checked(definition.of_rows(table.column_names), table)
+        rows = definition.of_rows(table.column_names)
+        warn_of_unembedded(rows, table.column_names)
+        yield checked(rows, table)
 
 
 def checked(definition: Definition, table: pa.Table) -> pa.Table:
@@ -146,6 +148,19 @@ def warn_of_duplicates(definition: Definition, rows: int) -> None:
             f"the key {definition.key} is repeated in {rows:,} of the rows;"
             " only the last row of each key is kept",
             DuplicateKeyWarning,
+        )
+
+
+def warn_of_unembedded(definition: Definition, columns: list[str]) -> None:
+    """Chunks that bring their text are embedded only if the caller asks for it."""
+    text = definition.properties.get("chunking.text")
+    if text not in columns or "documents" in definition.text_keys:
+        return
+    vector = definition.chunk_vector()
+    if vector not in columns and vector not in definition.text_keys.get("embed", ()):
+        warn(
+            f"the chunks have no {vector!r}, so no search by vector will find them;"
+            f" pass embed={{{vector!r}: {text!r}}}, or write whole documents"
         )
 
 

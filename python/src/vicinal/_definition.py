@@ -81,13 +81,16 @@ class Definition:
         rows = self.of_documents()
         offsets = [self.properties.get(each) for each in ("chunking.start", "chunking.end")]
         of_chunks = [*offsets, DIGEST] if self.types.get(DIGEST) == "int64" else offsets
-        vector = self.properties.get("chunking.vector", next(iter(self.vectors)))
+        vector = self.chunk_vector()
         rows.types = {name: each for name, each in rows.types.items() if name not in of_chunks}
         rows.required = [name for name in self.required if name in rows.types and name != vector]
         # Without its text, an upsert would remove a document's chunks.
         rows.required.append(self.properties["chunking.text"])
         rows.text_keys = {**self.text_keys, "documents": True}
         return rows
+
+    def chunk_vector(self) -> str:
+        return self.properties.get("chunking.vector", next(iter(self.vectors)))
 
     def of_documents(self) -> Self:
         """Without the column that numbers the chunks."""

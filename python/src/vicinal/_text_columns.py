@@ -51,6 +51,9 @@ class TextColumns:
                 "chunking.end": _END,
             }
             _number_chunks(document)
+        if indexed := document.get("text"):
+            columns = document["columns"]
+            document["text"] = {spelled(name, columns): each for name, each in indexed.items()}
         properties |= document.get("properties", {})
         return {**document, "properties": properties} if properties else document
 

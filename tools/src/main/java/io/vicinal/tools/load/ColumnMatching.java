@@ -1,6 +1,7 @@
 package io.vicinal.tools.load;
 
 import io.vicinal.api.Attribute;
+import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
@@ -142,6 +143,15 @@ final class ColumnMatching {
     if (!nulls.isEmpty()) {
       notes.accept("null in these records, as " + data.path() + " has no such columns: " + nulls);
     }
+    Chunking.in(collection.schema())
+        .filter(chunking -> nulls.contains(chunking.vector()) && !nulls.contains(chunking.text()))
+        .map(ColumnMatching::unembedded)
+        .ifPresent(notes);
+  }
+
+  private static String unembedded(Chunking chunking) {
+    return "no search by vector will find these chunks; pass --embed %s=%s, or import documents"
+        .formatted(chunking.text(), chunking.vector());
   }
 
   private String expected(TableColumn column) {

@@ -172,6 +172,18 @@ class TextImportTest {
     assertThat(EmbeddingModel.nameIn(database.collection("strict").schema(), "v")).isPresent();
   }
 
+  @Test
+  void saysThatChunksWithoutVectorsWillNotBeFound() throws IOException {
+    Path whole = Files.writeString(folder.resolve("whole.csv"), "doc,body\na,Text\n");
+    Path cut = Files.writeString(folder.resolve("cut.csv"), "doc,chunk,body\nb,0,Text\n");
+    String remedy = "--embed body=embedding";
+
+    assertThat(embed("cut", whole, "--key=doc", "--chunk=body").err()).doesNotContain(remedy);
+    assertThat(run("import", cut.toString(), "--as=cut").err()).contains(remedy);
+    assertThat(embed("cut", cut, "--embed", "body=embedding").err()).isEmpty();
+    assertThat(records("cut")).hasSize(2).noneMatch(chunk -> chunk.vectors().isEmpty());
+  }
+
   private static Path manuals(List<String> paragraphs, String other) throws IOException {
     return Files.write(
         folder.resolve("manuals.jsonl"),
