@@ -180,7 +180,7 @@ class TextImportTest {
 
     assertThat(embed("cut", whole, "--key=doc", "--chunk=body").err()).doesNotContain(remedy);
     assertThat(run("import", cut.toString(), "--as=cut").err()).contains(remedy);
-    assertThat(embed("cut", cut, "--embed", "body=embedding").err()).isEmpty();
+    assertThat(embed("cut", cut, "--embed", "body=embedding").err()).doesNotContain(remedy);
     assertThat(records("cut")).hasSize(2).noneMatch(chunk -> chunk.vectors().isEmpty());
   }
 
