@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 
 /** What {@code bin/torture chaos} runs, and {@code linearizability} on several nodes. */
 final class Chaos {
@@ -50,7 +51,12 @@ final class Chaos {
     int amount = Integer.parseInt(arguments[1]);
     int nodes = Integer.parseInt(arguments[3]);
     Hosting hosting = Hosting.valueOf(arguments[6]);
-    List<Fault.Kind> kinds = Fault.Kind.parse(arguments[4], hosting.faults());
+    List<Fault.Kind> kinds = Fault.Kind.parse(arguments[4], hosting.faults(nodes));
+    if (kinds.contains(Fault.Kind.LOST_NODE)
+        && Set.of(Fault.Kind.LOST_NODE, Fault.Kind.KEY_ROTATION).containsAll(kinds)) {
+      throw new IllegalArgumentException(
+          "no fault can follow lost-node; expected one beside it and key-rotation");
+    }
     TrialPlan plan =
         arguments[0].equals("chaos")
             ? TrialPlan.chaos(nodes, kinds, Duration.ofMinutes(amount))

@@ -6,9 +6,9 @@ import io.vicinal.testkit.Seed;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -19,6 +19,14 @@ import org.junit.jupiter.api.io.TempDir;
 class ChaosIT {
   private static final Duration TIME = Duration.ofSeconds(Sample.of(36, 120));
 
+  private static final List<Fault.Kind> OF_MAINTENANCE =
+      List.of(
+          Fault.Kind.FLIPPED_BIT,
+          Fault.Kind.DELETED_FILE,
+          Fault.Kind.KEY_ROTATION,
+          Fault.Kind.SCHEMA_CHANGE,
+          Fault.Kind.LOST_NODE);
+
   @Test
   @Timeout(value = 15, unit = TimeUnit.MINUTES) // On a machine that does much else.
   @EnabledOnOs(OS.LINUX)
@@ -26,13 +34,25 @@ class ChaosIT {
     if (!Machine.isAvailable()) {
       Prerequisite.missing("cc on the PATH, for the faults of disk and clock");
     }
-    // To fill the memory of three nodes would take all of the time; RepairIT has damage.
-    Set<Fault.Kind> skipped =
-        Set.of(Fault.Kind.MEMORY_FULL, Fault.Kind.FLIPPED_BIT, Fault.Kind.DELETED_FILE);
+    // To fill the memory of three nodes would take all of the time.
     List<Fault.Kind> kinds =
-        Stream.of(Fault.Kind.values()).filter(kind -> !skipped.contains(kind)).toList();
+        Stream.of(Fault.Kind.values())
+            .filter(kind -> kind != Fault.Kind.MEMORY_FULL && !OF_MAINTENANCE.contains(kind))
+            .toList();
     ChaosTrial trial =
         new ChaosTrial(TrialPlan.chaos(3, kinds, TIME), Seed.ofRun().value(), System.out);
+    trial.run(folder);
+    System.out.println(trial.summary());
+  }
+
+  /** Eight faults, so that each kind comes before the loss of the node, which is the fifth. */
+  @Test
+  @Tag("slow") // Five processes, for minutes.
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  @EnabledOnOs(OS.LINUX)
+  void fiveNodesRepairDamageAndReplaceALostNode(@TempDir Path folder) throws Exception {
+    TrialPlan plan = TrialPlan.chaos(5, OF_MAINTENANCE, Duration.ofSeconds(150));
+    ChaosTrial trial = new ChaosTrial(plan, Seed.ofRun().value(), System.out);
     trial.run(folder);
     System.out.println(trial.summary());
   }

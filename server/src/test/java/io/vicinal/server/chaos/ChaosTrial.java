@@ -2,6 +2,7 @@ package io.vicinal.server.chaos;
 
 import static org.awaitility.Awaitility.await;
 
+import io.vicinal.api.VectorDatabase;
 import io.vicinal.testkit.Sample;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -19,7 +20,6 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.stream.IntStream;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
@@ -72,14 +72,14 @@ final class ChaosTrial {
   void run(Path folder) throws IOException, InterruptedException {
     say(nodes + " nodes, seed " + seed);
     Random random = new Random(seed);
-    Fault.Schedule schedule = new Fault.Schedule(random, nodes, plan.kinds());
+    Fault.Schedule schedule = new Fault.Schedule(random, plan);
     try (Cluster cluster = Cluster.start(plan, folder);
         Clients clients = new Clients(cluster, plan, seed, progress, problems)) {
       long end = System.nanoTime() + plan.time().toNanos();
       while (System.nanoTime() - end < 0 || faults() < plan.faults()) {
         LongSupplier answers =
             plan.hasLongHistories() ? beginValidHistories(clients) : beginHistories(clients);
-        meet(schedule.next(), cluster, new Random(random.nextLong()));
+        meet(schedule.next(), cluster, clients, new Random(random.nextLong()));
         requireCommits(clients.transactions(), cluster);
         awaitAnswers(answers, plan.histories().calls());
       }
@@ -90,13 +90,7 @@ final class ChaosTrial {
       cluster.begin(last, random);
       cluster.end(last);
       cluster.awaitReady();
-      clients.moves().ifPresent(client -> checked.append(", ").append(client.awaitSettled()));
-      cluster.awaitReady();
-      new Remains(clients).check(cluster.members());
-      long commits =
-          clients.transactions().stream().mapToLong(TransactionClient::acknowledged).sum();
-      checked.append(", " + commits + " transactions");
-      checked.append(", " + Remains.checkReplicas(cluster.members()) + " replica digests");
+      checkRemains(cluster, clients);
     } finally {
       // Also beside another failure, which they may explain.
       problems.stream().distinct().limit(PROBLEMS_SHOWN).forEach(this::say);
@@ -104,6 +98,39 @@ final class ChaosTrial {
     if (!problems.isEmpty()) {
       throw new AssertionError(problems.size() + " problems, the first: " + problems.peek());
     }
+  }
+
+  private void checkRemains(Cluster cluster, Clients clients)
+      throws IOException, InterruptedException {
+    clients
+        .moves()
+        .ifPresent(
+            client -> {
+              client.awaitFullReplication(cluster.processes());
+              checked.append(", " + client.requireMoves());
+            });
+    cluster.awaitReady();
+    new Remains(clients).check(cluster.members());
+    long commits = clients.transactions().stream().mapToLong(TransactionClient::acknowledged).sum();
+    checked.append(", " + commits + " transactions");
+    clients.columns().ifPresent(client -> checkColumns(client, cluster));
+    long records = Remains.flushAndKill(cluster.members());
+    // First, since the digests open the files for writing.
+    if (plan.kinds().stream().anyMatch(Fault.Kind::isDamage)) {
+      checked.append(", " + cluster.requireSound());
+      checked.append(", " + cluster.members().size() + " directories pass vicinal check");
+    }
+    checked.append(
+        ", " + ReplicaDigests.requireEqual(cluster.members(), records) + " replica digests");
+  }
+
+  private void checkColumns(ColumnClient client, Cluster cluster) {
+    for (Member member : cluster.members()) {
+      try (VectorDatabase database = member.connectPatiently()) {
+        client.requireSettled(database, cluster.columns().present());
+      }
+    }
+    checked.append(", " + client.compared() + " records compared while their columns changed");
   }
 
   /** Has the clients go on to new records, and counts their answers from then on. */
@@ -164,14 +191,21 @@ final class ChaosTrial {
     return met.values().stream().mapToInt(Integer::intValue).sum();
   }
 
-  private void meet(Fault fault, Cluster cluster, Random random)
+  private void meet(Fault fault, Cluster cluster, Clients clients, Random random)
       throws IOException, InterruptedException {
     int number = faults() + 1;
     String name = "fault " + number + ", " + fault;
     say(name);
     met.merge(fault.kind(), 1, Integer::sum);
-    cluster.begin(fault, random);
-    List<Integer> others = fault.others(nodes);
+    if (fault.kind() == Fault.Kind.LOST_NODE) {
+      lose(fault, cluster, clients.moves().orElseThrow(), random);
+    } else {
+      cluster.begin(fault, random);
+    }
+    if (fault.kind().isDamage()) {
+      say(cluster.damages().last());
+    }
+    List<Integer> others = fault.others(cluster.living());
     // Two of five nodes may be two of the three that have a shard.
     boolean isBorne = fault.nodes().size() <= Member.REPLICAS / 2;
     if (fault.patient() && isBorne) {
@@ -183,8 +217,25 @@ final class ChaosTrial {
       requireWrites(others, "while nodes are back from " + name, cluster);
     }
     cluster.awaitListening();
-    requireWrites(IntStream.range(0, nodes).boxed().toList(), "after " + name, cluster);
+    requireWrites(cluster.living(), "after " + name, cluster);
     cluster.awaitReady();
+  }
+
+  /** Nobody gives a command until the cluster has replaced the node's replicas by itself. */
+  private void lose(Fault fault, Cluster cluster, MoveClient moves, Random random)
+      throws IOException, InterruptedException {
+    String name = Network.name(fault.nodes().get(0));
+    long replicas = moves.suspendWithReplicasOn(name);
+    cluster.begin(fault, random);
+    long lost = System.nanoTime();
+    requireWrites(cluster.living(), "without " + name, cluster);
+    moves.awaitFullReplication(cluster.processes());
+    String result =
+        "full replication %d s after the loss of %s with %d replicas, without a command"
+            .formatted(Duration.ofNanos(System.nanoTime() - lost).toSeconds(), name, replicas);
+    say(result);
+    checked.append(", " + result);
+    moves.resume(cluster.processes());
   }
 
   private void requireWrites(List<Integer> by, String when, Cluster cluster)

@@ -3,6 +3,7 @@ package io.vicinal.server.chaos;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
+import io.vicinal.api.VicinalException;
 import io.vicinal.testkit.history.HistoryClient;
 import io.vicinal.testkit.history.HistoryRun;
 import java.util.ArrayList;
@@ -26,6 +27,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Clients implements AutoCloseable {
   static final CollectionSpec COLLECTION = new CollectionSpec("h", HistoryRun.schema(), 2);
 
+  /** The names of all, in a trial with changes of schemas. */
+  static final List<String> COLLECTIONS =
+      List.of(
+          COLLECTION.name(), TransactionClient.COLLECTION.name(), ColumnClient.COLLECTION.name());
+
   private static final int HISTORY_CLIENTS = 8;
   private static final int RECORDS = 40;
 
@@ -47,6 +53,8 @@ final class Clients implements AutoCloseable {
   private final List<TransactionClient> transactions = new ArrayList<>();
   private final SnapshotClient snapshots;
   private final Optional<MoveClient> moves;
+  private final Optional<ColumnClient> columns;
+  private final DamageLedger damages;
   private final CountDownLatch over = new CountDownLatch(1);
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final AtomicInteger rounds = new AtomicInteger(1);
@@ -71,6 +79,7 @@ final class Clients implements AutoCloseable {
     this.lanes = plan.histories().abreast();
     this.progress = progress;
     this.problems = problems;
+    this.damages = cluster.damages();
     SplittableRandom random = new SplittableRandom(seed);
     List<Member> members = cluster.members();
     members.forEach(member -> connections.add(member.connect()));
@@ -111,6 +120,17 @@ final class Clients implements AutoCloseable {
             ? Optional.of(new MoveClient(cluster.processes(), new Random(random.nextLong())))
             : Optional.empty();
     moves.ifPresent(client -> live(client::call, RARE_PAUSE_MILLIS));
+    columns =
+        plan.has(Fault.Kind.SCHEMA_CHANGE)
+            ? Optional.of(beginColumns(members.get(0), new Random(random.nextLong())))
+            : Optional.empty();
+  }
+
+  private ColumnClient beginColumns(Member through, Random random) {
+    create(ColumnClient.COLLECTION, through);
+    ColumnClient client = new ColumnClient(connections, random);
+    live(client::call, PAUSE_MILLIS);
+    return client;
   }
 
   private List<VectorCollection> create(CollectionSpec spec, Member through) {
@@ -161,10 +181,13 @@ final class Clients implements AutoCloseable {
     threads.execute(
         () -> {
           while (pause(pauseMillis)) {
+            long began = System.nanoTime();
             try {
               call.run();
             } catch (RuntimeException | Error e) {
-              problems.add("a client was told: " + e);
+              if (!(e instanceof VicinalException failure && damages.excuses(failure, began))) {
+                problems.add("a client was told: " + e);
+              }
             }
           }
         });
@@ -197,6 +220,11 @@ final class Clients implements AutoCloseable {
   /** The one that moves shards, where there are nodes to move them to. */
   Optional<MoveClient> moves() {
     return moves;
+  }
+
+  /** The one whose columns change, where they do. */
+  Optional<ColumnClient> columns() {
+    return columns;
   }
 
   List<TransactionClient> transactions() {

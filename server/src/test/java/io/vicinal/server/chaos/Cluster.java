@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,9 +30,16 @@ final class Cluster implements AutoCloseable {
   private static final List<Duration> JUMPS =
       List.of(Duration.ofSeconds(30), Duration.ofHours(1), Duration.ofDays(400));
 
+  /** Longer than most restarts take. One that takes longer only adds to the moves. */
+  private static final String REPLACEMENT_AFTER = "30s";
+
   private final Network network;
   private final List<Member> members = new ArrayList<>();
   private final List<ProcessMember> processes = new ArrayList<>();
+
+  private final List<Integer> living = new ArrayList<>();
+  private final DamageLedger damages = new DamageLedger();
+  private final ColumnChanges columns = new ColumnChanges();
 
   private Cluster(Network network) {
     this.network = network;
@@ -50,8 +58,12 @@ final class Cluster implements AutoCloseable {
       for (int node = 0; node < plan.nodes(); node++) {
         cluster.add(plan, node, folder.resolve(Network.name(node)));
       }
+      if (plan.has(Fault.Kind.KEY_ROTATION)) {
+        KeyRotation.handOut(cluster.processes, new SecureRandom());
+      }
       cluster.processes.forEach(preparation);
       cluster.start(cluster.members);
+      cluster.processes.forEach(cluster.damages::spareLogsOf);
       return cluster;
     } catch (IOException | RuntimeException | Error e) {
       cluster.close();
@@ -60,23 +72,53 @@ final class Cluster implements AutoCloseable {
   }
 
   private void add(TrialPlan plan, int node, Path home) throws IOException {
+    living.add(node);
     if (plan.hosting() == Hosting.ONE_PROCESS) {
       members.add(new LocalMember(network, node, home));
       return;
     }
     Optional<Machine> machine =
         plan.needsMachines() ? Optional.of(Machine.create(home)) : Optional.empty();
-    processes.add(new ProcessMember(network, node, home, machine));
-    members.add(processes.get(node));
+    ProcessMember process = new ProcessMember(network, node, home, machine);
+    if (plan.has(Fault.Kind.KEY_ROTATION)) {
+      process.set("encryption.key", "file:" + process.keyFile());
+    }
+    if (plan.has(Fault.Kind.LOST_NODE)) {
+      process.set("cluster.replacement.after", REPLACEMENT_AFTER);
+    }
+    processes.add(process);
+    members.add(process);
   }
 
+  /** The numbers of the nodes that are not lost. */
+  List<Integer> living() {
+    return List.copyOf(living);
+  }
+
+  /** Those nodes. */
   List<Member> members() {
-    return members;
+    return living.stream().map(members::get).toList();
   }
 
   /** The same as {@link #members} if these are processes; otherwise none. */
   List<ProcessMember> processes() {
-    return processes;
+    return processes.stream().filter(members()::contains).toList();
+  }
+
+  DamageLedger damages() {
+    return damages;
+  }
+
+  ColumnChanges columns() {
+    return columns;
+  }
+
+  /** Requires that no damage has spread, and that none is left. The nodes must not run. */
+  String requireSound() throws IOException, InterruptedException {
+    for (ProcessMember process : processes()) {
+      process.check();
+    }
+    return damages.requireNoOtherDamage(processes);
   }
 
   private List<ProcessMember> processes(Fault fault) {
@@ -89,7 +131,7 @@ final class Cluster implements AutoCloseable {
 
   /** Has a fault begin. One that needs no end is over when this returns. */
   void begin(Fault fault, Random random) throws IOException, InterruptedException {
-    List<Integer> others = fault.others(members.size());
+    List<Integer> others = fault.others(living);
     List<Member> hit = fault.nodes().stream().map(members::get).toList();
     switch (fault.kind()) {
       case KILL, POWER_FAILURE -> {
@@ -131,9 +173,15 @@ final class Cluster implements AutoCloseable {
         machines(fault).forEach(machine -> machine.fillDisk(random));
         unseatLeaders();
       }
-      case FLIPPED_BIT -> new FileDamage(processes(fault).get(0), random).flipBit();
-      case DELETED_FILE -> new FileDamage(processes(fault).get(0), random).deleteFile();
-      case MEMORY_FULL -> Ballast.fill(members.get(0), random);
+      case FLIPPED_BIT, DELETED_FILE ->
+          damages.inflict(fault.kind(), processes(fault).get(0), random);
+      case LOST_NODE -> {
+        processes(fault).get(0).destroy();
+        living.removeAll(fault.nodes());
+      }
+      case KEY_ROTATION -> KeyRotation.rotate(processes, random);
+      case SCHEMA_CHANGE -> columns.makeRound(members().get(random.nextInt(living.size())));
+      case MEMORY_FULL -> Ballast.fill(members().get(0), random);
       case SLOW_FSYNC -> machines(fault).forEach(machine -> machine.delaySyncs(SYNC_DELAY));
       case CLOCK_JUMP -> machines(fault).forEach(machine -> machine.shiftClock(jump(random)));
     }
@@ -188,9 +236,9 @@ final class Cluster implements AutoCloseable {
           member.resume();
         }
       }
-      case MEMORY_FULL -> Ballast.drop(members.get(0));
-      case ROLLING_RESTART, FLIPPED_BIT, DELETED_FILE -> {
-        // It has ended.
+      case MEMORY_FULL -> Ballast.drop(members().get(0));
+      case ROLLING_RESTART, FLIPPED_BIT, DELETED_FILE, LOST_NODE, KEY_ROTATION, SCHEMA_CHANGE -> {
+        // It has ended, or never does.
       }
       case ISOLATION, SPLIT, DEAFNESS, SILENCE, LATENCY, RESETS, LOSS -> network.heal();
       case DISK_FULL, ALL_DISKS_FULL, SLOW_FSYNC, CLOCK_JUMP ->
@@ -200,12 +248,12 @@ final class Cluster implements AutoCloseable {
 
   /** Returns when all nodes are ready. */
   void awaitReady() throws IOException {
-    awaitEach(members, "is ready", Member::isReady);
+    awaitEach(members(), "is ready", Member::isReady);
   }
 
   /** Returns when the processes of all nodes have started. */
   void awaitListening() throws IOException {
-    awaitEach(members, "listens", Member::isListening);
+    awaitEach(members(), "listens", Member::isListening);
   }
 
   private void start(List<Member> stopped) throws IOException {
@@ -229,7 +277,7 @@ final class Cluster implements AutoCloseable {
 
   /** Has every node say what its threads do. */
   void printThreads() throws IOException {
-    for (Member member : members) {
+    for (Member member : members()) {
       member.printThreads();
     }
   }

@@ -57,10 +57,18 @@ record Fault(Kind kind, List<Integer> nodes, Duration length, boolean patient) {
     SLOW_FSYNC,
     /** The time of day jumps ahead or back on nodes, and returns in the end. */
     CLOCK_JUMP,
-    /** A bit changes in a segment or a manifest of a node, which has to repair that. */
+    /** A bit changes in a file of a shard on a node, which has to repair that. */
     FLIPPED_BIT,
     /** A file of a segment is deleted under a node, which has to repair that. */
-    DELETED_FILE;
+    DELETED_FILE,
+    /**
+     * A node is killed, loses its directory, and never returns. This happens once, to one of five.
+     */
+    LOST_NODE,
+    /** All nodes get a new encryption key. A trial with this fault has encrypted nodes. */
+    KEY_ROTATION,
+    /** Columns are added, renamed, widened and dropped. */
+    SCHEMA_CHANGE;
 
     /** Whether it takes a {@link Machine}. */
     boolean isOfMachine() {
@@ -70,8 +78,13 @@ record Fault(Kind kind, List<Integer> nodes, Duration length, boolean patient) {
     /** Whether it takes a {@link ProcessMember}. */
     boolean isOfProcess() {
       return isOfMachine()
-          || EnumSet.of(KILL, POWER_FAILURE, PAUSE, MEMORY_FULL, FLIPPED_BIT, DELETED_FILE)
-              .contains(this);
+          || isDamage()
+          || EnumSet.of(KILL, POWER_FAILURE, PAUSE, MEMORY_FULL).contains(this)
+          || EnumSet.of(LOST_NODE, KEY_ROTATION, SCHEMA_CHANGE).contains(this);
+    }
+
+    boolean isDamage() {
+      return this == FLIPPED_BIT || this == DELETED_FILE;
     }
 
     /** Its name on the command line. */
@@ -94,56 +107,74 @@ record Fault(Kind kind, List<Integer> nodes, Duration length, boolean patient) {
                 + option
                 + "' in this trial; expected some of "
                 + String.join(",", known)
-                + (possible.size() < values().length ? "; with --processes there are more" : ""));
+                + (possible.size() < values().length ? "; five processes have more" : ""));
       }
       return possible.get(known.indexOf(option));
     }
   }
 
-  /** The faults of a trial: each kind once, in any order, then each once more, and so on. */
+  /**
+   * The faults of a trial: each kind once, in any order, then each once more, and so on.
+   *
+   * <p>A node is lost halfway. It still counts for the metadata's majority, so later faults hit one
+   * node fewer. No key is rotated then, since a rotation waits until an operator removes that node.
+   */
   static final class Schedule {
     private final Random random;
     private final int nodes;
     private final List<Kind> kinds;
     private final List<Kind> next = new ArrayList<>();
+    private final List<Integer> living;
+    private long untilLoss;
 
-    Schedule(Random random, int nodes, List<Kind> kinds) {
+    Schedule(Random random, TrialPlan plan) {
       this.random = random;
-      this.nodes = nodes;
-      this.kinds = kinds;
+      this.nodes = plan.nodes();
+      this.kinds = new ArrayList<>(plan.kinds());
+      this.living = new ArrayList<>(IntStream.range(0, nodes).boxed().toList());
+      this.untilLoss = kinds.removeIf(Kind.LOST_NODE::equals) ? plan.faults() / 2 : -1;
     }
 
     Fault next() {
-      if (next.isEmpty()) {
-        next.addAll(kinds);
-        Collections.shuffle(next, random);
-      }
-      Kind kind = next.remove(next.size() - 1);
-      List<Integer> all = new ArrayList<>(IntStream.range(0, nodes).boxed().toList());
+      Kind kind = untilLoss-- == 0 ? Kind.LOST_NODE : nextKind();
+      List<Integer> all = new ArrayList<>(living);
       Collections.shuffle(all, random);
-      int minority = 1 + random.nextInt((nodes - 1) / 2);
+      int spare = living.size() - (nodes / 2 + 1);
+      int minority = 1 + random.nextInt(spare);
       int hit =
           switch (kind) {
             case KILL, STOP, PAUSE, ISOLATION, DISK_FULL, SLOW_FSYNC, CLOCK_JUMP -> minority;
-            case SPLIT -> (nodes - 1) / 2;
-            case DEAFNESS, SILENCE, FLIPPED_BIT, DELETED_FILE -> 1;
-            case POWER_FAILURE, ROLLING_RESTART, ALL_DISKS_FULL -> nodes;
-            case LATENCY, RESETS, LOSS, MEMORY_FULL -> 0;
+            case SPLIT -> spare;
+            case DEAFNESS, SILENCE, FLIPPED_BIT, DELETED_FILE, LOST_NODE -> 1;
+            case POWER_FAILURE, ROLLING_RESTART, ALL_DISKS_FULL -> living.size();
+            case LATENCY, RESETS, LOSS, MEMORY_FULL, KEY_ROTATION, SCHEMA_CHANGE -> 0;
           };
+      if (kind == Kind.LOST_NODE) {
+        living.remove(all.get(0));
+        kinds.removeIf(Kind.KEY_ROTATION::equals);
+        next.removeIf(Kind.KEY_ROTATION::equals);
+      }
       Duration length = Duration.ofMillis(random.nextInt(LONGEST_MILLIS));
       return new Fault(kind, List.copyOf(all.subList(0, hit)), length, random.nextBoolean());
     }
 
+    private Kind nextKind() {
+      if (next.isEmpty()) {
+        next.addAll(kinds);
+        Collections.shuffle(next, random);
+      }
+      return next.remove(next.size() - 1);
+    }
+
     /** With which a trial ends. */
     Fault last() {
-      List<Integer> all = IntStream.range(0, nodes).boxed().toList();
-      return new Fault(Kind.POWER_FAILURE, all, Duration.ZERO, false);
+      return new Fault(Kind.POWER_FAILURE, List.copyOf(living), Duration.ZERO, false);
     }
   }
 
-  /** The nodes that it does not happen to. */
-  List<Integer> others(int all) {
-    return IntStream.range(0, all).boxed().filter(node -> !nodes.contains(node)).toList();
+  /** Those of some nodes that it does not happen to. */
+  List<Integer> others(List<Integer> all) {
+    return all.stream().filter(node -> !nodes.contains(node)).toList();
   }
 
   /** For people. */

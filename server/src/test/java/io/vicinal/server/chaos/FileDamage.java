@@ -1,84 +1,84 @@
 package io.vicinal.server.chaos;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.awaitility.Awaitility.await;
-
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Damages a file of a shard under a running node, and waits until the node has put that right. */
-record FileDamage(ProcessMember node, Random random) {
-  /** The snapshots of a trial give a shard hundreds of files, which are copied one by one. */
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
-
+/**
+ * Damage to a file of a shard under a running node.
+ *
+ * @param what was done, for people
+ * @param name the path by which the node's errors name it
+ * @param link a hard link to the file, or to a neighbor of a deleted one. Unlike a path, it tells
+ *     the damaged file from a later one of that name, and follows a rename
+ */
+record FileDamage(String what, Path name, Path link) {
   private static final String SHARD = ".*/collection-\\d+/shard-\\d+/";
 
-  private static final Pattern OF_SEGMENT = Pattern.compile(SHARD + "segment-\\d+/[^/]+");
+  /** The kinds of files that are damaged. */
+  enum Target {
+    SEGMENT(SHARD + "segment-\\d+/[^/]+(?<!\\.tmp)"),
+    MANIFEST(SHARD + "manifest-\\d+\\.json"),
+    SNAPSHOT(SHARD + "snapshot-[^/]+\\.json"),
+    LOG(".*/raft/[^/]+/current/log_[^/]+");
 
-  private static final Pattern MANIFEST = Pattern.compile(SHARD + "manifest-\\d+\\.json");
+    private final Pattern paths;
 
-  void flipBit() throws IOException {
-    double repairs = metric("vicinal_replicas_repaired_total");
-    Path file = choose(random.nextInt(4) == 0 ? MANIFEST : OF_SEGMENT);
-    try (FileChannel open =
-        FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-      long offset = random.nextLong(open.size());
-      ByteBuffer value = ByteBuffer.allocate(1);
-      open.read(value, offset);
-      value.put(0, (byte) (value.get(0) ^ (1 << random.nextInt(Byte.SIZE))));
-      open.write(value.rewind(), offset);
-    } catch (NoSuchFileException mergedAway) {
-      flipBit();
-      return;
+    Target(String paths) {
+      this.paths = Pattern.compile(paths);
     }
-    awaitRepair(file, repairs, () -> Files.notExists(file));
+
+    /** A segment is complete once it has its descriptor. */
+    private boolean includes(File file) {
+      return paths.matcher(file.getPath()).matches()
+          && file.length() > 0
+          && (this != SEGMENT || new File(file.getParent(), "segment.json").exists());
+    }
   }
 
-  void deleteFile() throws IOException {
-    double repairs = metric("vicinal_replicas_repaired_total");
-    Path file = choose(OF_SEGMENT);
-    Files.deleteIfExists(file);
-    awaitRepair(file, repairs, () -> Files.notExists(file.getParent()));
+  /** Flips a bit in place, as a disk does. */
+  static FileDamage flipBit(Path file, Path link, Random random) throws IOException {
+    Files.createLink(link, file);
+    boolean isLog = Target.LOG.paths.matcher(file.toString()).matches();
+    byte[] bytes = Files.readAllBytes(link);
+    int offset = random.nextInt(isLog ? settledBytes(bytes) : bytes.length);
+    try (RandomAccessFile open = new RandomAccessFile(link.toFile(), "rw")) {
+      open.seek(offset);
+      open.write(bytes[offset] ^ (1 << random.nextInt(Byte.SIZE)));
+    }
+    // The open file of a log is renamed when it is closed.
+    Path name = isLog ? Objects.requireNonNull(file.getParent()) : file;
+    return new FileDamage("byte " + offset + " of " + file, name, link);
   }
 
-  /** The node may also have deleted the file in the course of things. */
-  private void awaitRepair(Path file, double before, BooleanSupplier isObsolete) {
-    await("the repair of " + file)
-        .atMost(PATIENCE)
-        .until(
-            () ->
-                (metric("vicinal_replicas_repaired_total") > before || isObsolete.getAsBoolean())
-                    && metric("vicinal_replicas_damaged") == 0);
+  /** Half of what is written: a log ends with unused zeros, and its last entries may be undone. */
+  private static int settledBytes(byte[] log) {
+    int end = log.length;
+    while (end > 0 && log[end - 1] == 0) {
+      end--;
+    }
+    return Math.max(1, end / 2);
   }
 
-  private Path choose(Pattern kind) {
-    List<File> files =
-        await(node + " has files")
-            .atMost(PATIENCE)
-            .until(
-                () -> below(node.data().toFile()).filter(file -> isComplete(file, kind)).toList(),
-                found -> !found.isEmpty());
-    return files.get(random.nextInt(files.size())).toPath();
+  /** Deletes a file of a segment. */
+  static FileDamage delete(Path file, Path link) throws IOException {
+    Path descriptor = file.resolveSibling("segment.json");
+    Files.createLink(
+        link, file.equals(descriptor) ? file.resolveSibling("rows.arrow") : descriptor);
+    Files.delete(file);
+    return new FileDamage("all of " + file, file, link);
   }
 
-  /** A segment is complete once it has its descriptor. */
-  private static boolean isComplete(File file, Pattern kind) {
-    return kind.matcher(file.getPath()).matches()
-        && file.length() > 0
-        && (kind.equals(MANIFEST) || new File(file.getParent(), "segment.json").exists());
+  /** The files of a kind that a node has now. */
+  static List<Path> candidates(Path data, Target target) {
+    return below(data.toFile()).filter(target::includes).map(File::toPath).sorted().toList();
   }
 
   /** Unlike {@link Files#walk}, this passes over directories that go meanwhile. */
@@ -87,14 +87,8 @@ record FileDamage(ProcessMember node, Random random) {
     return children == null ? Stream.of(file) : Stream.of(children).flatMap(FileDamage::below);
   }
 
-  private double metric(String name) throws IOException {
-    try (InputStream metrics = node.rest("/metrics").toURL().openStream()) {
-      return new String(metrics.readAllBytes(), UTF_8)
-          .lines()
-          .filter(line -> line.startsWith(name + " "))
-          .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
-          .findAny()
-          .orElseThrow();
-    }
+  /** Whether the node has deleted the damaged file, or the segment of the missing one. */
+  boolean isGone() throws IOException {
+    return (Integer) Files.getAttribute(link, "unix:nlink") == 1;
   }
 }

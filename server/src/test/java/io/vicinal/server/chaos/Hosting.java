@@ -10,10 +10,11 @@ enum Hosting {
   /** Each is a {@link LocalMember}. */
   ONE_PROCESS;
 
-  /** What can happen to them there. */
-  List<Fault.Kind> faults() {
+  /** What can happen to so many nodes there. Of three, none can take the replicas of another. */
+  List<Fault.Kind> faults(int nodes) {
     return Stream.of(Fault.Kind.values())
         .filter(kind -> this == PROCESSES || !kind.isOfProcess())
+        .filter(kind -> nodes > Member.REPLICAS || kind != Fault.Kind.LOST_NODE)
         .toList();
   }
 }

@@ -1,6 +1,7 @@
 package io.vicinal.server.chaos;
 
 import io.vicinal.api.VectorDatabase;
+import io.vicinal.core.encryption.Encryption;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -13,6 +14,11 @@ interface Member extends AutoCloseable {
   int REPLICAS = 3;
 
   Path data();
+
+  /** The key of that directory. */
+  default Encryption encryption() {
+    return Encryption.NONE;
+  }
 
   /** Begins to start it; it is ready some time later. */
   void start() throws IOException;

@@ -26,12 +26,11 @@ import java.util.Set;
 
 /**
  * A client that has shards go to other nodes, each time by way of another node, and now and then
- * sends one that is on its way back, or elsewhere. For one thread; others may ask when it has
- * ended.
+ * sends one that is on its way back, or elsewhere. Thread safe.
  */
 final class MoveClient {
   private static final Duration PATIENCE = Duration.ofSeconds(5);
-  private static final Duration SETTLING = Duration.ofMinutes(2);
+  private static final Duration SETTLING = Duration.ofMinutes(10);
 
   /** A shard that is on its way is sent elsewhere with one call of so many. */
   private static final int REDIRECTED = 12;
@@ -46,8 +45,11 @@ final class MoveClient {
 
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private final List<ProcessMember> members;
   private final Random random;
+
+  /** The nodes that it uses; none while it gives no command. */
+  private List<ProcessMember> members;
+
   private int begun;
   private int redirected;
 
@@ -56,7 +58,32 @@ final class MoveClient {
     this.random = random;
   }
 
-  void call() {
+  /** Gives no more commands from a moment at which a node is to keep replicas; says how many. */
+  long suspendWithReplicasOn(String node) {
+    return await("a replica on " + node)
+        .atMost(SETTLING)
+        .until(() -> trySuspend(node), count -> count > 0);
+  }
+
+  private synchronized long trySuspend(String node) {
+    long replicas =
+        shards(any(members)).orElse(List.of()).stream()
+            .filter(shard -> wanted(shard).contains(node))
+            .count();
+    if (replicas > 0) {
+      members = List.of();
+    }
+    return replicas;
+  }
+
+  synchronized void resume(List<ProcessMember> living) {
+    members = living;
+  }
+
+  synchronized void call() {
+    if (members.isEmpty()) {
+      return;
+    }
     ProcessMember asked = any(members);
     shards(asked)
         .map(this::any)
@@ -66,9 +93,7 @@ final class MoveClient {
 
   private void move(ProcessMember asked, ShardDocument shard) {
     List<String> joining = Objects.requireNonNullElse(shard.joining(), List.of());
-    List<String> wanted = new ArrayList<>(shard.nodes());
-    wanted.addAll(joining);
-    wanted.removeAll(Objects.requireNonNullElse(shard.leaving(), List.of()));
+    List<String> wanted = wanted(shard);
     String from = any(joining.isEmpty() ? wanted : joining);
     String to =
         any(
@@ -85,20 +110,35 @@ final class MoveClient {
     }
   }
 
-  /** Requires that every move ends, with as many replicas as before; says what was done. */
-  String awaitSettled() {
-    for (ProcessMember member : members) {
-      await("the end of all moves")
+  /** Requires that every move ends, and that each shard then has all replicas on these nodes. */
+  void awaitFullReplication(List<ProcessMember> living) {
+    List<String> names = living.stream().map(ProcessMember::toString).toList();
+    for (ProcessMember member : living) {
+      await("full replication")
           .atMost(SETTLING)
+          .pollInterval(Duration.ofMillis(500))
           .untilAsserted(
               () ->
                   assertThat(shards(member).orElse(List.of()))
                       .isNotEmpty()
                       .allMatch(
-                          shard -> isSettled(shard) && shard.nodes().size() == Member.REPLICAS));
+                          shard -> isSettled(shard) && shard.nodes().size() == Member.REPLICAS)
+                      .allMatch(shard -> names.containsAll(shard.nodes())));
     }
+  }
+
+  /** Requires that it has moved shards; says how many. */
+  synchronized String requireMoves() {
     assertThat(begun).as("moves of shards").isPositive();
     return begun + " moves of shards (" + redirected + " during another)";
+  }
+
+  /** The nodes that have a shard when its move ends. */
+  private static List<String> wanted(ShardDocument shard) {
+    List<String> wanted = new ArrayList<>(shard.nodes());
+    wanted.addAll(Objects.requireNonNullElse(shard.joining(), List.of()));
+    wanted.removeAll(Objects.requireNonNullElse(shard.leaving(), List.of()));
+    return wanted;
   }
 
   private static boolean isSettled(ShardDocument shard) {

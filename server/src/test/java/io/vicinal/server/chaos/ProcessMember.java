@@ -6,16 +6,24 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.client.RetryPolicy;
+import io.vicinal.core.encryption.Encryption;
+import io.vicinal.core.encryption.KeyReference;
+import io.vicinal.core.io.FileSystemDirectory;
+import io.vicinal.protocol.json.Json;
 import io.vicinal.testkit.QuickJvm;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +44,7 @@ final class ProcessMember implements Member {
   private final int number;
   private final Path folder;
   private final Optional<Machine> machine;
+  private final List<String> options = new ArrayList<>();
   private @Nullable Process process;
   private String classPath = System.getProperty("java.class.path");
 
@@ -60,29 +69,41 @@ final class ProcessMember implements Member {
   @Override
   public void start() throws IOException {
     Files.createDirectories(folder);
-    Path hosts = Files.write(folder.resolve("hosts"), network.hosts(number));
-    ProcessBuilder builder = new ProcessBuilder(command(hosts)).redirectErrorStream(true);
+    Files.write(hosts(), network.hosts(number));
+    ProcessBuilder builder = new ProcessBuilder(command()).redirectErrorStream(true);
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log()));
     // An older build would refuse the options.
     if (classPath.equals(System.getProperty("java.class.path"))) {
       builder.command().addAll(List.of("--set=search.warm-up=0s", "--set=scrub.period=3s"));
     }
+    builder.command().addAll(options);
     machine.ifPresent(own -> own.host(builder));
     network.attach(number);
     process = builder.start();
   }
 
-  private List<String> command(Path hosts) {
+  private List<String> vicinal(String... arguments) {
+    List<String> command =
+        QuickJvm.command(
+            "-Xmx512m",
+            "--add-opens=java.base/java.nio=ALL-UNNAMED",
+            "-Dio.netty.noUnsafe=false",
+            "-Djdk.net.hosts.file=" + hosts(),
+            "-cp",
+            classPath,
+            "io.vicinal.server.cli.Vicinal");
+    command.addAll(List.of(arguments));
+    return command;
+  }
+
+  private Path hosts() {
+    return folder.resolve("hosts");
+  }
+
+  private List<String> command() {
     String name = Network.name(number);
     Network.Ports ports = network.ports(number);
-    return QuickJvm.command(
-        "-Xmx512m",
-        "--add-opens=java.base/java.nio=ALL-UNNAMED",
-        "-Dio.netty.noUnsafe=false",
-        "-Djdk.net.hosts.file=" + hosts,
-        "-cp",
-        classPath,
-        "io.vicinal.server.cli.Vicinal",
+    return vicinal(
         "server",
         "--data=" + data(),
         "--port=" + ports.rest(),
@@ -92,7 +113,64 @@ final class ProcessMember implements Member {
         "--set=cluster.node=" + name,
         "--set=cluster.members=" + network.members(),
         "--set=cluster.replicas=" + REPLICAS,
-        "--set=log.level=warn");
+        // The end of a key's rotation is logged as information.
+        "--set=log.level=" + (isEncrypted() ? "info" : "warn"));
+  }
+
+  /** Gives it an option from its next start on. */
+  void set(String option, String value) {
+    options.add("--set=" + option + "=" + value);
+  }
+
+  /** Where its encryption key is, if it has one. */
+  Path keyFile() {
+    return folder.resolve("key");
+  }
+
+  private boolean isEncrypted() {
+    return Files.exists(keyFile());
+  }
+
+  @Override
+  public Encryption encryption() {
+    return isEncrypted()
+        ? Encryption.under(KeyReference.parse("file:" + keyFile()).orElseThrow().resolve(Map.of()))
+        : Encryption.NONE;
+  }
+
+  /** Requires that {@code vicinal check} finds its directory sound. It must not run. */
+  void check() throws IOException, InterruptedException {
+    List<String> command = vicinal("check", data().toString());
+    if (isEncrypted()) {
+      command.add("--key=file:" + keyFile());
+    }
+    File report = folder.resolve("check").toFile();
+    Process check =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(report).start();
+    if (check.waitFor() != 0) {
+      throw new AssertionError(
+          "the check of " + this + " ended with status " + check.exitValue() + "; see " + report);
+    }
+  }
+
+  /** How many bytes it has logged. */
+  long logLength() {
+    return log().length();
+  }
+
+  /** What it has logged after so many bytes. */
+  String logFrom(long offset) throws IOException {
+    try (InputStream text = Files.newInputStream(log().toPath())) {
+      text.skipNBytes(offset);
+      return new String(text.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  /** The document at a path of its REST. */
+  <T> T get(String path, Class<T> type) throws IOException {
+    try (InputStream answer = rest(path).toURL().openStream()) {
+      return Json.read(answer.readAllBytes(), type, path);
+    }
   }
 
   private File log() {
@@ -172,7 +250,7 @@ final class ProcessMember implements Member {
       throw new AssertionError(this + " did not refuse to start; see " + log());
     }
     network.detach(number);
-    return Files.readString(log().toPath());
+    return logFrom(0);
   }
 
   /** SIGKILL. */
@@ -180,6 +258,12 @@ final class ProcessMember implements Member {
   public void kill() throws IOException {
     running().destroyForcibly().onExit().join();
     network.detach(number);
+  }
+
+  /** Kills it, and deletes its data. */
+  void destroy() throws IOException {
+    kill();
+    FileSystemDirectory.open(folder).deleteSubdirectory("data");
   }
 
   /** SIGTERM. */

@@ -94,8 +94,8 @@ final class Remains {
     HistoryClient.requireOrder(histories);
   }
 
-  /** Kills the nodes and compares their files; says how many replicas that were. */
-  static int checkReplicas(List<Member> members) throws IOException {
+  /** Leaves all records in the files of stopped nodes; says how many there are. */
+  static long flushAndKill(List<Member> members) throws IOException {
     Map<String, Long> records = new TreeMap<>();
     for (Member member : members) {
       try (VectorDatabase database = member.connectPatiently()) {
@@ -110,8 +110,7 @@ final class Remains {
     for (Member member : members) {
       member.kill();
     }
-    return ReplicaDigests.requireEqual(
-        members, records.values().stream().mapToLong(Long::longValue).sum());
+    return records.values().stream().mapToLong(Long::longValue).sum();
   }
 
   private void checkKnown(List<Snapshot> found) {

@@ -2,7 +2,6 @@ package io.vicinal.server.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VectorRecord;
@@ -47,7 +46,8 @@ final class ReplicaDigests {
   static int requireEqual(List<Member> members, long records) {
     Map<String, Map<Member, Digest>> shards = new TreeMap<>();
     for (Member member : members) {
-      StorageDirectory data = FileSystemDirectory.open(member.data());
+      StorageDirectory data =
+          member.encryption().inspect(FileSystemDirectory.open(member.data())).files();
       for (CatalogEntry entry : Catalog.inspect(data).entries()) {
         for (int shard = 0; shard < entry.spec().shards(); shard++) {
           if (entry.isOn(member.toString(), shard)) {
@@ -56,7 +56,7 @@ final class ReplicaDigests {
             shards
                 .computeIfAbsent(
                     entry.spec().name() + ", shard " + shard, name -> new LinkedHashMap<>())
-                .put(member, digest(files, entry.spec().schema()));
+                .put(member, digest(files, entry.schemas()));
           }
         }
       }
@@ -72,12 +72,11 @@ final class ReplicaDigests {
     return shards.size() * Member.REPLICAS;
   }
 
-  private static Digest digest(StorageDirectory files, CollectionSchema schema) {
+  private static Digest digest(StorageDirectory files, SchemaHistory schemas) {
     List<VectorRecord> records = new ArrayList<>();
     try (BufferAllocator allocator = new RootAllocator();
         CollectionEngine engine =
-            CollectionEngine.open(
-                files, SchemaHistory.of(schema), EngineOptions.singleThreaded(), allocator);
+            CollectionEngine.open(files, schemas, EngineOptions.singleThreaded(), allocator);
         RecordCursor cursor = engine.reader().scan(ScanRequest.ALL)) {
       cursor.forEachRemaining(records::add);
     }

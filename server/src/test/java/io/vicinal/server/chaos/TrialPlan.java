@@ -66,4 +66,8 @@ record TrialPlan(
   boolean needsMachines() {
     return kinds.stream().anyMatch(Fault.Kind::isOfMachine);
   }
+
+  boolean has(Fault.Kind kind) {
+    return kinds.contains(kind);
+  }
 }

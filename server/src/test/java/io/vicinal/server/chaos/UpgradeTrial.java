@@ -11,10 +11,8 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.cluster.raft.entry.EntryHeader;
 import io.vicinal.protocol.cluster.ClusterDocument;
-import io.vicinal.protocol.json.Json;
 import io.vicinal.testkit.Seed;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -169,11 +167,8 @@ final class UpgradeTrial {
   }
 
   private static int agreed(ProcessMember member) throws IOException {
-    try (InputStream answer = member.rest("/v1/cluster").toURL().openStream()) {
-      return Objects.requireNonNull(
-              Json.read(answer.readAllBytes(), ClusterDocument.class, "the status").versions())
-          .agreed();
-    }
+    return Objects.requireNonNull(member.get("/v1/cluster", ClusterDocument.class).versions())
+        .agreed();
   }
 
   private String summary() {
