@@ -103,9 +103,10 @@ final class CatalogStatementsTest {
       spark.sql("DELETE FROM audited.t WHERE id > 1");
 
       assertThat(spark.rows("SELECT id FROM audited.t ORDER BY id")).hasToString("[[0], [1]]");
+      spark.sql("DELETE FROM audited.t");
       assertThat(folder.resolve("audit/deletions.jsonl"))
           .content(StandardCharsets.UTF_8)
-          .contains("{\"collection\":\"t\"},\"count\":3");
+          .contains("{\"collection\":\"t\"},\"count\":3", "{\"collection\":\"t\"},\"count\":2");
     }
   }
 

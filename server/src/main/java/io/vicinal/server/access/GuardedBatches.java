@@ -2,6 +2,7 @@ package io.vicinal.server.access;
 
 import io.vicinal.api.ChangeRange;
 import io.vicinal.api.ChangeSelection;
+import io.vicinal.api.CommitMode;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.TransactionId;
@@ -133,6 +134,9 @@ record GuardedBatches(BatchCollection inner, Caller caller) implements BatchColl
   @Override
   public WriteResult commitParts(CommitDocument commit) {
     requireWritable();
-    return inner.commitParts(commit);
+    boolean deletesAll = commit.toMode() == CommitMode.REPLACE && commit.parts().isEmpty();
+    return deletesAll
+        ? caller.deleting(inner.collection().name(), () -> inner.commitParts(commit))
+        : inner.commitParts(commit);
   }
 }
