@@ -8,27 +8,34 @@ import static org.awaitility.Awaitility.await;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.cluster.node.ShardedOptions;
+import io.vicinal.cluster.replica.DamagedReplica;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.scrub.ScrubPass;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.backup.Compression;
 import io.vicinal.core.encryption.Encryption;
+import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.memory.MemoryBudget;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Three nodes with a replica each of one shard, whose files are damaged. */
 class RepairIT {
@@ -36,6 +43,9 @@ class RepairIT {
   private static final String ROWS = "shard-0/segment-\\d+/rows.arrow";
   private static final String SNAPSHOT = "shard-0/snapshot-before.json";
   private static final String MANIFEST = "shard-0/manifest-\\d+.json";
+
+  /** More than an election logs, and less than a write does. */
+  private static final int ELECTION_BYTES = 500;
 
   private final Path folder;
   private final TestCluster cluster;
@@ -84,7 +94,7 @@ class RepairIT {
     for (String name : List.of(ROWS, MANIFEST, log + "log_.*", log + "raft-meta")) {
       for (boolean isDeleted : List.of(false, true)) {
         cluster.stop("c");
-        Path file = file("c", name);
+        Path file = name.endsWith("log_.*") ? logWithRecords("c") : file("c", name);
         if (isDeleted) {
           // With an older manifest left, the log might bring back all that is missing.
           for (Path each : name.equals(MANIFEST) ? files("c", name) : List.of(file)) {
@@ -145,6 +155,67 @@ class RepairIT {
     cluster.start("a", "b", "c");
     awaitRepair("a");
     awaitRepair("b");
+  }
+
+  /** What {@link DamagedReplica#replace} has done when its node is killed, step by step. */
+  private enum RepairStep {
+    COPY_BEGUN,
+    COPY_COMPLETE,
+    SET_ASIDE,
+    LOG_DISTRUSTED,
+    LOG_DELETED,
+    COPY_IN_PLACE
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("slow")
+  void aRepairThatAKillHasCutShortIsCompletedAfterTheStart(RepairStep last) throws IOException {
+    assertHasAll("c");
+    cluster.stop("c");
+    Path shard = file("c", "shard-0");
+    for (RepairStep step : EnumSet.range(RepairStep.COPY_BEGUN, last)) {
+      take(step, shard);
+    }
+    write("a");
+
+    cluster.start("c");
+
+    await()
+        .atMost(PATIENCE)
+        .ignoreException(UncheckedIOException.class)
+        .until(() -> files("c", "(damaged|repair|lost-log)-0").isEmpty());
+    await().atMost(PATIENCE).until(() -> cluster.node("c").status().damagedReplicas().isEmpty());
+    assertThat(Layouts.shards(points("c"))).allMatch(LocalShard.class::isInstance);
+    assertThat(scrub("c").damage()).isEmpty();
+    // Only a replica that votes again lets this write through.
+    cluster.stop("a");
+    write("c");
+    assertHasAll("c");
+  }
+
+  private void take(RepairStep step, Path shard) throws IOException {
+    Path copy = shard.resolveSibling("repair-0");
+    switch (step) {
+      case COPY_BEGUN -> {
+        for (Path each : files("c", "shard-0(/.*)?")) {
+          Files.copy(each, copy.resolve(shard.relativize(each)));
+        }
+        flip(file("c", ROWS));
+        Files.write(file("c", ROWS.replace("shard", "repair")), new byte[10]);
+      }
+      case COPY_COMPLETE -> {
+        Path rows = flip(file("c", ROWS));
+        Files.write(copy.resolve(shard.relativize(rows)), Files.readAllBytes(rows));
+        flip(rows);
+      }
+      case SET_ASIDE -> Files.move(shard, shard.resolveSibling("damaged-0"));
+      case LOG_DISTRUSTED -> Files.createFile(shard.resolveSibling("lost-log-0"));
+      case LOG_DELETED ->
+          FileSystemDirectory.open(folder.resolve("c/raft"))
+              .deleteSubdirectory(log.substring(0, log.indexOf('/')));
+      case COPY_IN_PLACE -> Files.move(copy, shard);
+    }
   }
 
   /** Node b and the damaged log of c are the majority that has the last write. */
@@ -273,6 +344,19 @@ class RepairIT {
       return all.filter(each -> each.toString().replace('\\', '/').matches(".*/" + pattern))
           .toList();
     }
+  }
+
+  /** The newest file with a write: an election's entry alone is shorter, and passes for torn. */
+  private Path logWithRecords(String node) throws IOException {
+    TreeMap<Long, Path> byFirstEntry = new TreeMap<>();
+    for (Path each : files(node, log + "log_.*")) {
+      byte[] bytes = Files.readAllBytes(each);
+      if (IntStream.range(ELECTION_BYTES, bytes.length).anyMatch(at -> bytes[at] != 0)) {
+        String first = each.getFileName().toString().replaceAll("\\D+(\\d+).*", "$1");
+        byFirstEntry.put(Long.valueOf(first), each);
+      }
+    }
+    return byFirstEntry.lastEntry().getValue();
   }
 
   /** In its oldest file: the newest may have just an election's entry, which passes for torn. */
