@@ -51,14 +51,32 @@ class ReplicaReplacementIT {
   }
 
   @Test
-  void aRollingRestartMovesNoShard() {
+  void aRollingRestartMovesNoShardAndRepairsNone() {
     JsonNode placed = startCluster("30m");
+
     for (String name : NAMES) {
+      requireNoRepair(node(name));
       stop(name);
+      // The metadata's leader, old or new, has noticed the absence.
+      await().atMost(PATIENCE).until(() -> secondsWithout(name) >= 2);
       start(name, "30m");
       awaitReady();
+      assertThat(shards()).isEqualTo(placed);
     }
-    assertThat(shards()).isEqualTo(placed);
+
+    nodes.values().forEach(ReplicaReplacementIT::requireNoRepair);
+    nodes.values().forEach(ReplicaReplacementIT::awaitRecords);
+  }
+
+  /** Since the node's start, and after a pass of its scrub. */
+  private static void requireNoRepair(TestNode node) {
+    JsonNode scrub =
+        await()
+            .atMost(PATIENCE)
+            .until(() -> node.get("/v1/cluster/scrub").json(), now -> now.hasNonNull("lastPass"));
+    assertThat(scrub.get("repaired").asLong()).isZero();
+    assertThat(scrub.get("damaged")).isEmpty();
+    assertThat(scrub.at("/lastPass/damage")).isEmpty();
   }
 
   @Test
@@ -69,7 +87,7 @@ class ReplicaReplacementIT {
     Outcome.succeed(node("b"), runbook.get(0));
     assertThat(Outcome.succeed(node("b"), "cluster status").out()).contains("under maintenance");
     stop("a");
-    await().atMost(PATIENCE).until(() -> secondsWithoutA() >= 7);
+    await().atMost(PATIENCE).until(() -> secondsWithout("a") >= 7);
     assertThat(shards()).isEqualTo(placed);
 
     Outcome.succeed(node("b"), runbook.get(1));
@@ -127,9 +145,10 @@ class ReplicaReplacementIT {
   }
 
   /** As the metadata's leader has it. */
-  private long secondsWithoutA() {
+  private long secondsWithout(String name) {
+    String silence = "/nodes/" + NAMES.indexOf(name) + "/heardSecondsAgo";
     return nodes.values().stream()
-        .mapToLong(node -> node.get("/v1/cluster").json().at("/nodes/0/heardSecondsAgo").asLong())
+        .mapToLong(node -> node.get("/v1/cluster").json().at(silence).asLong())
         .max()
         .orElseThrow();
   }
@@ -152,6 +171,7 @@ class ReplicaReplacementIT {
             "cluster.node=" + name,
             members,
             "cluster.replicas=3",
+            "scrub.period=1s",
             "cluster.replacement.after=" + after));
   }
 
