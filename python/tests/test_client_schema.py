@@ -6,6 +6,7 @@ import pyarrow as pa
 import pytest
 import vicinal
 from vicinal import aio
+from vicinal._connection import Connection
 
 AUTHOR = pa.struct({"name": pa.string(), "born": pa.int16()})
 BOOKS = pa.table(
@@ -184,3 +185,21 @@ def test_a_dropped_collection_comes_back_unless_it_was_purged(tmp_path):
         db.drop_collection("books", purge=True)
 
         assert (db.list_dropped(), db.list_collections()) == ([], ["all"])
+
+
+def test_purge_and_the_list_of_dropped_work_with_an_earlier_release(db, monkeypatch):
+    send = Connection.action_once
+
+    def as_an_earlier_release(connection, name, *arguments, **body):
+        if name in ("drop-permanently", "list-dropped"):
+            raise vicinal.InvalidInputError(f"unknown action '{name}'; expected one of []")
+        return send(connection, name, *arguments, **body)
+
+    monkeypatch.setattr(Connection, "action_once", as_an_earlier_release)
+    db.create_collection("books", BOOKS)
+
+    db.drop_collection("books", purge=True)
+    db.drop_collection("books", purge=True, missing_ok=True)
+
+    assert "books" not in db.list_collections()
+    assert db.list_dropped() == []

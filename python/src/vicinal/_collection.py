@@ -12,7 +12,7 @@ from pyarrow import flight
 from vicinal import _changes, _columns, _frames, _json, _replacements, _schema_changes, _search
 from vicinal._changes import Ids
 from vicinal._compat import Unpack, add_note, iso_text
-from vicinal._connection import Connection, Effect
+from vicinal._connection import Connection, Effect, is_unknown_action
 from vicinal._definition import SPARSE, VECTOR, Definition, Embed, spelled
 from vicinal._embedding import FieldModel
 from vicinal._frames import Data
@@ -486,7 +486,7 @@ class Collection:
         try:
             return self._action(name, **body)
         except InvalidInputError as error:
-            if f"action '{name}'; expected one of" not in str(error):
+            if not is_unknown_action(error, name):
                 raise
             return None
 

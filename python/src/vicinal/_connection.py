@@ -81,6 +81,11 @@ class _Client(flight.FlightClient):
     """Takes weak references, whichever pyarrow is installed."""
 
 
+def is_unknown_action(error: errors.InvalidInputError, action: str) -> bool:
+    """Whether the node is of a release that lacks an action."""
+    return f"action '{action}'; expected one of" in str(error)
+
+
 class Connection:
     """One channel to a node. Thread safe."""
 

@@ -14,7 +14,14 @@ from vicinal import _changes, _frames, _json
 from vicinal._address import DEFAULT_URI, Address
 from vicinal._collection import Collection
 from vicinal._compat import Self, iso_text
-from vicinal._connection import Connection, Effect, Settings, cleaning_up, empty_batch
+from vicinal._connection import (
+    Connection,
+    Effect,
+    Settings,
+    cleaning_up,
+    empty_batch,
+    is_unknown_action,
+)
 from vicinal._definition import Definition, Embed
 from vicinal._frames import Data, FrameReader
 from vicinal._inference import Declaration, Metric, Vectors
@@ -184,10 +191,21 @@ class Database:
         except NotFoundError:
             if not missing_ok:
                 raise
+        except InvalidInputError as error:
+            if not (purge and is_unknown_action(error, action)):
+                raise
+            # A node of an earlier release retains nothing.
+            self.drop_collection(name, missing_ok=missing_ok)
 
     def list_dropped(self) -> list[DroppedCollection]:
         """The dropped and replaced collections that are retained, in the order of their drops."""
-        return [_dropped(each) for each in self._connection.action("list-dropped")["dropped"]]
+        try:
+            listing = self._connection.action("list-dropped")
+        except InvalidInputError as error:
+            if not is_unknown_action(error, "list-dropped"):
+                raise
+            return []
+        return [_dropped(each) for each in listing["dropped"]]
 
     def undrop_collection(
         self, name: str, *, id: int | None = None, new_name: str | None = None

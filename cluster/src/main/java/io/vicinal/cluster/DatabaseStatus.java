@@ -48,16 +48,18 @@ public final class DatabaseStatus {
   /** Whether every collection is open, and every log has a leader and takes entries. */
   public boolean isReady() {
     return !parts.lifecycle().isClosed()
-        && unopened().isEmpty()
+        && unserved().isEmpty()
         && logs().stream().allMatch(LogStatus::isReady);
   }
 
-  /**
-   * The collections that exist and could not be opened, each with the reason. Dropped ones are left
-   * out, so that dropping a damaged collection makes the node ready.
-   */
+  /** The collections that could not be opened, each with the reason; also dropped ones. */
   public List<UnopenedCollection> unopened() {
-    return collections.unopened().stream().filter(each -> !each.entry().isDropped()).toList();
+    return collections.unopened();
+  }
+
+  /** Those of them that keep the node from being ready, which dropped ones do not. */
+  public List<UnopenedCollection> unserved() {
+    return unopened().stream().filter(each -> !each.entry().isDropped()).toList();
   }
 
   /** The replicas of open collections that are damaged, or are being repaired. */

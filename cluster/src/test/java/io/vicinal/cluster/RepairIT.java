@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.cluster.node.ShardedOptions;
+import io.vicinal.cluster.raft.entry.EntryHeader;
 import io.vicinal.cluster.replica.DamagedReplica;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.scrub.ScrubPass;
@@ -21,6 +22,7 @@ import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
@@ -112,6 +114,27 @@ class RepairIT {
         flush("c");
       }
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void aDroppedCollectionIsRepairedAndComesBackWhole() throws IOException {
+    await()
+        .atMost(PATIENCE)
+        .until(() -> cluster.node("a").status().versions().agreed() == EntryHeader.NEWEST);
+    cluster.node("a").admin().retainDropped(Duration.ofHours(1));
+    cluster.stop("c");
+    // Without an answer of that node, the shard is fenced.
+    cluster.node("a").dropCollection("points");
+    flip(file("c", ROWS));
+
+    cluster.start("c");
+    scrub("c");
+    await().atMost(PATIENCE).until(() -> cluster.node("c").status().repairs() == 1);
+
+    cluster.node("c").undropCollection("points");
+    write("c");
+    NODES.forEach(this::assertHasAll);
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.vicinal.cluster.node.ShardedOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +47,13 @@ class SingleMemberIT {
 
       cluster.stop("a");
       cluster.loseDirectory("a");
+      cluster.node("b").admin().retainDropped(Duration.ofHours(1));
       cluster.node("b").dropCollection("points");
+      long id = cluster.node("b").droppedCollections().get(0).id();
+      assertThatThrownBy(() -> cluster.start("a"))
+          .hasMessageContaining("collections dropped delete points --id " + id + " --yes")
+          .hasMessageNotContaining("~");
+      cluster.node("b").deleteDroppedCollection("points", id);
       cluster.start("a");
       assertThat(cluster.node("a").collectionNames()).isEmpty();
     }

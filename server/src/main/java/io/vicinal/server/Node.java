@@ -246,7 +246,7 @@ public final class Node implements AutoCloseable {
     BatchDatabase all = withExternals(opened);
     BatchDatabase batches = new MeasuredDatabase(all, metrics);
     served = batches;
-    readiness.requireOpened(() -> names(opened.status().unopened()));
+    readiness.requireOpened(() -> names(opened.status().unserved()));
     readiness.recovered(opened.status()::isCaughtUp);
     FlightOptions options =
         FlightOptions.loopback(0)

@@ -14,8 +14,6 @@ import io.vicinal.cluster.peer.PeerLog;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.VersionMessage;
 import io.vicinal.cluster.raft.Applied;
-import io.vicinal.cluster.raft.entry.LogEntry;
-import io.vicinal.cluster.raft.entry.StepEntries;
 import io.vicinal.cluster.rebalance.DiskUse;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.replica.PreparedFiles;
@@ -26,8 +24,6 @@ import io.vicinal.cluster.search.remote.ShardRequestHandler;
 import io.vicinal.cluster.split.SplitParticipant;
 import io.vicinal.cluster.upgrade.VersionAgreement;
 import io.vicinal.core.encryption.KeyRing;
-import io.vicinal.core.engine.CloseReason;
-import io.vicinal.core.transaction.Step;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -60,21 +56,7 @@ final class PeerRequestHandler implements PeerHandler {
       if (request.group().equals(lifecycle.metadata().cluster())) {
         return lifecycle.metadata().answer(request);
       }
-      // Its node has not heard of the drop, and would acknowledge what nobody can read.
-      if (lifecycle.isDropped(request.group()) && changesRecords(request)) {
-        throw CloseReason.DROPPED.error("the collection of log " + request.group());
-      }
       return shard(request.group()).answer(request);
-    }
-
-    private static boolean changesRecords(PeerRequest request) {
-      return switch (request.kind()) {
-        case WRITE, WRITE_ALL, WRITE_CONDITIONALLY, COMMIT -> true;
-        case STEP ->
-            StepEntries.decode(LogEntry.decode(request.body(), "a step"), "a step")
-                instanceof Step.Commit;
-        default -> false;
-      };
     }
 
     private LocalPurges purges() {

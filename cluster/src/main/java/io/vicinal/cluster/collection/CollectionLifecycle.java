@@ -1,6 +1,7 @@
 package io.vicinal.cluster.collection;
 
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.DroppedCollection;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SnapshotAddress;
@@ -42,6 +43,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -90,7 +92,11 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
 
   /** From now on opens and drops here what other members create and drop. */
   public void followOthers(Executor executor) {
-    metadata.onChange(() -> followLater(executor));
+    metadata.onChange(
+        () -> {
+          collections.endHandles(metadata.entries());
+          followLater(executor);
+        });
     // What has changed since the collections were opened.
     followLater(executor);
   }
@@ -140,13 +146,11 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
       SchemaHistory schemas,
       List<List<String>> replicas,
       Supplier<Optional<CatalogEntry>> place) {
-    if (enterHere(files, spec, schemas, replicas, place).isPresent()) {
-      announce();
-    }
+    enterHere(files, spec, schemas, replicas, place).ifPresent(this::announceDrop);
   }
 
-  /** Returns the retention of the collection that it has replaced. */
-  private synchronized Optional<Retention> enterHere(
+  /** Returns the collection that it has replaced, if that is retained. */
+  private synchronized Optional<CatalogEntry> enterHere(
       UUID files,
       CollectionSpec spec,
       SchemaHistory schemas,
@@ -169,7 +173,7 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
             schemas,
             present.flatMap(gone -> retention.of(gone.spec(), Optional.of(spec))));
     requireCreated(spec, changeOf(present, () -> metadata.create(creation)));
-    return creation.retention();
+    return present.filter(gone -> creation.retention().isPresent());
   }
 
   private static void requireCreated(CollectionSpec spec, MetadataResult result) {
@@ -213,9 +217,7 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
 
   /** Drops a collection, which is kept if there is a retention. */
   public void drop(String name) {
-    if (dropHere(name, gone -> retention.of(gone, Optional.empty())).isPresent()) {
-      announce();
-    }
+    dropHere(name, gone -> retention.of(gone, Optional.empty())).ifPresent(this::announceDrop);
   }
 
   /** Drops a collection and deletes its files. */
@@ -223,7 +225,8 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
     dropHere(name, gone -> Optional.empty());
   }
 
-  private synchronized Optional<Retention> dropHere(
+  /** Returns the collection if it is retained. */
+  private synchronized Optional<CatalogEntry> dropHere(
       String name, Function<CollectionSpec, Optional<Retention>> policy) {
     awaitLatest();
     SnapshotAddress.requireCollection(name);
@@ -235,33 +238,48 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
     if (changeOf(Optional.of(entry), submission) != MetadataResult.DONE) {
       throw unknown(name);
     }
-    return kept;
+    return kept.map(time -> entry);
   }
 
   /**
    * Has the other nodes follow now, so that the caller's next request may go to any of them. Not
    * under the monitor, since two nodes may ask each other.
+   *
+   * @return the nodes that have not confirmed it
    */
-  public void announce() {
+  public Set<String> announce() {
     if (membership.members().isEmpty()) {
-      return;
+      return Set.of();
     }
     ByteBuffer request =
         new PeerRequest(Kind.FOLLOW_CATALOG, metadata.cluster(), ByteBuffer.allocate(0)).encode();
-    metadata.members().stream()
+    return metadata.members().stream()
         .filter(node -> !node.equals(membership.node()))
         .map(node -> tell(node, request.duplicate()))
         .toList()
-        .forEach(FutureValue::of);
+        .stream()
+        .flatMap(lagging -> FutureValue.of(lagging).stream())
+        .collect(Collectors.toSet());
   }
 
-  private CompletableFuture<Void> tell(String node, ByteBuffer request) {
+  /** Completes with the node's name if it has not followed in time. */
+  private CompletableFuture<Optional<String>> tell(String node, ByteBuffer request) {
     return Futures.within(peers().ask(node, request).thenAccept(done -> {}), ANNOUNCEMENT)
+        .thenApply(done -> Optional.<String>empty())
         .exceptionally(
             failure -> {
               logger.info("node {} will follow the catalog later: {}", node, failure.toString());
-              return null;
+              return Optional.of(node);
             });
+  }
+
+  /** Announces that a collection is retained, and fences it against nodes that do not confirm. */
+  private void announceDrop(CatalogEntry gone) {
+    Set<String> lagging = announce();
+    OpenCollection open = collections.withId(gone.id()).orElse(null);
+    if (open != null) {
+      open.entry().dropped().ifPresent(drop -> DropFence.raise(open, drop.id(), lagging));
+    }
   }
 
   /** Submits a change of an open collection, and returns when this node has followed it. */
@@ -331,11 +349,9 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
     }
   }
 
-  /** Whether a log is that of a shard of a dropped collection. */
-  public boolean isDropped(UUID group) {
-    return collections.all().stream()
-        .filter(open -> open.shards().stream().anyMatch(shard -> shard.group().equals(group)))
-        .anyMatch(open -> open.entry().isDropped());
+  /** Throws what keeps a collection, also a dropped one, from being open on this node. */
+  public void requireUsable(CatalogEntry entry) {
+    Optional<OpenCollection> unused = collections.find(entry.spec().name());
   }
 
   private OpenCollection opened(String name) {
@@ -366,19 +382,28 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
 
   /** A cluster that began with one member has such shards. They would come back empty. */
   private void requireOtherReplicas(String node) {
-    List<String> lost =
+    List<CatalogEntry> lost =
         metadata.entries().stream()
             .filter(entry -> entry.replicas().contains(List.of(node)))
-            .map(entry -> entry.spec().name())
             .toList();
     if (!lost.isEmpty()) {
+      List<String> names =
+          lost.stream()
+              .map(
+                  entry -> entry.dropped().map(DroppedCollection::name).orElse(entry.spec().name()))
+              .toList();
       throw new VicinalException(
           ErrorCode.INVALID_CONFIGURATION,
           ("Cannot admit node '%s' with an empty directory: it has the only replica of shards of"
                   + " the collections %s. Put its data directory back and back them up first."
-                  + " Once they are saved, or if that directory is lost, drop them"
-                  + " with --purge")
-              .formatted(node, lost));
+                  + " Once they are saved, or if that directory is lost, %s%s")
+              .formatted(
+                  node,
+                  names,
+                  lost.stream().allMatch(CatalogEntry::isDropped)
+                      ? "delete them"
+                      : "drop them with --purge",
+                  DroppedRemedy.of(lost)));
     }
   }
 

@@ -22,6 +22,7 @@ import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.StorageDirectory;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -43,10 +44,7 @@ public final class OpenCollection {
   private final ShardedOptions options;
   private final Peers peers;
   private final TwoPhaseCommit commits;
-  private final CollectionLayout layout;
-
-  /** Completes when a split has ended this layout. */
-  private final CompletableFuture<CollectionLayout> successor = new CompletableFuture<>();
+  private final CollectionMode mode;
 
   /** How each shard is used. */
   private final List<ShardAccess> accesses = new CopyOnWriteArrayList<>();
@@ -59,6 +57,7 @@ public final class OpenCollection {
 
   private final List<ObservedEntries> seen;
   private volatile CatalogEntry entry;
+  private volatile Lifetime lifetime;
   private boolean closed;
 
   private record Replica(
@@ -85,31 +84,61 @@ public final class OpenCollection {
     this.peers = peers;
     this.commits = new TwoPhaseCommit(entry.spec().name(), accesses, entry.splits().sequenceBase());
     this.seen = Stream.generate(ObservedEntries::new).limit(entry.spec().shards()).toList();
+    this.mode = mode;
+    this.lifetime = new Lifetime();
     shards.forEach(this::put);
     homes().forEach(home -> accesses.add(access(home, null)));
-    LayoutEpoch<CollectionLayout> epoch =
-        new LayoutEpoch<>(
-            entry.splits().sequenceBase(),
-            () -> entry().splits().pending().isPresent(),
-            this::requireServed,
-            successor);
-    this.layout =
-        new CollectionLayout(this::entry, accesses, commits, directory, context, mode, epoch);
   }
 
   /**
-   * Gives those who still hold a retained collection the error that they get without a retention.
+   * Lasts from the opening, or an undrop, to the next drop. Its handles then fail for good, with
+   * the error that they get without a retention.
    */
-  private void requireServed() {
-    DroppedCollection dropped = entry.dropped().orElse(null);
-    if (dropped != null) {
-      CloseReason how = dropped.replaced() ? CloseReason.REPLACED : CloseReason.DROPPED;
-      throw how.error("collection '" + dropped.name() + "'");
+  private final class Lifetime {
+    /** Completes when a split has ended this layout. */
+    private final CompletableFuture<CollectionLayout> successor = new CompletableFuture<>();
+
+    private final CollectionLayout layout;
+
+    /** What the drop has made of the entry. */
+    private volatile @Nullable CatalogEntry retained = entry.isDropped() ? entry : null;
+
+    Lifetime() {
+      LayoutEpoch<CollectionLayout> epoch =
+          new LayoutEpoch<>(
+              entry.splits().sequenceBase(),
+              () -> lastEntry().splits().pending().isPresent(),
+              this::requireServed,
+              successor);
+      this.layout =
+          new CollectionLayout(this::lastEntry, accesses, commits, directory, context, mode, epoch);
     }
+
+    private CatalogEntry lastEntry() {
+      return Objects.requireNonNullElse(retained, entry);
+    }
+
+    private boolean isOver() {
+      return retained != null;
+    }
+
+    private void requireServed() {
+      DroppedCollection dropped = lastEntry().dropped().orElse(null);
+      if (dropped != null) {
+        CloseReason how = dropped.replaced() ? CloseReason.REPLACED : CloseReason.DROPPED;
+        throw how.error("collection '" + dropped.name() + "'");
+      }
+    }
+  }
+
+  /** Ends the present handles, since the catalog has it as dropped. Takes no lock. */
+  void endHandles(CatalogEntry retained) {
+    lifetime.retained = retained;
   }
 
   private void put(int number, LocalShard shard) {
     shard.share(seen.get(number));
+    shard.retainedWhile(() -> lifetime.isOver());
     shard.engine().damage().describeAs(home(number).name(), () -> home(number).damageRemedy());
     shard.log().expectMembers(home(number).nodes().voters().size());
     long now = System.nanoTime();
@@ -155,7 +184,7 @@ public final class OpenCollection {
 
   /** For those who use it. */
   public CollectionLayout layout() {
-    return layout;
+    return lifetime.layout;
   }
 
   /** The shards that are here. */
@@ -282,6 +311,11 @@ public final class OpenCollection {
       shards().forEach(shard -> shard.follow(latest.schemas()));
     }
     entry = latest;
+    if (latest.isDropped()) {
+      endHandles(latest);
+    } else if (lifetime.isOver()) {
+      lifetime = new Lifetime();
+    }
     homes().forEach(this::update);
   }
 
@@ -289,7 +323,7 @@ public final class OpenCollection {
    * Whether it has all that the catalog says. Equal entries may differ in the storage of a field.
    */
   boolean has(CatalogEntry latest) {
-    return entry.equals(latest) && isSameSchema(latest);
+    return entry.equals(latest) && isSameSchema(latest) && lifetime.isOver() == latest.isDropped();
   }
 
   private boolean isSameSchema(CatalogEntry latest) {
@@ -330,12 +364,12 @@ public final class OpenCollection {
   /** Sends those who use it on to the shards that it was split into. */
   void handOver(OpenCollection next) {
     next.shards().forEach(LocalShard::continueParent);
-    successor.complete(next.layout());
+    lifetime.successor.complete(next.layout());
   }
 
   /** Tells those who use it why the shards that it was split into could not be opened. */
   void failHandOver(VicinalException cause) {
-    successor.completeExceptionally(cause);
+    lifetime.successor.completeExceptionally(cause);
   }
 
   /** Takes no more shards, and ends calls of those elsewhere; the caller closes those here. */

@@ -35,6 +35,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -176,12 +177,37 @@ public final class OpenCollections {
     unopened()
         .forEach(
             each -> {
-              throw new VicinalException(ErrorCode.UNAVAILABLE, "" + each.error().getMessage());
+              throw new VicinalException(
+                  ErrorCode.UNAVAILABLE,
+                  each.error().getMessage() + DroppedRemedy.of(List.of(each.entry())));
             });
     for (ShardLocation home : missing()) {
       throw new VicinalException(ErrorCode.UNAVAILABLE, home.name() + " is not here yet");
     }
-    ShardAccess.awaitLatest(shards());
+    ShardAccess.awaitLatest(shardsOf(entry -> !entry.isDropped()));
+    shardsOf(CatalogEntry::isDropped).forEach(LocalShard::catchUp);
+  }
+
+  private List<LocalShard> shardsOf(Predicate<CatalogEntry> test) {
+    return open.values().stream()
+        .filter(each -> test.test(each.entry()))
+        .flatMap(each -> each.shards().stream())
+        .toList();
+  }
+
+  /**
+   * Ends the handles of the dropped collections. For the thread that applies the catalog, since
+   * {@link #follow} may get a drop and its undrop at once; it holds no lock.
+   */
+  void endHandles(List<CatalogEntry> catalog) {
+    catalog.stream()
+        .filter(CatalogEntry::isDropped)
+        .forEach(entry -> withId(entry.id()).ifPresent(each -> each.endHandles(entry)));
+  }
+
+  /** The open collection with that number in the catalog. */
+  Optional<OpenCollection> withId(long id) {
+    return open.values().stream().filter(each -> each.entry().id() == id).findAny();
   }
 
   /** Leaves it to other members to lead the shards that this one leads. */

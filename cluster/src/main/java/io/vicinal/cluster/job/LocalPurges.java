@@ -67,7 +67,7 @@ public record LocalPurges(
   String nameOf(UUID collection) {
     lifecycle.catchUp();
     return lifecycle.metadata().entries().stream()
-        .filter(entry -> entry.uuid().equals(collection))
+        .filter(entry -> entry.uuid().equals(collection) && !entry.isDropped())
         .map(entry -> entry.spec().name())
         .findAny()
         .orElseThrow(

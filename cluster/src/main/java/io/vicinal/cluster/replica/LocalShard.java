@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.apache.arrow.memory.BufferAllocator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,6 +67,7 @@ public abstract sealed class LocalShard implements ServedShard
   private volatile ObservedEntries observed = new ObservedEntries();
   private volatile @Nullable CloseReason ending;
   private volatile boolean continues;
+  private volatile BooleanSupplier isRetained = () -> false;
 
   /**
    * A shard; {@link #start} comes next.
@@ -170,7 +172,7 @@ public abstract sealed class LocalShard implements ServedShard
   }
 
   /** Waits until everything that any member has acknowledged is applied here. */
-  void catchUp() {
+  public void catchUp() {
     try {
       latest().run();
     } catch (VicinalException e) {
@@ -240,6 +242,15 @@ public abstract sealed class LocalShard implements ServedShard
    */
   public void continueParent() {
     continues = true;
+  }
+
+  /** Says how to tell that its collection is dropped and retained; before it is used. */
+  public void retainedWhile(BooleanSupplier isDropped) {
+    isRetained = isDropped;
+  }
+
+  boolean isRetained() {
+    return isRetained.getAsBoolean();
   }
 
   public Freeze frozen() {

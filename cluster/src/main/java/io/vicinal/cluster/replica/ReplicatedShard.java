@@ -77,8 +77,12 @@ final class ReplicatedShard extends LocalShard {
   /** A write that finds damage before it is logged is repeated with the next leader. */
   @Override
   public CompletableFuture<Applied> answer(PeerRequest request) {
-    return super.answer(request)
-        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(retryable(failure)));
+    CompletableFuture<Applied> answer =
+        isRetained()
+            ? new RetainedShard(name(), super::answer).answer(request)
+            : super.answer(request);
+    return answer.exceptionallyCompose(
+        failure -> CompletableFuture.failedFuture(retryable(failure)));
   }
 
   /** Damage that is found after the write was logged has the code {@code UNKNOWN_OUTCOME}. */

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Whether a shard is frozen for a split: the part of its state machine that lets no entry change
  * the records or the snapshots, so that every replica divides the same ones.
  *
+ * <p>A drop with a retention uses it as a fence. That copies nothing, so the shard may be busy.
+ *
  * <p>It needs no file. Neither the entry that freezes nor any behind it advances the engine, and a
  * log is trimmed only up to the engine's position. So that entry stays in the log while the shard
  * is frozen, and is applied again after a restart and behind a copied state. <b>Nothing may advance
@@ -66,7 +68,7 @@ public final class Freeze {
 
   /** Applies an entry that freezes; it is refused while the shard is busy, or another split's. */
   public ByteBuffer freeze(UUID wanted) {
-    if (split.isEmpty() && isIdle.getAsBoolean()) {
+    if (split.isEmpty() && (FreezeEntries.isFence(wanted) || isIdle.getAsBoolean())) {
       split = Optional.of(wanted);
     }
     return isFor(wanted) ? DONE.duplicate() : refusal();

@@ -33,7 +33,7 @@ public final class LayoutEpoch<T> {
   /**
    * The epoch of a layout whose sequence numbers count on from a base.
    *
-   * @param requireServed throws while the collection is dropped, though its shards are open
+   * @param requireServed throws once the collection was dropped, though its shards are open
    * @param next completes with the next layout before that takes a write on this node, or with why
    *     it could not be opened
    */
@@ -77,10 +77,14 @@ public final class LayoutEpoch<T> {
     for (int attempt = 1; ; attempt++) {
       L layout = newest.get();
       LayoutEpoch<?> epoch = link.apply(layout);
-      epoch.requireServed.run();
+      epoch.requireServed();
       try {
         return call.apply(layout);
       } catch (VicinalException e) {
+        if (e.code() == ErrorCode.UNKNOWN_COLLECTION) {
+          // It knows a replacement from a drop.
+          epoch.requireServed();
+        }
         long now = System.nanoTime();
         firstRefusal = attempt == 1 ? now : firstRefusal;
         if (!epoch.explains(e) || now - firstRefusal > TIMEOUT.toNanos()) {
@@ -101,6 +105,11 @@ public final class LayoutEpoch<T> {
     if (isPending.getAsBoolean()) {
       throw Freeze.error("collection '" + collection + "'");
     }
+  }
+
+  /** Refuses a handle that was made before a drop. */
+  public void requireServed() {
+    requireServed.run();
   }
 
   /** What is added to the sum of the positions in its logs. */

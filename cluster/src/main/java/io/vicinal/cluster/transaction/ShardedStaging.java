@@ -188,6 +188,7 @@ public final class ShardedStaging implements Staging {
   }
 
   private StagedPart uploadHere(Consumer<SegmentUpload> sender, Duration keepFor) {
+    epoch.requireServed();
     check(keepFor);
     try (SegmentUpload upload = SegmentUpload.begin(directory)) {
       sender.accept(upload);

@@ -154,6 +154,36 @@ class DroppedCollectionsTest {
         .toList();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"points", "old"})
+  void anUndropRevivesNoHandle(String name) {
+    ShardedCollection before = create(3);
+    Staging staging = before.staging();
+    database.dropCollection("points");
+    database.undropCollection("points", OptionalLong.empty(), name).upsert(Points.points(3, 4));
+
+    for (int shards : List.of(2, 4)) {
+      database.admin().split(name, shards);
+      assertRefused(ErrorCode.UNKNOWN_COLLECTION, () -> before.upsert(Points.points(4, 5)));
+      assertRefused(ErrorCode.UNKNOWN_COLLECTION, () -> Points.all(before));
+      assertRefused(ErrorCode.UNKNOWN_COLLECTION, () -> staging.stage(upserts(5, 9), HOUR));
+    }
+    assertThat(before.name()).isEqualTo("points");
+    assertHas(database.collection(name), 4);
+  }
+
+  @Test
+  void aPurgeThatAReplacementOvertakesFails() {
+    ShardedCollection points = create(3);
+    points.createSnapshot("monday", Optional.empty());
+    database.restoreCollection("points@monday", "points", Existing.REPLACED);
+
+    assertRefused(
+        ErrorCode.UNKNOWN_COLLECTION,
+        () -> database.admin().purges().local().answer(points.uuid()),
+        "replaced or dropped during its purge; repeat it");
+  }
+
   @Test
   void cannotBeReachedByItsNameInTheCatalog() {
     create(3).createSnapshot("monday", Optional.empty());
@@ -257,6 +287,9 @@ class DroppedCollectionsTest {
     database.dropCollection("points");
 
     assertThat(database.status().isReady()).isTrue();
+    assertThat(database.status().unopened()).hasSize(1);
+    assertRefused(
+        ErrorCode.DAMAGED_FILE, () -> database.undropCollection("points"), "stays dropped");
     assertHas(create(2), 2);
     database.deleteDroppedCollection("points", database.droppedCollections().get(0).id());
     assertThat(disk.subdirectories()).doesNotContain("collection-1");

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Existing;
+import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.filter.FilterParser;
+import io.vicinal.cluster.Layouts;
 import io.vicinal.cluster.Points;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
@@ -22,7 +25,11 @@ import io.vicinal.cluster.raft.ReplicatedLogs;
 import io.vicinal.cluster.raft.ReplicatedStateMachine;
 import io.vicinal.cluster.raft.entry.EntryHeader;
 import io.vicinal.cluster.raft.entry.EntryType;
+import io.vicinal.cluster.replica.LocalShard;
+import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.log.LogPosition;
+import io.vicinal.core.transaction.Step;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +41,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node whose shard is ahead of its catalog. */
 class LaggingCatalogIT {
@@ -103,6 +112,11 @@ class LaggingCatalogIT {
       try {
         leader.dropCollection("points");
         assertRefused(ErrorCode.UNKNOWN_COLLECTION, () -> stale.upsert(Points.points(3, 4)));
+        ShardAccess shard = Layouts.of(stale).shards().get(0);
+        assertRefused(
+            ErrorCode.UNKNOWN_COLLECTION,
+            () -> FutureValue.of(shard.writer().step(new Step.Append(List.of()))));
+        assertRefused(ErrorCode.SHARD_FROZEN, () -> shard.latest().run());
       } finally {
         released.complete(null);
       }
@@ -113,6 +127,72 @@ class LaggingCatalogIT {
                   .get(List.of(RecordId.of(2), RecordId.of(3)), Projection.ALL))
           .containsExactly(Points.point(2));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("slow") // The drop waits for the lagging node.
+  void aLeaderThatMissesTheDropAcknowledgesNothing(boolean replaces, @TempDir Path folder) {
+    try (TestCluster cluster =
+        new TestCluster(folder, SimulatedDatabase.OPTIONS, 0, NODES, HeldCatalog::new)) {
+      awaitNewestVersion(cluster);
+      ShardedCollection points = cluster.node("a").createCollection(Points.spec(1));
+      points.upsert(Points.points(0, 3));
+      points.createSnapshot("monday", Optional.empty());
+      // It would keep a split from freezing the shard.
+      points.staging().stage(List.of(new Mutation.Upsert(Points.point(9))), Duration.ofHours(1));
+      NODES.forEach(node -> cluster.node(node).collection("points").awaitLatest());
+      await().atMost(TestCluster.PATIENCE).until(() -> hasTwoLeaders(cluster));
+      ShardedDatabase dropping = cluster.node(leader(cluster, 0));
+      ShardedCollection stale = cluster.node(leader(cluster, 1)).collection("points");
+      dropping.admin().retainDropped(Duration.ofHours(1));
+      held = replaces ? EntryType.CREATE_COLLECTION : EntryType.DROP_COLLECTION;
+      lagging = leader(cluster, 1);
+      CompletableFuture<?> write;
+      ShardedCollection back;
+      try {
+        if (replaces) {
+          dropping.restoreCollection("points@monday", "points", Existing.REPLACED);
+        } else {
+          dropping.dropCollection("points");
+        }
+        write = CompletableFuture.runAsync(() -> stale.upsert(Points.points(3, 4)));
+        ShardAccess shard = Layouts.of(stale).shards().get(0);
+        assertRefused(
+            ErrorCode.SHARD_FROZEN,
+            () -> FutureValue.of(shard.writer().step(new Step.Claim("loader"))));
+        assertRefused(ErrorCode.SHARD_FROZEN, () -> shard.latest().run());
+        // The leader gets the drop and the undrop at once.
+        back = dropping.undropCollection("points", OptionalLong.empty(), "back");
+      } finally {
+        released.complete(null);
+      }
+
+      assertRefused(
+          replaces ? ErrorCode.UNAVAILABLE : ErrorCode.UNKNOWN_COLLECTION,
+          () -> FutureValue.of(write));
+      back.upsert(Points.points(4, 5));
+      assertThat(Points.all(back).values())
+          .containsExactly(Points.point(0), Points.point(1), Points.point(2), Points.point(4));
+    }
+  }
+
+  /** Has the shard's leader resign if it also leads the metadata. */
+  private static boolean hasTwoLeaders(TestCluster cluster) {
+    String ofShard = leader(cluster, 1);
+    if (!ofShard.equals(leader(cluster, 0))) {
+      return true;
+    }
+    ShardedCollection points = cluster.node(ofShard).collection("points");
+    ((LocalShard) Layouts.of(points).shards().get(0)).log().resign();
+    return false;
+  }
+
+  private static String leader(TestCluster cluster, int log) {
+    return await()
+        .atMost(TestCluster.PATIENCE)
+        .until(() -> cluster.node("a").status().logs().get(log).leader(), Optional::isPresent)
+        .orElseThrow();
   }
 
   private static void awaitNewestVersion(TestCluster cluster) {

@@ -1,8 +1,12 @@
 package io.vicinal.protocol.collection;
 
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VectorDatabase;
+import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.Actions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * What came of {@link Actions#PURGE}: the places that may still hold deleted values.
@@ -65,5 +69,26 @@ public record PurgeDocument(
 
   private static String name(StoredBackup backup) {
     return backup.backup() + " in store " + backup.store();
+  }
+
+  /**
+   * Looks up the collection to purge. Of one that is only retained, "no collection" would pass for
+   * "no values".
+   */
+  public static <T> T target(VectorDatabase database, String name, Supplier<T> lookup) {
+    try {
+      return lookup.get();
+    } catch (VicinalException e) {
+      if (e.code() != ErrorCode.UNKNOWN_COLLECTION
+          || database.droppedCollections().stream().noneMatch(each -> each.name().equals(name))) {
+        throw e;
+      }
+      throw new VicinalException(
+          e.code(),
+          ("Cannot purge '%s': it is dropped, but retained with all its values;"
+                  + " list the dropped collections and delete it")
+              .formatted(name),
+          e);
+    }
   }
 }

@@ -35,6 +35,7 @@ import io.vicinal.protocol.collection.DroppedDocument;
 import io.vicinal.protocol.collection.FederationDocument;
 import io.vicinal.protocol.collection.NewAttributes;
 import io.vicinal.protocol.collection.NewName;
+import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.collection.SchemaUpdate;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.records.DeleteDocument;
@@ -206,7 +207,7 @@ final class FlightActions {
         yield reference;
       }
       case Actions.COMPACT -> new CompactionDocument(batches(body).compact());
-      case Actions.PURGE -> batches(body).purge();
+      case Actions.PURGE -> purge(reference(body).collection());
       case Actions.LIST_SHARDS -> batches(body).describeShards();
       case Actions.CREATE_SNAPSHOT ->
           createSnapshot(Json.readRequest(body, SnapshotCreation.class, "body"));
@@ -386,6 +387,10 @@ final class FlightActions {
                 .collection(wanted.collection())
                 .createSnapshot(wanted.snapshot().name(), wanted.snapshot().duration()));
     return tellsSchemaIds ? made : made.withoutSchemaId();
+  }
+
+  private PurgeDocument purge(String name) {
+    return PurgeDocument.target(database, name, () -> batches.collection(name)).purge();
   }
 
   private BatchCollection batches(byte[] body) {

@@ -1,11 +1,10 @@
 package io.vicinal.server.rest;
 
-import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorDatabase;
-import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.ClusterAdmin;
 import io.vicinal.core.access.Role;
 import io.vicinal.protocol.collection.CompactionDocument;
+import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.server.access.Caller;
 import io.vicinal.server.backup.PurgeJobs;
 import java.util.List;
@@ -35,23 +34,12 @@ record PurgeRoutes(
     // As for every job. The result names nodes, and backups of other collections.
     exchange.caller().requireEverything();
     exchange.allowParameters(BackupRequests.WAIT);
-    refuseIfOnlyDropped(exchange.collectionName());
-    String name = exchange.collectionIn(database.apply(exchange.caller())).name();
+    VectorDatabase allowed = database.apply(exchange.caller());
+    String name =
+        PurgeDocument.target(
+                allowed, exchange.collectionName(), () -> exchange.collectionIn(allowed))
+            .name();
     PurgeJobs jobs = new PurgeJobs(admin.get(), backups.get().stores());
     BackupRequests.answerWithJob(exchange, 200, () -> jobs.start(name));
-  }
-
-  /** "No collection" would pass for "no values". */
-  private void refuseIfOnlyDropped(String name) {
-    ClusterAdmin node = admin.get();
-    if (!node.purges().collectionNames().contains(node.aliases().resolve(name))
-        && node.dropped().list().stream().anyMatch(each -> each.name().equals(name))) {
-      throw new VicinalException(
-          ErrorCode.UNKNOWN_COLLECTION,
-          "Cannot purge '"
-              + name
-              + "': it is dropped, but retained with all its values;"
-              + " list the dropped collections and delete it");
-    }
   }
 }

@@ -1,6 +1,7 @@
 package io.vicinal.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DroppedCollection;
@@ -54,9 +55,11 @@ class UndropCommandTest {
   void theRunbookBringsBackADroppedAndAReplacedCollection() throws IOException {
     done("snapshot create books@monday");
     done("alias set live books");
+    RemoteCollection books = database.collection("books");
     done("collections drop books --yes");
     assertThat(run("collections describe live").err()).contains("no collection 'live'");
     assertThat(run("collections purge books").err()).contains("retained with all its values");
+    assertThatThrownBy(books::purge).hasMessageContaining("retained with all its values");
 
     assertThat(runRunbook(0)).contains("books  id ", " kept until ", "books is back with");
     assertThat(records("live")).isEqualTo(Set.copyOf(RECORDS));

@@ -20,6 +20,16 @@ public final class FreezeEntries {
     return entry(EntryType.THAW, split);
   }
 
+  /** What stands for the split in the entries that fence a shard for a drop. No layout has it. */
+  public static UUID fence(long dropId) {
+    return new UUID(0, dropId);
+  }
+
+  /** Whether a UUID is that of a {@link #fence}. */
+  public static boolean isFence(UUID split) {
+    return split.getMostSignificantBits() == 0;
+  }
+
   /** An entry without any effect that every release applies: the thaw of no split. */
   public static LogEntry noOp() {
     return thaw(new UUID(0, 0));
