@@ -174,7 +174,7 @@ public final class OpenCollection {
     }
     return present instanceof RemoteShard remote && remote.isOn(home.others())
         ? remote
-        : new RemoteShard(home, peers, seen.get(home.shard()));
+        : new RemoteShard(home, peers, seen.get(home.shard()), () -> shard(home.shard()));
   }
 
   /** What the catalog says of it. */

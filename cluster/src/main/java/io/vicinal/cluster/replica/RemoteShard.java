@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.apache.arrow.memory.BufferAllocator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,20 +57,35 @@ public final class RemoteShard implements ShardAccess {
    * A shard.
    *
    * @param seen the entries of its log whose effect reads must have
+   * @param arrived this node's replica, if one has opened since; it may be the leader that a call
+   *     under way is looking for
    */
-  public RemoteShard(ShardLocation home, Peers peers, ObservedEntries seen) {
+  public RemoteShard(
+      ShardLocation home,
+      Peers peers,
+      ObservedEntries seen,
+      Supplier<Optional<LocalShard>> arrived) {
+    String self = home.context().membership().node();
     this.home = home;
     this.nodes = home.others();
     this.peers = peers;
-    this.log = new RemoteLog(home.name(), nodes, seen);
+    this.log =
+        new RemoteLog(
+            home.name(),
+            nodes,
+            seen,
+            () -> arrived.get().filter(LocalShard::isLeader).map(shard -> self));
     LeaderClient leader =
         new LeaderClient(
             log,
             peers,
-            home.context().membership().node(),
-            request -> {
-              throw new IllegalStateException("asked itself about " + home.name());
-            });
+            self,
+            request ->
+                arrived
+                    .get()
+                    .orElseThrow(
+                        () -> new VicinalException(ErrorCode.UNAVAILABLE, log.leaderless()))
+                    .answer(request));
     this.writer =
         new ShardWriter(
             home.name(),
@@ -104,7 +120,15 @@ public final class RemoteShard implements ShardAccess {
     private final AtomicInteger guess = new AtomicInteger();
     private final ObservedEntries seen;
 
-    RemoteLog(String shard, List<String> nodes, ObservedEntries seen) {
+    /** This node, if it leads after all. */
+    private final Supplier<Optional<String>> leadingHere;
+
+    RemoteLog(
+        String shard,
+        List<String> nodes,
+        ObservedEntries seen,
+        Supplier<Optional<String>> leadingHere) {
+      this.leadingHere = leadingHere;
       this.shard = shard;
       this.nodes = nodes;
       this.seen = seen;
@@ -112,6 +136,10 @@ public final class RemoteShard implements ShardAccess {
 
     @Override
     public Optional<String> leader() {
+      return leadingHere.get().or(this::guessed);
+    }
+
+    private Optional<String> guessed() {
       return nodes.isEmpty()
           ? Optional.empty()
           : Optional.of(nodes.get(Math.floorMod(guess.get(), nodes.size())));

@@ -62,14 +62,7 @@ public final class StateOffers {
     if (wanted.hasRemaining()) {
       SnapshotCopy copy = SnapshotCopy.decode(wanted, SnapshotCopy.class);
       Snapshot snapshot = copy.snapshot().toSnapshot();
-      if (shard.snapshots().list().stream()
-          .noneMatch(
-              each ->
-                  each.name().equals(snapshot.name())
-                      && each.createdAt().equals(snapshot.createdAt()))) {
-        // Another node may have just made it.
-        shard.catchUp();
-      }
+      shard.awaitSnapshots(snapshot, copy.toInherited());
       return offer(
           shard.group(), state -> shard.snapshots().copy(snapshot, state, copy.toInherited()));
     }

@@ -1,10 +1,14 @@
 package io.vicinal.cluster.rebalance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
+import io.vicinal.api.Existing;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.cluster.Layouts;
 import io.vicinal.cluster.Points;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
@@ -12,7 +16,11 @@ import io.vicinal.cluster.TestCluster;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.raft.entry.EntryHeader;
 import io.vicinal.cluster.raft.ratis.RatisOptions;
+import io.vicinal.cluster.replica.LocalShard;
+import io.vicinal.cluster.replica.RemoteShard;
+import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.catalog.ShardNodes;
+import io.vicinal.testkit.Sample;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -92,6 +100,48 @@ class ShardMoveIT {
     cluster.stop(asked);
     points(to).upsert(Points.points(110, 120));
     assertThat(Points.all(points(to))).hasSize(120);
+  }
+
+  @Test
+  @Tag("slow") // A cluster for one race.
+  void aCallThatBeganBeforeTheShardArrivedFindsItsLeaderOnThisNode() {
+    cluster.node("a").createCollection(Points.spec(1)).upsert(Points.points(0, 10));
+    List<String> before = nodes("a").replicas();
+    String to = spare(before);
+    ShardAccess remote = firstShard(to);
+    move(to, before.get(0), to);
+    settled(to);
+    cluster.stop(before.get(1));
+    await()
+        .atMost(TestCluster.PATIENCE)
+        .until(
+            () -> {
+              ((LocalShard) firstShard(before.get(2))).log().resign();
+              return ((LocalShard) firstShard(to)).isLeader();
+            });
+
+    assertThat(remote).isInstanceOf(RemoteShard.class);
+    assertThatNoException().isThrownBy(remote.latest()::run);
+  }
+
+  private ShardAccess firstShard(String node) {
+    return Layouts.of(points(node)).shards().get(0);
+  }
+
+  /** The replica that has the first files of a shard may be a follower, or on another node. */
+  @Test
+  void everyNodePublishesAStagedCollection() {
+    for (String node : NODES.subList(0, Sample.of(2, NODES.size()))) {
+      ShardedDatabase database = cluster.node(node);
+      VectorCollection staged =
+          database.stageCollection(Points.spec(4).named(node), Duration.ofHours(1));
+      staged.upsert(Points.points(0, 100));
+
+      VectorCollection published = database.publishCollection(staged.name(), node, Existing.KEPT);
+
+      published.upsert(Points.points(100, 110));
+      assertThat(Points.all(published)).hasSize(110);
+    }
   }
 
   /** The one that leads its log goes, too, when every node has had its turn. */
