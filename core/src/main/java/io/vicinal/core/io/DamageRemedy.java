@@ -59,7 +59,8 @@ public final class DamageRemedy {
    */
   public static String ofReplica(String others) {
     return ("other replicas are on %s, so do not drop or restore the collection. They answer"
-            + " instead, and a running node replaces its damaged replica with a copy of theirs")
+            + " instead from now on, and a running node replaces its damaged replica with a copy"
+            + " of theirs")
         .formatted(others);
   }
 

@@ -20,6 +20,8 @@ import java.util.function.Supplier;
  * @param unfinishedBackups cluster backups that are not complete, and the bare names of collections
  *     with files of no complete backup
  * @param droppedCollections the retained ones that this one may have succeeded
+ * @param stagedCollections the names of those that running or failed loads have left, and that may
+ *     have this one's records
  * @param absentNodes those that did not answer; each purges when it is back
  * @param stagedBatches how many are neither committed nor discarded
  */
@@ -31,6 +33,7 @@ public record PurgeDocument(
     List<StoredBackup> similarBackups,
     List<StoredBackup> unfinishedBackups,
     List<DroppedDocument> droppedCollections,
+    List<String> stagedCollections,
     List<String> absentNodes,
     int stagedBatches) {
 
@@ -45,8 +48,8 @@ public record PurgeDocument(
    * One such place.
    *
    * @param kind {@code snapshot}, {@code backup}, {@code orphaned backup}, {@code similar backup},
-   *     {@code unfinished backup}, {@code dropped collection}, {@code absent node} or {@code staged
-   *     batches}
+   *     {@code unfinished backup}, {@code dropped collection}, {@code staged collection}, {@code
+   *     absent node} or {@code staged batches}
    */
   public record Holder(String kind, String name) {}
 
@@ -60,6 +63,7 @@ public record PurgeDocument(
     unfinishedBackups.forEach(each -> all.add(new Holder("unfinished backup", name(each))));
     droppedCollections.forEach(
         each -> all.add(new Holder("dropped collection", each.name() + " with id " + each.id())));
+    stagedCollections.forEach(name -> all.add(new Holder("staged collection", name)));
     absentNodes.forEach(node -> all.add(new Holder("absent node", node)));
     if (stagedBatches > 0) {
       all.add(new Holder("staged batches", stagedBatches + " uncommitted"));

@@ -1,6 +1,7 @@
 package io.vicinal.server.backup;
 
 import io.vicinal.api.DroppedCollection;
+import io.vicinal.api.StagedName;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.ClusterAdmin;
@@ -20,7 +21,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Starts purges as jobs, and adds backups and dropped collections to what they leave. Thread safe.
+ * Starts purges as jobs, and adds backups, and dropped and staged collections, to what they leave.
+ * Thread safe.
  */
 public record PurgeJobs(ClusterAdmin admin, List<ConfiguredStore> stores) {
 
@@ -73,6 +75,15 @@ public record PurgeJobs(ClusterAdmin admin, List<ConfiguredStore> stores) {
         similar,
         unfinished,
         dropped.stream().map(DroppedDocument::of).toList(),
+        present.stream()
+            .filter(
+                name ->
+                    StagedName.parse(name)
+                        .map(StagedName::collection)
+                        .filter(isOfNoOther)
+                        .isPresent())
+            .sorted()
+            .toList(),
         remains.absentNodes(),
         remains.stagedBatches());
   }

@@ -95,7 +95,8 @@ public final class NodeTarget {
   }
 
   private static String pathOf(String name) {
-    if (!name.matches("[A-Za-z0-9_-]+(@[A-Za-z0-9_.:-]+)?")) {
+    // The tilde is that of a staged collection.
+    if (!name.matches("[A-Za-z0-9_~-]+(@[A-Za-z0-9_.:-]+)?")) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           "collection name '"

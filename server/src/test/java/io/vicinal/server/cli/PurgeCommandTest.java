@@ -88,6 +88,23 @@ class PurgeCommandTest {
   }
 
   @Test
+  void namesWhatAFailedLoadHasLeftUntilItIsDropped() {
+    start("a");
+    done("collections create books --vector v:1:dot");
+    done("collections create films --vector v:1:dot");
+    String staged;
+    try (RemoteDatabase database = node("a").connect()) {
+      staged =
+          database.stageCollection(database.collection("books").spec(), Duration.ofDays(1)).name();
+    }
+
+    assertThat(done("collections purge books")).contains("staged collection " + staged);
+    assertThat(done("collections purge films")).doesNotContain("staged");
+    done("collections drop " + staged + " --yes");
+    assertThat(done("collections purge books")).doesNotContain("staged");
+  }
+
+  @Test
   void takesAliasesNamesOrphanedBackupsAndRefusesWhatHasNoFiles() throws IOException {
     Set<PosixFilePermission> shared = PosixFilePermissions.fromString("rwxr-x---");
     Files.setPosixFilePermissions(Files.createDirectory(folder.resolve("a")), shared);
