@@ -51,7 +51,7 @@ class ChaosIT {
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   @EnabledOnOs(OS.LINUX)
   void fiveNodesRepairDamageAndReplaceALostNode(@TempDir Path folder) throws Exception {
-    TrialPlan plan = TrialPlan.chaos(5, OF_MAINTENANCE, Duration.ofSeconds(150));
+    TrialPlan plan = TrialPlan.chaos(5, OF_MAINTENANCE, Duration.ofMinutes(8));
     ChaosTrial trial = new ChaosTrial(plan, Seed.ofRun().value(), System.out);
     trial.run(folder);
     System.out.println(trial.summary());

@@ -199,11 +199,14 @@ final class ChaosTrial {
     met.merge(fault.kind(), 1, Integer::sum);
     if (fault.kind() == Fault.Kind.LOST_NODE) {
       lose(fault, cluster, clients.moves().orElseThrow(), random);
+    } else if (fault.kind().isDamage()) {
+      // Moves under way meet the damage. Endless new ones would put off a repair that can wait.
+      clients.moves().ifPresent(MoveClient::suspend);
+      cluster.begin(fault, random);
+      say(cluster.damages().last());
+      clients.moves().ifPresent(moves -> moves.resume(cluster.processes()));
     } else {
       cluster.begin(fault, random);
-    }
-    if (fault.kind().isDamage()) {
-      say(cluster.damages().last());
     }
     List<Integer> others = fault.others(cluster.living());
     // Two of five nodes may be two of the three that have a shard.

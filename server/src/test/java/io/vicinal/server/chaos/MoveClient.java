@@ -71,9 +71,13 @@ final class MoveClient {
             .filter(shard -> wanted(shard).contains(node))
             .count();
     if (replicas > 0) {
-      members = List.of();
+      suspend();
     }
     return replicas;
+  }
+
+  synchronized void suspend() {
+    members = List.of();
   }
 
   synchronized void resume(List<ProcessMember> living) {

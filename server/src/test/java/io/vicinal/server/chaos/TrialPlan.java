@@ -23,6 +23,9 @@ record TrialPlan(
   /** 200 faults an hour. A slow machine takes longer rather than meet fewer. */
   private static final Duration PACE = Duration.ofSeconds(18);
 
+  /** Each damage is followed until its repair, which copies a shard. */
+  private static final Duration PACE_WITH_DAMAGE = Duration.ofMinutes(1);
+
   private static final int HISTORY_CALLS = 5000;
   private static final int LEAST_RATE = 100;
 
@@ -37,8 +40,9 @@ record TrialPlan(
 
   /** One fault right after the other. */
   static TrialPlan chaos(int nodes, List<Fault.Kind> kinds, Duration time) {
+    Duration pace = kinds.stream().anyMatch(Fault.Kind::isDamage) ? PACE_WITH_DAMAGE : PACE;
     return new TrialPlan(
-        nodes, Hosting.PROCESSES, kinds, time, time.dividedBy(PACE), new Histories(1, 0, 0));
+        nodes, Hosting.PROCESSES, kinds, time, time.dividedBy(pace), new Histories(1, 0, 0));
   }
 
   /**
