@@ -255,7 +255,15 @@ public final class ShardedDatabase implements VectorDatabase {
   @Override
   public ShardedCollection undropCollection(String name, OptionalLong id, String newName) {
     parts.dropped().undrop(name, id, newName);
-    return collection(newName);
+    try {
+      return collection(newName);
+    } catch (VicinalException e) {
+      // Also a damaged one comes back, or the end of its retention would delete what is sound.
+      throw new VicinalException(
+          e.code(),
+          "'%s' is back, but cannot be used yet: %s".formatted(newName, e.getMessage()),
+          e);
+    }
   }
 
   @Override

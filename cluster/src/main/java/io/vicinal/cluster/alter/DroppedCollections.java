@@ -44,7 +44,6 @@ public record DroppedCollections(CollectionLifecycle lifecycle, InstantSource cl
   /** See {@link io.vicinal.api.VectorDatabase#undropCollection(String, OptionalLong, String)}. */
   public void undrop(String name, OptionalLong id, String newName) {
     CatalogEntry entry = find(name, id);
-    requireUsable(entry);
     Renaming renaming =
         new Renaming(entry.id(), entry.spec().name(), entry.spec().named(newName).name());
     switch (lifecycle.update(log -> log.rename(renaming))) {
@@ -56,18 +55,6 @@ public record DroppedCollections(CollectionLifecycle lifecycle, InstantSource cl
                       + " or rename what has that name")
                   .formatted(name, newName));
       default -> throw unknown(name, id);
-    }
-  }
-
-  private void requireUsable(CatalogEntry entry) {
-    try {
-      lifecycle.requireUsable(entry);
-    } catch (VicinalException e) {
-      throw new VicinalException(
-          e.code(),
-          "Cannot undrop '%s', which stays dropped until %s: %s"
-              .formatted(dropOf(entry).name(), dropOf(entry).expiresAt(), e.getMessage()),
-          e);
     }
   }
 

@@ -349,11 +349,6 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
     }
   }
 
-  /** Throws what keeps a collection, also a dropped one, from being open on this node. */
-  public void requireUsable(CatalogEntry entry) {
-    Optional<OpenCollection> unused = collections.find(entry.spec().name());
-  }
-
   private OpenCollection opened(String name) {
     requireOpen();
     requireNotDropped(name);

@@ -270,7 +270,7 @@ public final class SplitCoordinator implements AutoCloseable {
   private void thaw(OpenCollection collection, LocalShard shard, UUID split) {
     // This node may have heard of the freeze before it has heard of the split.
     metadata.awaitLatest();
-    if (FreezeEntries.isFence(split) && DropFence.isNeeded(lifecycle, collection, shard)) {
+    if (DropFence.isNeeded(lifecycle, collection, shard)) {
       return;
     }
     if (isCancelled(collection, split)) {

@@ -315,7 +315,10 @@ public final class TwoPhaseCommit {
         outcomes -> trace.call(() -> forget(finish)).thenApply(done -> outcomes));
   }
 
-  /** A first shard that is frozen for a split has no decisions: somebody else has finished them. */
+  /**
+   * A first shard that is frozen for a split has no decisions. One that is fenced for a drop
+   * finishes its own after the thaw.
+   */
   private CompletableFuture<Void> forget(Step finish) {
     return submit(0, finish)
         .thenAccept(done -> {})

@@ -288,8 +288,9 @@ class DroppedCollectionsTest {
 
     assertThat(database.status().isReady()).isTrue();
     assertThat(database.status().unopened()).hasSize(1);
-    assertRefused(
-        ErrorCode.DAMAGED_FILE, () -> database.undropCollection("points"), "stays dropped");
+    assertRefused(ErrorCode.DAMAGED_FILE, () -> database.undropCollection("points"), "is back");
+    assertThat(database.droppedCollections()).isEmpty();
+    database.dropCollection("points");
     assertHas(create(2), 2);
     database.deleteDroppedCollection("points", database.droppedCollections().get(0).id());
     assertThat(disk.subdirectories()).doesNotContain("collection-1");

@@ -3,11 +3,13 @@ package io.vicinal.cluster.rebalance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.cluster.Points;
+import io.vicinal.cluster.membership.ClusterNodes;
 import io.vicinal.cluster.membership.Zones;
 import io.vicinal.cluster.placement.Placement;
 import io.vicinal.cluster.rebalance.MovePlan.Move;
 import io.vicinal.cluster.replica.StateDownload;
 import io.vicinal.core.catalog.CatalogEntry;
+import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.catalog.ShardNodes;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,6 +29,7 @@ class ReplacementPlanTest {
 
   private final Set<UUID> closedOnB = new HashSet<>();
   private Zones zones = Zones.NONE;
+  private List<String> targets = NODES;
 
   /** For how many shards each node that answers has room. */
   private final Map<String, Integer> room = new HashMap<>(Map.of("a", 9, "b", 9, "d", 9, "e", 9));
@@ -55,6 +58,17 @@ class ReplacementPlanTest {
   void choosesAnotherTargetWhenTheFirstIsLostToo() {
     room.remove("d");
     assertThat(plan(1, ABC.movingTo(List.of("a", "b", "d")))).containsExactly("0 d>e");
+  }
+
+  /** The Kubernetes operator drains the nodes of a scale-in. */
+  @Test
+  void neitherFillsADrainedNodeNorUndoesItsDrain() {
+    targets =
+        ClusterNodes.available(
+            NODES.stream().map(name -> new ClusterNode(name, name, 1, name.equals("d"))).toList());
+    ShardNodes draining = ShardNodes.of(List.of("a", "b", "d")).movingTo(List.of("a", "b", "e"));
+
+    assertThat(plan(9, ABC, ABC, draining)).containsExactly("0 c>e", "1 c>e");
   }
 
   @Test
@@ -88,7 +102,7 @@ class ReplacementPlanTest {
         });
     Set<String> lost = new HashSet<>(NODES);
     lost.removeAll(room.keySet());
-    return new MovePlan(NODES, zones, List.of(entry))
+    return new MovePlan(targets, zones, List.of(entry))
         .replace(lost, new DiskRoom(answers), copies).stream()
             .map(ReplacementPlanTest::describe)
             .toList();
