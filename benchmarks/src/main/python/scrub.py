@@ -3,6 +3,7 @@
 import dataclasses
 import http.client
 import itertools
+import math
 import os
 import random
 import statistics
@@ -40,7 +41,7 @@ def parser() -> commandline.Parser:
         "turns. Compares the searches of each pass with those of the pauses around it.",
         "Prints a table, and writes scrub.md.",
     )
-    made.add_argument("--passes", type=positive, default=21, metavar="N", help="default 21")
+    made.add_argument("--passes", type=positive, default=61, metavar="N", help="default 61")
     options.add_out(made.add_argument, "scrub.md goes")
     return made
 
@@ -130,7 +131,14 @@ def measure(node: processes.Node, passes: int) -> list[str]:
         for rate, around in zip(scrubs, itertools.pairwise(pauses), strict=True)
     ]
     medians = (f"{statistics.median(each):,.0f}" for each in (pauses, scrubs))
-    return [*medians, tables.spread(Spread.of(ratios))]
+    return [*medians, tables.spread(Spread.of(ratios)), interval(ratios)]
+
+
+def interval(values: list[float]) -> str:
+    """Holds the true median with a confidence of 95 %, whatever the distribution."""
+    ordered = sorted(values)
+    outside = max(0, math.floor((len(values) - 1.96 * math.sqrt(len(values))) / 2) - 1)
+    return f"{ordered[outside]:.3f} to {ordered[-1 - outside]:.3f}"
 
 
 def main() -> None:
@@ -139,7 +147,8 @@ def main() -> None:
     with processes.cluster(1, kernels.WORK / "scrub", options=given) as (node,):
         fill(node)
         row = measure(node, settings.passes)
-    table = tables.table(["searches/s in a pause", "during a pass", "ratio"], [row])
+    heads = ["searches/s in a pause", "during a pass", "ratio", "95 % interval of its median"]
+    table = tables.table(heads, [row])
     words = "Searches of a node whose processors are all busy, with and without its scrub."
     command = commandline.command(parser(), settings, options.PLACES)
     facts = [*machine.facts(), ("Command", f"`{command}`")]
