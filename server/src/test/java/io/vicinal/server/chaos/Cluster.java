@@ -60,6 +60,10 @@ final class Cluster implements AutoCloseable {
       }
       if (plan.has(Fault.Kind.KEY_ROTATION)) {
         KeyRotation.handOut(cluster.processes, new SecureRandom());
+        if (plan.has(Fault.Kind.MEMORY_FULL)) {
+          // Only that compiler uses the processor's AES; without it, a heap takes minutes to fill.
+          cluster.processes.forEach(ProcessMember::useOptimizingCompiler);
+        }
       }
       cluster.processes.forEach(preparation);
       cluster.start(cluster.members);

@@ -45,6 +45,7 @@ final class ProcessMember implements Member {
   private final Path folder;
   private final Optional<Machine> machine;
   private final List<String> options = new ArrayList<>();
+  private int compilerLevel = 1;
   private @Nullable Process process;
   private String classPath = System.getProperty("java.class.path");
 
@@ -85,6 +86,7 @@ final class ProcessMember implements Member {
   private List<String> vicinal(String... arguments) {
     List<String> command =
         QuickJvm.command(
+            "-XX:TieredStopAtLevel=" + compilerLevel,
             "-Xmx512m",
             "--add-opens=java.base/java.nio=ALL-UNNAMED",
             "-Dio.netty.noUnsafe=false",
@@ -94,6 +96,11 @@ final class ProcessMember implements Member {
             "io.vicinal.server.cli.Vicinal");
     command.addAll(List.of(arguments));
     return command;
+  }
+
+  /** From its next start. */
+  void useOptimizingCompiler() {
+    compilerLevel = 4;
   }
 
   private Path hosts() {
