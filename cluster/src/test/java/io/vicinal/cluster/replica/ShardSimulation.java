@@ -303,7 +303,8 @@ final class ShardSimulation implements AutoCloseable {
 
   /** Mostly the same one; the entries of the other stand for those that come too late. */
   private static UUID split(SplittableRandom random) {
-    return new UUID(0, random.nextInt(4) / 3);
+    // With zero in its upper half it would stand for the fence of a drop.
+    return new UUID(1, random.nextInt(4) / 3);
   }
 
   private static void thaw(LocalShard shard, UUID split) {
