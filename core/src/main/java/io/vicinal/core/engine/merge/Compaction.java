@@ -80,8 +80,14 @@ record Compaction(List<SegmentView> sources) {
     return new Compaction(policy.acrossClasses() ? smallest(segments) : List.of());
   }
 
+  /** Whether some of the chosen sources pay alone: they may be a large segment and a few rows. */
+  static boolean pays(List<SegmentView> some, Policy policy) {
+    return some.stream().mapToInt(each -> sizeClass(each, policy)).distinct().count() == 1
+        || smallest(some).size() == some.size();
+  }
+
   /** As many of the smallest segments as fit together, without large ones that gain too little. */
-  static List<SegmentView> smallest(List<SegmentView> segments) {
+  private static List<SegmentView> smallest(List<SegmentView> segments) {
     List<SegmentView> ascending =
         segments.stream().sorted(Comparator.comparingInt(SegmentView::liveRows)).toList();
     int chosen = 0;

@@ -94,18 +94,12 @@ final class MergeMemory {
           sources.size() == 1
               ? fitRewrite(sources, target, reservation, "keeps the space of its deleted rows")
               : fitMerge(sources, target, reservation);
-      if (!fitting.isEmpty() && (fitting.size() == sources.size() || stillPays(fitting, target))) {
+      if (!fitting.isEmpty() && Compaction.pays(fitting, target.policy())) {
         return new Compaction(fitting);
       }
       candidates.removeIf(each -> each.segment() == sources.get(0).segment());
     }
     return new Compaction(List.of());
-  }
-
-  /** Of sources of unlike sizes, those that fit may be a large one and a few rows. */
-  private static boolean stillPays(List<SegmentView> fitting, MergeTarget target) {
-    return !target.policy().acrossClasses()
-        || Compaction.smallest(fitting).size() == fitting.size();
   }
 
   /**

@@ -61,6 +61,17 @@ class CompactionChoiceTest {
     assertThat(chosen(Policy.FEWEST_GRAPHS, 400_000, 100, 30_000)).containsExactly(1, 2, 0);
   }
 
+  @Test
+  void mergesThoseSourcesThatFitTheMemoryUnlessOneWouldHardlyGrow() {
+    assertThat(pays(900_000, 900_000)).isTrue();
+    assertThat(pays(30_000, 400_000)).isTrue();
+    assertThat(pays(100, 400_000)).isFalse();
+  }
+
+  private static boolean pays(int rows, int otherRows) {
+    return Compaction.pays(List.of(segment(rows), segment(otherRows)), Policy.FEWEST_GRAPHS);
+  }
+
   private static List<Integer> chosen(int... rows) {
     return chosen(Policy.GRAPHS, rows);
   }
