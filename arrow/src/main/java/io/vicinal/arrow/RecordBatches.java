@@ -61,6 +61,11 @@ public final class RecordBatches {
     return schema;
   }
 
+  /** The attributes among its columns, in their order. */
+  public List<Attribute> attributes() {
+    return attributes;
+  }
+
   /**
    * Writes a record to a row; fields that the record lacks become null, but for the columns of the
    * key. The rows of a batch are written in ascending order, and the caller sets the row count
@@ -106,7 +111,11 @@ public final class RecordBatches {
 
   /** As above, where the id is at hand: Arrow finds a column by walking a map. */
   public VectorRecord read(VectorSchemaRoot batch, int row, RecordId id) {
-    VectorRecord record = record(batch, row, id);
+    return charged(record(batch, row, id));
+  }
+
+  /** Charges a record that was read to the current request, and returns it. */
+  public static VectorRecord charged(VectorRecord record) {
     RequestMeter meter = RequestMeter.current();
     if (!meter.equals(RequestMeter.none())) {
       meter.take(HeapSize.of(record));

@@ -1,6 +1,8 @@
 package io.vicinal.core.io;
 
 import io.vicinal.core.memory.BlockCache;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.FloatBuffer;
@@ -13,20 +15,25 @@ public final class CachedInput implements RandomInput {
 
   static final int BLOCK_BYTES = 1 << SHIFT;
 
+  private static final VarHandle INTS =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
   private final BlockFile file;
   private final BlockCache.Blocks<Block> blocks;
 
   /** Views of the same little-endian bytes, to be read by absolute positions only. */
   private static final class Block extends BlockCache.Block {
     final byte[] array;
-    final ByteBuffer bytes;
+
     final IntBuffer ints;
     final FloatBuffer floats;
 
     Block(byte[] array) {
       super(array.length);
       this.array = array;
-      this.bytes = ByteBuffer.wrap(array).order(ByteOrder.LITTLE_ENDIAN);
+      ByteBuffer bytes = ByteBuffer.wrap(array).order(ByteOrder.LITTLE_ENDIAN);
       this.ints = bytes.asIntBuffer();
       this.floats = bytes.asFloatBuffer();
     }
@@ -58,14 +65,40 @@ public final class CachedInput implements RandomInput {
     }
   }
 
+  /**
+   * Reads a long value, whose neighbors may never be wanted. It displaces no block of the cache:
+   * unless that has room to spare, what is missing is read past it.
+   */
+  public void getLoneBytes(long position, byte[] into) {
+    if (into.length <= BLOCK_BYTES && (isCached(position, into.length) || blocks.hasSpareRoom())) {
+      getBytes(position, into, into.length);
+    } else {
+      file.read(position, ByteBuffer.wrap(into));
+    }
+  }
+
+  /** Of a range that reaches into two blocks at most. */
+  private boolean isCached(long position, int count) {
+    return blocks.isCached(number(position)) && blocks.isCached(number(position + count - 1));
+  }
+
+  /**
+   * Loads a byte into the processor's cache if its block is cached. The cache misses of consecutive
+   * calls overlap. The caller keeps the result, or the compiler drops the load.
+   */
+  public int touch(long position) {
+    Block block = blocks.peek(number(position));
+    return block == null ? 0 : block.array[offset(position)];
+  }
+
   @Override
   public int getInt(long position) {
-    return blocks.get(number(position)).bytes.getInt(offset(position));
+    return (int) INTS.get(blocks.get(number(position)).array, offset(position));
   }
 
   @Override
   public long getLong(long position) {
-    return blocks.get(number(position)).bytes.getLong(offset(position));
+    return (long) LONGS.get(blocks.get(number(position)).array, offset(position));
   }
 
   @Override
@@ -87,13 +120,13 @@ public final class CachedInput implements RandomInput {
   public void gatherInts(long start, int[] indexes, int count) {
     for (int i = 0; i < count; ) {
       int block = number(start + (long) indexes[i] * Integer.BYTES);
-      ByteBuffer bytes = blocks.get(block).bytes;
+      byte[] bytes = blocks.get(block).array;
       for (; i < count; i++) {
         long position = start + (long) indexes[i] * Integer.BYTES;
         if (number(position) != block) {
           break;
         }
-        indexes[i] = bytes.getInt(offset(position));
+        indexes[i] = (int) INTS.get(bytes, offset(position));
       }
     }
   }

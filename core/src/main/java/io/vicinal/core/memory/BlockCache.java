@@ -14,10 +14,13 @@ import org.jspecify.annotations.Nullable;
 public final class BlockCache {
   private static final int SHARE = 4;
 
+  /** Up to one in so many of its bytes go to blocks that may never be read again. */
+  private static final int SPARE_SHARE = 4;
+
   private final MemoryBudget budget;
   private final DecryptedRows decryptedRows;
   private final Queue<Entry> clock = new ArrayDeque<>();
-  private long bytes;
+  private volatile long bytes;
 
   BlockCache(MemoryBudget budget, DecryptedRows decryptedRows) {
     this.budget = budget;
@@ -80,6 +83,17 @@ public final class BlockCache {
       }
       block.reference();
       return (B) block;
+    }
+
+    /** A block if it is cached. That does not count as a use. */
+    @SuppressWarnings("unchecked") // Only its loader's blocks are put there.
+    public @Nullable B peek(int number) {
+      return (B) cached[number];
+    }
+
+    /** Whether the cache is so empty that any block is worth keeping. */
+    public boolean hasSpareRoom() {
+      return bytes < budget.limit(MemoryPart.SEALED) / SHARE / SPARE_SHARE;
     }
 
     /** Whether {@link #get} would load nothing. */

@@ -1,7 +1,10 @@
 package io.vicinal.core.segment;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.core.io.BlockFile;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import org.apache.arrow.flatbuf.RecordBatch;
 import org.apache.arrow.vector.TypeLayout;
@@ -18,12 +21,19 @@ final class BatchLayout {
   /** A {@link PartialCopy} reads whole pages, which do not begin where the file's blocks do. */
   private static final int PAGE_BYTES = PartialCopy.PAGE_BYTES;
 
+  /** A buffer with more bytes a row would take too much of the block cache. */
+  static final int NARROW_BYTES = 32;
+
   /** The place of the ids among the columns. */
   private static final int IDS = 1;
 
   private final BlockFile file;
   private final ArrowBlock block;
   private final List<Field> columns;
+  private final long rows;
+
+  /** The places of the columns that have a null. */
+  private final BitSet withNulls = new BitSet();
 
   /** The first buffer of each column, and the number of all. */
   private final int[] firsts;
@@ -37,8 +47,11 @@ final class BatchLayout {
     this.block = block;
     this.columns = stored.getFields();
     this.firsts = new int[columns.size() + 1];
-    for (int i = 0; i < columns.size(); i++) {
+    this.rows = header.length();
+    for (int i = 0, node = 0; i < columns.size(); i++) {
       firsts[i + 1] = firsts[i] + bufferCount(columns.get(i));
+      withNulls.set(i, header.nodes(node).nullCount() != 0);
+      node += nodeCount(columns.get(i));
     }
     this.starts = new long[header.buffersLength()];
     this.ends = new long[starts.length];
@@ -68,6 +81,26 @@ final class BatchLayout {
     long offsets = hasOffsets(column) ? starts[firsts[place] + 1] : -1;
     int width = column.getChildren().isEmpty() ? 0 : bits(column.getChildren().get(0)) / Byte.SIZE;
     return new CachedColumn(file, offsets, starts[firsts[place + 1] - 1], width);
+  }
+
+  /** Finds the column of an attribute, unless the batch lacks it or it has children. */
+  Optional<CachedAttribute> locateFlat(String name, Attribute attribute) {
+    int place = placeOf(name);
+    if (place < 0 || columns.get(place).getType().isComplex()) {
+      return Optional.empty();
+    }
+    boolean hasOffsets = hasOffsets(columns.get(place));
+    int validity = firsts[place];
+    int values = firsts[place + 1] - 1;
+    return Optional.of(
+        new CachedAttribute(
+            attribute,
+            file.cached(),
+            withNulls.get(place) ? starts[validity] : -1,
+            hasOffsets ? starts[validity + 1] : -1,
+            starts[values],
+            hasOffsets ? 0 : bits(columns.get(place)),
+            ends[values] - starts[values] <= NARROW_BYTES * rows));
   }
 
   /** −1 of a column that the collection has got since the batch was written. */
@@ -187,5 +220,10 @@ final class BatchLayout {
       count += bufferCount(child);
     }
     return count;
+  }
+
+  /** Of the nodes that the header of a batch has for a column. */
+  static int nodeCount(Field field) {
+    return 1 + field.getChildren().stream().mapToInt(BatchLayout::nodeCount).sum();
   }
 }

@@ -27,6 +27,15 @@ record CachedColumn(BlockFile file, long offsets, long values, int width) {
     return RecordId.of(new String(text, StandardCharsets.UTF_8));
   }
 
+  /** As {@link CachedAttribute#touch}, for {@link #id}. */
+  int touchId(int row, int step) {
+    if (offsets < 0) {
+      return step == 0 ? file.cached().touch(values + (long) row * Long.BYTES) : 0;
+    }
+    return file.cached()
+        .touch(step == 0 ? offsets + (long) row * Integer.BYTES : values + offset(row));
+  }
+
   /** The vectors by their rows, through the block cache. */
   VectorSource vectors(int dimension) {
     if (width == Float.BYTES) {

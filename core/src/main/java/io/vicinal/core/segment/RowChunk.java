@@ -1,11 +1,13 @@
 package io.vicinal.core.segment;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.RecordId;
 import io.vicinal.arrow.WriteBatches;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.arrow.memory.ArrowBuf;
@@ -44,6 +46,11 @@ public final class RowChunk implements AutoCloseable {
   private record View(RowChunk source, RowMapping mapping, Supplier<VectorSchemaRoot> columns) {}
 
   private volatile @Nullable CachedColumn cachedIds;
+
+  /** Most searches want the attributes that the one before wanted. */
+  private volatile @Nullable Located located;
+
+  private record Located(List<Attribute> attributes, Optional<CachedRecords> records) {}
 
   private volatile @Nullable ProjectedColumns projections;
 
@@ -172,6 +179,28 @@ public final class RowChunk implements AutoCloseable {
       cachedIds = ids;
     }
     return ids.id(row);
+  }
+
+  /**
+   * Reads single rows with some attributes through the block cache; the chunk need not be open.
+   * Empty unless its file is read by mapping and has them all, as they are and without children.
+   */
+  public Optional<CachedRecords> cachedRecords(List<Attribute> attributes) {
+    if (stored == null || !stored.isReadByMapping()) {
+      return Optional.empty();
+    }
+    Located known = located;
+    if (known == null || !known.attributes().equals(attributes)) {
+      known =
+          new Located(
+              attributes,
+              CachedRecords.of(
+                  stored.layout(),
+                  attributes,
+                  view == null ? Optional::of : view.mapping()::unconverted));
+      located = known;
+    }
+    return known.records();
   }
 
   /** Finds a column of vectors in the file of a chunk that is in its stored schema. */

@@ -27,9 +27,6 @@ public final class RowVerifier {
   /** A reader of single rows has so many verified at once, which is about as cheap as one. */
   private static final int RUN_ROWS = 16;
 
-  /** A buffer with more bytes a row would take too much of the block cache. */
-  private static final int NARROW_BYTES = 32;
-
   private final Map<StoredBatch, ChunkCheck> chunks = new HashMap<>();
 
   /** Verifies the id and some columns of the selected rows. */
@@ -70,7 +67,7 @@ public final class RowVerifier {
   public static void verifyHit(RowChunk chunk, List<Field> columns, int row) {
     StoredBatch batch = chunk.mapped();
     if (batch != null) {
-      long narrow = batch.isPositional() ? 0 : (long) NARROW_BYTES * chunk.rowCount();
+      long narrow = batch.isPositional() ? 0 : (long) BatchLayout.NARROW_BYTES * chunk.rowCount();
       ChunkCheck check = new ChunkCheck(batch, narrow);
       for (Field column : columns) {
         check.values(chunk.unverified(column.getName()), row, row + 1);

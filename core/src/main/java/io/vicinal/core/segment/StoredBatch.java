@@ -108,6 +108,11 @@ final class StoredBatch {
     return source.file().isMapped() && source.file().isPositional();
   }
 
+  /** Whether all reads of its file go to a mapping. */
+  boolean isReadByMapping() {
+    return !source.file().isPositional();
+  }
+
   /** See {@link BlockFile#isRemote}. */
   boolean isRemote() {
     return source.file().isRemote();
@@ -297,13 +302,9 @@ final class StoredBatch {
       if (nodes.get(node).getNullCount() == 0) {
         found.add(column);
       }
-      node += nodeCount(column.getField());
+      node += BatchLayout.nodeCount(column.getField());
     }
     return found;
-  }
-
-  private static int nodeCount(Field field) {
-    return 1 + field.getChildren().stream().mapToInt(StoredBatch::nodeCount).sum();
   }
 
   /** Whether a column was written without a null. False where that is not known. */

@@ -8,8 +8,12 @@ public final class BlockFiles {
 
   /** Opens a file as it is, so that its reader finds any damage. */
   public static BlockFile open(StorageDirectory directory, String name) {
+    return open(directory, name, MemoryBudget.ofHeap(1 << 30));
+  }
+
+  /** As above, with the block cache of a budget. */
+  static BlockFile open(StorageDirectory directory, String name, MemoryBudget budget) {
     BlockChecksums checksums = BlockChecksums.of(directory, name, FileChecksum.of(directory, name));
-    return BlockFile.open(
-        directory, name, checksums, MemoryBudget.ofHeap(1 << 30).blockCache(), damage -> damage);
+    return BlockFile.open(directory, name, checksums, budget.blockCache(), damage -> damage);
   }
 }

@@ -2,6 +2,11 @@ package io.vicinal.core.io;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.memory.MemoryPart;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -11,13 +16,35 @@ class CachedInputTest {
 
   /** Each int of its content is its own index. */
   private static BlockFile numbers() {
+    return BlockFiles.open(written(), "numbers");
+  }
+
+  private static FaultyDirectory written() {
     FaultyDirectory directory = FaultyDirectory.create();
     FileHeader header = new FileHeader(FileKind.SCRATCH, 1, new UUID(1, 2));
     try (ChecksummedOutput output = ChecksummedOutput.createFramed(directory, "numbers", header)) {
       output.putInts(IntStream.range(0, INTS).toArray(), 0, INTS);
       output.finish();
     }
-    return BlockFiles.open(directory, "numbers");
+    return directory;
+  }
+
+  @Test
+  void keepsLoneValuesOnlyWhileTheCacheHasRoomToSpare() {
+    MemoryBudget budget = MemoryBudget.ofHeap(16 << 20);
+    long spare = budget.limit(MemoryPart.SEALED) / 16;
+    long cached = 0;
+    for (int files = 0; files < 20; files++) {
+      BlockFile file = BlockFiles.open(written(), "numbers", budget);
+      for (int i = 0; i < INTS - 25; i += 23) {
+        ByteBuffer value = ByteBuffer.allocate(100).order(ByteOrder.LITTLE_ENDIAN);
+        file.cached().getLoneBytes(FileHeader.LENGTH + 4L * i, value.array());
+        assertThat(List.of(value.getInt(0), value.getInt(96))).containsExactly(i, i + 24);
+      }
+      cached += file.cachedBytes();
+    }
+
+    assertThat(cached).isBetween(spare, spare + 2 * CachedInput.BLOCK_BYTES);
   }
 
   @Test

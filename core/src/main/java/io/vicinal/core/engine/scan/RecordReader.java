@@ -1,13 +1,16 @@
 package io.vicinal.core.engine.scan;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.core.engine.view.StoredRow;
+import io.vicinal.core.segment.CachedRecords;
 import io.vicinal.core.segment.Keys;
 import io.vicinal.core.segment.RowChunk;
 import io.vicinal.core.segment.RowVerifier;
 import io.vicinal.core.segment.Rows;
 import java.util.List;
+import java.util.Optional;
 import org.apache.arrow.vector.types.pojo.Field;
 
 /** Makes records of rows, with the fields of a projection. */
@@ -17,6 +20,10 @@ public record RecordReader(RecordBatches batches) {
     int index = rows.chunkOf(row);
     int inChunk = row - rows.start(index);
     RowChunk stored = rows.chunks().get(index);
+    Optional<CachedRecords> cached = cached(stored);
+    if (cached.isPresent()) {
+      return RecordBatches.charged(cached.get().read(inChunk));
+    }
     try (RowChunk chunk = stored.openForRow()) {
       if (columns().size() > 1 || chunk.isPositional() || !chunk.equals(stored)) {
         RowVerifier.verifyHit(chunk, columns(), inChunk);
@@ -25,11 +32,27 @@ public record RecordReader(RecordBatches batches) {
     }
   }
 
-  /** Announces one {@linkplain RowChunk#prefetch step} of reading a hit. */
-  public void prefetch(Rows rows, int row, int step) {
+  /**
+   * Takes one {@linkplain RowChunk#prefetch step} towards reading a hit. The caller keeps the
+   * result, as that of {@link CachedRecords#touch}.
+   */
+  public int prefetch(Rows rows, int row, int step) {
     int index = rows.chunkOf(row);
     int inChunk = row - rows.start(index);
-    rows.chunks().get(index).prefetchRow(columns(), inChunk, step);
+    RowChunk stored = rows.chunks().get(index);
+    if (rows.isRemote()) {
+      stored.prefetchRow(columns(), inChunk, step);
+      return 0;
+    }
+    Optional<CachedRecords> cached = cached(stored);
+    return cached.isPresent() ? cached.get().touch(inChunk, step) : 0;
+  }
+
+  private Optional<CachedRecords> cached(RowChunk chunk) {
+    List<Attribute> attributes = batches.attributes();
+    boolean wantsOnlyAttributes =
+        !attributes.isEmpty() && columns().size() == 1 + attributes.size();
+    return wantsOnlyAttributes ? chunk.cachedRecords(attributes) : Optional.empty();
   }
 
   /** The columns that it reads. */

@@ -33,10 +33,10 @@ public interface Hit {
   /** The record, with the fields that the request asked for. */
   VectorRecord read();
 
-  /** Announces one {@linkplain RowChunk#prefetch step} of {@link #read}, if the row is remote. */
+  /** Takes one {@linkplain RowChunk#prefetch step} towards {@link #read}. */
   default void prefetch(int step) {}
 
-  /** Fetches the records of remote hits together, before they are read one by one. */
+  /** Fetches the values of hits together, so that their round trips or cache misses overlap. */
   static void prefetch(List<List<Hit>> hits) {
     for (int step = 0; step < RowChunk.PREFETCH_STEPS; step++) {
       for (List<Hit> ofQuery : hits) {

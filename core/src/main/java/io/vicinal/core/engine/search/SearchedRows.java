@@ -31,10 +31,8 @@ record SearchedRows(
     return reader.read(segment.rows(), row);
   }
 
-  void prefetch(int row, int step) {
-    if (segment.rows().isRemote()) {
-      reader.prefetch(segment.rows(), row, step);
-    }
+  int prefetch(int row, int step) {
+    return reader.prefetch(segment.rows(), row, step);
   }
 
   void copyVector(int row, float[] into) {

@@ -12,6 +12,9 @@ final class SegmentHit implements Hit {
   private final int row;
   private @Nullable RecordId id;
 
+  @SuppressWarnings("UnusedVariable") // Keeps the compiler from dropping the loads that prefetch.
+  private int touched;
+
   SegmentHit(float distance, SearchedRows source, int row) {
     this.distance = distance;
     this.source = source;
@@ -48,6 +51,6 @@ final class SegmentHit implements Hit {
 
   @Override
   public void prefetch(int step) {
-    source.prefetch(row, step);
+    touched += source.prefetch(row, step);
   }
 }
