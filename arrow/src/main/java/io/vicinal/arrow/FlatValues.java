@@ -50,7 +50,7 @@ public final class FlatValues {
       case FLOAT32 -> Float.intBitsToFloat((int) number(bytes));
       case FLOAT64 -> Double.longBitsToDouble(number(bytes));
       case STRING, JSON -> text(bytes);
-      case DATE -> LocalDate.ofEpochDay((int) number(bytes));
+      case DATE -> LocalDate.ofEpochDay(number(bytes));
       case TIMESTAMP -> Timestamps.ofMicros(number(bytes));
       case BINARY -> ByteBuffer.wrap(bytes).asReadOnlyBuffer();
     };
@@ -68,10 +68,10 @@ public final class FlatValues {
     };
   }
 
-  /** Of at most eight little-endian bytes. */
+  /** Of one to eight little-endian bytes, with a sign. */
   private static long number(byte[] bytes) {
-    long number = 0;
-    for (int i = bytes.length - 1; i >= 0; i--) {
+    long number = bytes[bytes.length - 1];
+    for (int i = bytes.length - 2; i >= 0; i--) {
       number = number << Byte.SIZE | Byte.toUnsignedLong(bytes[i]);
     }
     return number;
