@@ -20,6 +20,9 @@ import java.util.Arrays;
  * |q||x|}.
  */
 public final class CodeBlock {
+  /** On fewer components, codes save little. */
+  public static final int LEAST_DIMENSION = 64;
+
   private static final float LONGEST_HALF = 176.5f;
   private static final int LONGEST_CODE = 256;
 

@@ -16,9 +16,9 @@ import java.util.stream.IntStream;
  * rows. For one thread.
  *
  * <p>Where it pays, the sums are upper bounds from a {@link CodeBlock}. Those take about half the
- * time, and let more rows pass that are too far. How many depends on the data, so the scan keeps an
- * account: pairs of codes earn credit, and false positives spend it. In debt it compares floats,
- * which earn so little that trying codes again costs a few per cent at most.
+ * time on most processors, and let more rows pass that are too far. How many depends on the data,
+ * so the scan keeps an account: pairs of codes earn credit, and false positives spend it. In debt
+ * it compares floats, which earn so little that trying codes again costs a few per cent at most.
  */
 final class ScanTiles {
   private static final int BLOCK_QUERIES = 128;
@@ -28,8 +28,6 @@ final class ScanTiles {
 
   /** Encoding a vector costs about what codes save on so many of its pairs. */
   private static final int LEAST_CODED_PAIRS = 48;
-
-  private static final int LEAST_CODED_WIDTH = 64;
 
   /** So many pairs of codes save the time that a false positive takes. */
   private static final int PAIRS_OF_A_MISS = 24;
@@ -62,7 +60,7 @@ final class ScanTiles {
     this.bounds = bounds;
     this.mayCode =
         metric != Metric.MANHATTAN
-            && width >= LEAST_CODED_WIDTH
+            && width >= CodeBlock.LEAST_DIMENSION
             && Kernels.best() != Kernels.scalar();
     this.rows = rows;
     this.places = IntStream.range(0, rows.length).toArray();

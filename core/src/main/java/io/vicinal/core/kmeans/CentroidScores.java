@@ -2,6 +2,7 @@ package io.vicinal.core.kmeans;
 
 import static io.vicinal.core.kmeans.CentroidPanels.LANES;
 
+import io.vicinal.core.distance.CodeBlock;
 import io.vicinal.core.distance.TileKernels;
 import java.util.Arrays;
 import java.util.List;
@@ -17,9 +18,6 @@ import java.util.function.Function;
 public final class CentroidScores {
   private static final int BLOCK = 32;
   private static final int CENTRE_SAMPLE = 15;
-
-  /** Below, codes save little. */
-  private static final int LEAST_CODED_DIMENSION = 64;
 
   /**
    * A centroid is crowded if its squared distance from the centre is so many times that from the
@@ -44,7 +42,10 @@ public final class CentroidScores {
 
   /** By Euclidean distance. */
   public static CentroidScores byDistance(float[][] centroids) {
-    float[] centre = centreOf(centroids);
+    return byDistance(centroids, centreOf(centroids));
+  }
+
+  private static CentroidScores byDistance(float[][] centroids, float[] centre) {
     float[] penalties = new float[centroids.length];
     for (int list = 0; list < centroids.length; list++) {
       penalties[list] = squaredDistance(centroids[list], centre) / 2;
@@ -57,11 +58,11 @@ public final class CentroidScores {
    * may swap two that are about equally near.
    */
   public static CentroidScores byEstimatedDistance(float[][] centroids) {
-    CentroidScores exact = byDistance(centroids);
-    return centroids[0].length < LEAST_CODED_DIMENSION || exact.areCrowded(centroids)
+    float[] centre = centreOf(centroids);
+    CentroidScores exact = byDistance(centroids, centre);
+    return centroids[0].length < CodeBlock.LEAST_DIMENSION || exact.areCrowded(centroids)
         ? exact
-        : new CentroidScores(
-            new CentroidPanels.Codes(centroids, centreOf(centroids)), exact.penalties);
+        : new CentroidScores(new CentroidPanels.Codes(centroids, centre), exact.penalties);
   }
 
   private boolean areCrowded(float[][] centroids) {
