@@ -2,6 +2,7 @@ package io.vicinal.core.hnsw;
 
 import io.vicinal.core.vector.IntTable;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -14,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * searches change only the speed of a walk, unless {@link AcceptedDuplicates} gives up.
  */
 final class TwoHops {
+
   private final int[] near;
   private int[] whole;
 
-  private IntPredicate matches = TwoHops::matchesAll;
+  private @Nullable IntPredicate filter;
   private @Nullable TwoHopLists kept;
-  private boolean isInUse;
 
   TwoHops(int maxDegree) {
     this.near = new int[maxDegree];
@@ -27,25 +28,19 @@ final class TwoHops {
   }
 
   /** Makes the next filtered walk go among some matches, by their lists if those are kept. */
-  void begin(IntPredicate matching, @Nullable TwoHopLists lists) {
-    matches = matching;
+  void begin(IntPredicate matches, @Nullable TwoHopLists lists) {
+    filter = matches;
     kept = lists;
-    isInUse = true;
   }
 
   boolean isInUse() {
-    return isInUse;
+    return filter != null;
   }
 
   /** Also lets go of the filter, whose memory its cache accounts for. */
   void end() {
-    matches = TwoHops::matchesAll;
+    filter = null;
     kept = null;
-    isInUse = false;
-  }
-
-  private static boolean matchesAll(int unused) {
-    return true;
   }
 
   /** Puts the unseen neighbours of a node into the batch, marks them as seen, and counts them. */
@@ -83,6 +78,7 @@ final class TwoHops {
   }
 
   private int unseenInGraph(HnswGraph graph, int node, Scratch scratch) {
+    IntPredicate matches = Objects.requireNonNull(filter);
     VisitedNodes visited = scratch.visited;
     int degree = graph.neighbors(node, 0, near);
     int count = 0;
@@ -105,6 +101,7 @@ final class TwoHops {
 
   /** A node that does not match counts as seen once all its matching neighbours are. */
   private int lookThrough(IntTable links, int node, int gathered, Scratch scratch) {
+    IntPredicate matches = Objects.requireNonNull(filter);
     int[] chunk = links.chunk(node, scratch.links);
     int start = links.offset(node);
     int count = gathered;
@@ -126,6 +123,7 @@ final class TwoHops {
 
   /** Lists all neighbours of a node, seen or not, in the order of {@link #unseenInGraph}. */
   private int keep(HnswGraph graph, int node, TwoHopLists lists, Scratch scratch) {
+    IntPredicate matches = Objects.requireNonNull(filter);
     int degree = graph.neighbors(node, 0, near);
     int length = 0;
     int rejected = 0;

@@ -7,6 +7,7 @@ import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.ChunkLimits;
 import io.vicinal.core.engine.Lifetime;
 import io.vicinal.core.engine.memory.IndexChoice;
+import io.vicinal.core.engine.merge.Compaction.Policy;
 import io.vicinal.core.engine.snapshot.Checkpoints;
 import io.vicinal.core.engine.view.CheckpointState;
 import io.vicinal.core.engine.view.EngineView;
@@ -103,7 +104,8 @@ public final class Compactor {
     running.acquireUninterruptibly();
     try {
       int done = 0;
-      while (!lifetime.hasEnded() && compactNext(done < requested)) {
+      while (!lifetime.hasEnded()
+          && compactNext(done < requested ? Policy.FEWEST_GRAPHS : Policy.GRAPHS)) {
         done++;
       }
       return done;
@@ -112,8 +114,8 @@ public final class Compactor {
     }
   }
 
-  private boolean compactNext(boolean isRequested) {
-    return compactOnce((saved, reservation) -> choose(saved, isRequested, reservation));
+  private boolean compactNext(Policy ofGraphs) {
+    return compactOnce((saved, reservation) -> choose(saved, ofGraphs, reservation));
   }
 
   /**
@@ -194,15 +196,15 @@ public final class Compactor {
     }
   }
 
-  private Job choose(CheckpointState saved, boolean isRequested, Reservation reservation) {
-    MergeTarget target = target(saved, isRequested);
+  private Job choose(CheckpointState saved, Policy ofGraphs, Reservation reservation) {
+    MergeTarget target = target(saved, ofGraphs);
     List<SegmentView> outdated = state.indexChoice().outdated(target.version(), saved.segments());
     return new Job(memory.choose(saved.segments(), outdated, target, reservation), target);
   }
 
   /** A segment without a live row is left to the next checkpoint, which drops it. */
   private Job chooseRewrite(long id, CheckpointState saved, Reservation reservation) {
-    MergeTarget target = target(saved, false);
+    MergeTarget target = target(saved, Policy.GRAPHS);
     return new Job(
         saved.segments().stream()
             .filter(each -> each.segment().id() == id && each.liveRows() > 0)
@@ -212,11 +214,11 @@ public final class Compactor {
         target);
   }
 
-  private MergeTarget target(CheckpointState saved, boolean isRequested) {
+  private MergeTarget target(CheckpointState saved, Policy ofGraphs) {
     SchemaVersion schema = state.schemas().version(saved.schemaId());
     IndexChoice indexes = state.indexChoice();
     return new MergeTarget(
-        schema, indexes.formats(schema, saved.segments()), indexes.texts(schema), isRequested);
+        schema, indexes.formats(schema, saved.segments()), indexes.texts(schema), ofGraphs);
   }
 
   private boolean compact(Compaction compaction, MergeTarget target, Reservation reservation) {

@@ -17,13 +17,13 @@ import java.util.Objects;
  * @param version the schema that it is in
  * @param formats of its dense fields, by name
  * @param texts its text indexes
- * @param isRequested whether a caller waits for it, unlike for background maintenance
+ * @param ofGraphs which segments are merged if some field has a graph
  */
 record MergeTarget(
     SchemaVersion version,
     Map<String, VectorIndexFormat> formats,
     List<TextIndexes.Key> texts,
-    boolean isRequested) {
+    Compaction.Policy ofGraphs) {
   CollectionSchema schema() {
     return version.schema();
   }
@@ -33,10 +33,9 @@ record MergeTarget(
   }
 
   Compaction.Policy policy() {
-    if (formats.values().stream().allMatch(VectorIndexFormat::staysOnDisk)) {
-      return Compaction.Policy.LISTS;
-    }
-    return isRequested ? Compaction.Policy.FEWEST_GRAPHS : Compaction.Policy.GRAPHS;
+    return formats.values().stream().allMatch(VectorIndexFormat::staysOnDisk)
+        ? Compaction.Policy.LISTS
+        : ofGraphs;
   }
 
   /** Whether a field's index is built from nothing, since a source has it in another format. */
