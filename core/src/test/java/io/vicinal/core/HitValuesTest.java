@@ -39,7 +39,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The hits of a sealed segment have the values that were written, however they are read. */
 class HitValuesTest {
   private static final long SEED = Long.getLong("vicinal.seed", 20_261_230L);
-  private static final int COUNT = 900;
+
+  /** Rows of two batches. */
+  private static final int COUNT = 8500;
 
   private final EmbeddedDatabase database;
 
@@ -69,10 +71,15 @@ class HitValuesTest {
 
     VectorCollection items = sealed(schema, records);
 
-    for (Attribute each : attributes) {
-      assertHits(items, records, each.name());
-    }
     assertHits(items, records, attributes.stream().map(Attribute::name).toArray(String[]::new));
+    assertHits(
+        items,
+        records,
+        attributes.stream()
+            .filter(
+                each -> !(each.type() instanceof ListType) && each.type() != LogicalType.VARIANT)
+            .map(Attribute::name)
+            .toArray(String[]::new));
   }
 
   @Test
@@ -81,11 +88,25 @@ class HitValuesTest {
         schema(IdType.INT64, List.of(new Attribute("text", ScalarType.STRING)));
     List<VectorRecord> records = new ArrayList<>();
     for (VectorRecord record : records(schema)) {
-      int length = records.size() % 100 == 50 ? 20_000 : records.size() % 7 * 30;
+      int length = records.size() % 1000 == 50 ? 20_000 : records.size() % 7 * 10;
       records.add(record.withAttributes(Map.of("text", (records.size() + "é").repeat(length))));
     }
 
     assertHits(sealed(schema, records), records, "text");
+  }
+
+  @Test
+  void hitsHaveColumnsThatAreAllNullOrAllEmpty() {
+    CollectionSchema schema =
+        schema(
+            IdType.STRING,
+            List.of(
+                new Attribute("empty", ScalarType.STRING),
+                new Attribute("none", ScalarType.STRING)));
+    List<VectorRecord> records =
+        records(schema).stream().map(each -> each.withAttributes(Map.of("empty", ""))).toList();
+
+    assertHits(sealed(schema, records), records, "empty", "none");
   }
 
   @Test

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * searches change only the speed of a walk, unless {@link AcceptedDuplicates} gives up.
  */
 final class TwoHops {
-
   private final int[] near;
   private int[] whole;
 

@@ -26,7 +26,6 @@ public final class CachedInput implements RandomInput {
   /** Views of the same little-endian bytes, to be read by absolute positions only. */
   private static final class Block extends BlockCache.Block {
     final byte[] array;
-
     final IntBuffer ints;
     final FloatBuffer floats;
 
@@ -70,7 +69,8 @@ public final class CachedInput implements RandomInput {
    * unless that has room to spare, what is missing is read past it.
    */
   public void getLoneBytes(long position, byte[] into) {
-    if (into.length <= BLOCK_BYTES && (isCached(position, into.length) || blocks.hasSpareRoom())) {
+    if (into.length <= BLOCK_BYTES
+        && (isCached(position, into.length) || blocks.hasSpareRoom(2 * BLOCK_BYTES))) {
       getBytes(position, into, into.length);
     } else {
       file.read(position, ByteBuffer.wrap(into));
@@ -89,6 +89,11 @@ public final class CachedInput implements RandomInput {
   public int touch(long position) {
     Block block = blocks.peek(number(position));
     return block == null ? 0 : block.array[offset(position)];
+  }
+
+  /** The byte at a position. */
+  public byte getByte(long position) {
+    return blocks.get(number(position)).array[offset(position)];
   }
 
   @Override

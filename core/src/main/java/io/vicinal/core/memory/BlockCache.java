@@ -91,9 +91,10 @@ public final class BlockCache {
       return (B) cached[number];
     }
 
-    /** Whether the cache is so empty that any block is worth keeping. */
-    public boolean hasSpareRoom() {
-      return bytes < budget.limit(MemoryPart.SEALED) / SHARE / SPARE_SHARE;
+    /** Whether so many more bytes leave most of the cache free, and displace no index. */
+    public boolean hasSpareRoom(int more) {
+      return bytes < budget.limit(MemoryPart.SEALED) / SHARE / SPARE_SHARE
+          && budget.residents().hasRoom(more);
     }
 
     /** Whether {@link #get} would load nothing. */

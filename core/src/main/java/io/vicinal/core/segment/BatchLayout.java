@@ -2,7 +2,7 @@ package io.vicinal.core.segment;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.core.io.BlockFile;
-import java.util.BitSet;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -32,9 +32,6 @@ final class BatchLayout {
   private final List<Field> columns;
   private final long rows;
 
-  /** The places of the columns that have a null. */
-  private final BitSet withNulls = new BitSet();
-
   /** The first buffer of each column, and the number of all. */
   private final int[] firsts;
 
@@ -48,10 +45,8 @@ final class BatchLayout {
     this.columns = stored.getFields();
     this.firsts = new int[columns.size() + 1];
     this.rows = header.length();
-    for (int i = 0, node = 0; i < columns.size(); i++) {
+    for (int i = 0; i < columns.size(); i++) {
       firsts[i + 1] = firsts[i] + bufferCount(columns.get(i));
-      withNulls.set(i, header.nodes(node).nullCount() != 0);
-      node += nodeCount(columns.get(i));
     }
     this.starts = new long[header.buffersLength()];
     this.ends = new long[starts.length];
@@ -83,7 +78,12 @@ final class BatchLayout {
     return new CachedColumn(file, offsets, starts[firsts[place + 1] - 1], width);
   }
 
-  /** Finds the column of an attribute, unless the batch lacks it or it has children. */
+  /** Whether its buffers begin at multiples of 8, which those of an uploaded file may not. */
+  boolean isAligned() {
+    return Arrays.stream(starts).allMatch(start -> start % Long.BYTES == 0);
+  }
+
+  /** Finds the column of an attribute, if it has one without children and with validity bits. */
   Optional<CachedAttribute> locateFlat(String name, Attribute attribute) {
     int place = placeOf(name);
     if (place < 0 || columns.get(place).getType().isComplex()) {
@@ -92,11 +92,14 @@ final class BatchLayout {
     boolean hasOffsets = hasOffsets(columns.get(place));
     int validity = firsts[place];
     int values = firsts[place + 1] - 1;
+    if ((ends[validity] - starts[validity]) * Byte.SIZE < rows) {
+      return Optional.empty();
+    }
     return Optional.of(
         new CachedAttribute(
             attribute,
             file.cached(),
-            withNulls.get(place) ? starts[validity] : -1,
+            starts[validity],
             hasOffsets ? starts[validity + 1] : -1,
             starts[values],
             hasOffsets ? 0 : bits(columns.get(place)),
@@ -220,10 +223,5 @@ final class BatchLayout {
       count += bufferCount(child);
     }
     return count;
-  }
-
-  /** Of the nodes that the header of a batch has for a column. */
-  static int nodeCount(Field field) {
-    return 1 + field.getChildren().stream().mapToInt(BatchLayout::nodeCount).sum();
   }
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads single values of a column without children by their position in its file. Immutable.
  *
- * @param validity where the column's validity bits are in the file; −1 if it has no null
+ * @param validity where the column's validity bits are in the file
  * @param offsets where its offsets are; −1 if its values have one size
  * @param values where its values are
  * @param bits the size of a value, if they have one size
@@ -25,9 +25,7 @@ record CachedAttribute(
   private static final byte[] EMPTY = {};
 
   @Nullable Object read(int row) {
-    return validity >= 0 && bit(validity, row) == 0
-        ? null
-        : FlatValues.decode(attribute.type(), bytes(row));
+    return bit(validity, row) == 0 ? null : FlatValues.decode(attribute.type(), bytes(row));
   }
 
   private byte[] bytes(int row) {
@@ -49,16 +47,14 @@ record CachedAttribute(
   }
 
   private byte bit(long buffer, int row) {
-    byte[] eight = new byte[1];
-    file.getBytes(buffer + row / Byte.SIZE, eight, 1);
-    return (byte) (eight[0] >> (row % Byte.SIZE) & 1);
+    return (byte) (file.getByte(buffer + row / Byte.SIZE) >> (row % Byte.SIZE) & 1);
   }
 
   /** {@linkplain CachedInput#touch Touches} one {@linkplain RowChunk#prefetch step} of a read. */
   int touch(int row, int step) {
     if (step == 0) {
-      int nulls = validity < 0 ? 0 : file.touch(validity + row / Byte.SIZE);
-      return nulls + file.touch(offsets < 0 ? start(row) : offsetPosition(row));
+      return file.touch(validity + row / Byte.SIZE)
+          + file.touch(offsets < 0 ? start(row) : offsetPosition(row));
     }
     return offsets < 0 ? 0 : file.touch(start(row)) + file.touch(start(row + 1));
   }

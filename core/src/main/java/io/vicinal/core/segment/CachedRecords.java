@@ -28,6 +28,9 @@ public final class CachedRecords {
    */
   static Optional<CachedRecords> of(
       BatchLayout layout, List<Attribute> wanted, Function<String, Optional<String>> storedName) {
+    if (!layout.isAligned()) {
+      return Optional.empty();
+    }
     CachedAttribute[] attributes = new CachedAttribute[wanted.size()];
     for (int i = 0; i < attributes.length; i++) {
       Attribute attribute = wanted.get(i);

@@ -302,9 +302,13 @@ final class StoredBatch {
       if (nodes.get(node).getNullCount() == 0) {
         found.add(column);
       }
-      node += BatchLayout.nodeCount(column.getField());
+      node += nodeCount(column.getField());
     }
     return found;
+  }
+
+  private static int nodeCount(Field field) {
+    return 1 + field.getChildren().stream().mapToInt(StoredBatch::nodeCount).sum();
   }
 
   /** Whether a column was written without a null. False where that is not known. */
