@@ -22,7 +22,7 @@ public final class CachedRecords {
   }
 
   /**
-   * Empty unless the batch stores each attribute in a column without children.
+   * Empty unless the batch is aligned, and has a flat column with validity bits for each attribute.
    *
    * @param storedName the column that has the values of an attribute as they are, if any has
    */
