@@ -1,10 +1,9 @@
 """The command bin/bench allocation: the bytes that a search allocates."""
 
 import json
-import os
 import sys
 
-from ann import commandline, datasets, engines, environment, options
+from ann import commandline, datasets, engines, environment, options, page
 from ann.commandline import positive, say
 from ann.errors import Refused
 
@@ -55,9 +54,7 @@ def table(lines):
 def main():
     settings, chosen = parse(sys.argv[1:])
     environment.enter("allocation")
-    from ann import machine, tables
-
-    version = engines.Vicinal().prepare()
+    engines.Vicinal().prepare()
     (engines.WORK / "data").mkdir(parents=True, exist_ok=True)
     lines = []
     for data in chosen:
@@ -65,11 +62,8 @@ def main():
         lines += measure(data, datasets.prepare(data, engines.WORK / "data", settings.limit_rows), settings)
     (engines.WORK / "allocation.jsonl").write_text("".join(json.dumps(line) + "\n" for line in lines), encoding="utf-8")
     words = f"k = {settings.k}, ef = {settings.ef}, M = {settings.m}, efConstruction = {settings.ef_construction}."
-    facts = [*machine.facts(), ("Java", machine.java_version(os.environ["BENCH_JAVA"])), ("Engines", f"vicinal {version}"),
-             ("Command", f"`{commandline.command(parser(), settings, options.PLACES)}`")]
-    (settings.out / "allocation.md").write_text(
-        tables.page("Allocation", words, table(lines), facts, "allocation-binbench-allocation"), encoding="utf-8")
-    print("\n".join(table(lines)))
+    command = commandline.command(parser(), settings, options.PLACES)
+    page.write(settings.out, "allocation", words, table(lines), command)
 
 
 if __name__ == "__main__":

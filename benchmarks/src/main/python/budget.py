@@ -199,8 +199,7 @@ def main() -> None:
     words = f"A node with {settings.heap} MiB of heap, and vectors of {DIMENSION} components."
     words = " ".join([words, *refusals])
     command = commandline.command(parser(), settings, options.PLACES)
-    section = "memory-budget-binbench-budget"
-    page.write(settings.out / "budget.md", "Memory budget", words, table, section, command)
+    page.write(settings.out, "budget", words, table, command)
     print("\n".join(refusals))
     least = min(min(each.recall, each.recall_afterwards) for each in outcomes)
     if least < LEAST_RECALL:

@@ -124,7 +124,7 @@ def main() -> None:
     words = "One process of [the edge example](../operations/edge.md) serves a directory of Spark."
     sizes = " ".join(map(str, settings.rows))
     command = f"{PROG} --vectors {settings.vectors.name} --rows {sizes} --rounds {settings.rounds}"
-    page.write(settings.out / "edge.md", "Edge", words, table, "edge-binbench-edge", command)
+    page.write(settings.out, "edge", words, table, command)
 
 
 if __name__ == "__main__":

@@ -1,11 +1,10 @@
 """The command bin/bench exact: comparing every query with every row, beside faiss."""
 
 import json
-import os
 import statistics
 import sys
 
-from ann import commandline, datasets, engines, environment, machine, options
+from ann import commandline, datasets, engines, environment, machine, options, page
 from ann.commandline import positive, say
 from ann.errors import Refused
 from ann.results import Spread
@@ -108,14 +107,11 @@ def main():
         measured.append((data.name, files, measure(data, files, settings, flat)))
     lines = [line for _, _, found in measured for line in found]
     (engines.WORK / "exact.jsonl").write_text("".join(json.dumps(line) + "\n" for line in lines), encoding="utf-8")
-    facts = [*machine.facts(), ("Java", machine.java_version(os.environ["BENCH_JAVA"])),
-             ("Engines", ", ".join(f"{name} {version}" for name, version in versions.items())),
-             ("Command", f"`{commandline.command(parser(), settings, options.PLACES)}`"),
+    facts = [("Engines", ", ".join(f"{name} {version}" for name, version in versions.items())),
              tables.processor_time([line for line in lines if line["threads"] == 1])]
     words = f"All queries at once, k = {settings.k}, {tables.rounds(settings.rounds)}."
-    (settings.out / "exact.md").write_text(
-        tables.page("Exact search", words, table(measured), facts, "exact-search-binbench-exact"), encoding="utf-8")
-    print("\n".join(table(measured)))
+    command = commandline.command(parser(), settings, options.PLACES)
+    page.write(settings.out, "exact", words, table(measured), command, facts)
 
 
 if __name__ == "__main__":

@@ -1,13 +1,12 @@
 """The command bin/bench filter: searches under filters, beside a scan of the matches and hnswlib."""
 
 import json
-import os
 import pathlib
 import statistics
 import sys
 import zlib
 
-from ann import commandline, datasets, engines, environment, options
+from ann import commandline, datasets, engines, environment, options, page
 from ann.commandline import positive, say
 from ann.errors import Refused, Unavailable
 from ann.results import Spread
@@ -163,7 +162,7 @@ def words(made, settings):
 def main():
     settings, folder = parse(sys.argv[1:])
     environment.enter("filter")
-    from ann import machine, tables
+    from ann import tables
 
     environment.install("pyarrow")
     vicinal, peers = engines.Vicinal("filter"), []
@@ -177,13 +176,9 @@ def main():
     lines = measure(made, folder / "filters.json", settings, peers)
     (engines.WORK / "filter.jsonl").write_text("".join(json.dumps(line) + "\n" for line in lines), encoding="utf-8")
     found = table(Figures(lines))
-    facts = [*machine.facts(), ("Java", machine.java_version(os.environ["BENCH_JAVA"])),
-             ("Engines", ", ".join(f"{name} {version}" for name, version in versions.items())),
-             ("Command", f"`{commandline.command(parser(), settings, {'out', 'data'})}`"), tables.processor_time(lines)]
-    (settings.out / "filter.md").write_text(
-        tables.page("Filtered search", words(made, settings), found, facts, "filters-binbench-filter"),
-        encoding="utf-8")
-    print("\n".join(found))
+    facts = [("Engines", ", ".join(f"{name} {version}" for name, version in versions.items())), tables.processor_time(lines)]
+    command = commandline.command(parser(), settings, {"out", "data"})
+    page.write(settings.out, "filter", words(made, settings), found, command, facts)
 
 
 if __name__ == "__main__":

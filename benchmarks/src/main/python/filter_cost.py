@@ -172,8 +172,7 @@ def main() -> None:
     table = tables.table(heads, rows)
     words = f"The node's CPU for a search whose new filter matches {MATCHES} rows."
     command = commandline.command(parser(), settings, options.PLACES)
-    section = "filter-cost-binbench-filter-cost"
-    page.write(settings.out / "filter-cost.md", "Cost of filters", words, table, section, command)
+    page.write(settings.out, "filter-cost", words, table, command)
 
 
 if __name__ == "__main__":

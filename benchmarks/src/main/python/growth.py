@@ -1,10 +1,9 @@
 """The command bin/bench growth: building and searching as the rows grow, beside hnswlib."""
 
-import os
 import pathlib
 import sys
 
-from ann import clusters, commandline, datasets, engines, environment, options
+from ann import clusters, commandline, datasets, engines, environment, options, page
 from ann.commandline import numbers, positive, say
 from ann.errors import Refused
 
@@ -89,7 +88,7 @@ def curves(by_rows):
 def main():
     settings = parse(sys.argv[1:])
     environment.enter("growth")
-    from ann import chart, comparison, machine, tables
+    from ann import chart, comparison, tables
 
     other = [engines.Vicinal(name="vicinal, other build", checkout=settings.against)] if settings.against else []
     there, versions = comparison.prepared([engines.Vicinal(), *other, *(engines.PEERS[name] for name in settings.peers)])
@@ -108,14 +107,10 @@ def main():
              f" seed {settings.seed}, {clusters.QUERIES} queries, k = {settings.k}, M = {settings.m},"
              f" efConstruction = {settings.ef_construction}, one thread, {tables.rounds(settings.rounds)}.")
     lines = [line for results in by_rows.values() for line in results.lines]
-    facts = [*machine.facts(), ("Java", machine.java_version(os.environ["BENCH_JAVA"])),
-             ("Engines", ", ".join(f"{name} {version}" for name, version in versions.items())),
-             ("Command", f"`{commandline.command(parser(), settings, (*options.PLACES, 'against'))}`"), tables.processor_time(lines)]
+    facts = [("Engines", ", ".join(f"{name} {version}" for name, version in versions.items())), tables.processor_time(lines)]
+    command = commandline.command(parser(), settings, (*options.PLACES, "against"))
     pictures = [f"![{name}](growth-{name}.svg)" for name, found in (("build", build), ("search", search)) if found]
-    (settings.out / "growth.md").write_text(
-        tables.page("Growth", words, [*pictures, "", *table(by_rows)], facts, "growth-binbench-growth"),
-        encoding="utf-8")
-    print("\n".join(table(by_rows)))
+    page.write(settings.out, "growth", words, [*table(by_rows), "", *pictures], command, facts)
 
 
 if __name__ == "__main__":

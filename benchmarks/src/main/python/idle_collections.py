@@ -138,8 +138,7 @@ def main() -> None:
     table = tables.table(HEADS, [state.cells() for state in states])
     words = f"A standalone node with {settings.heap} MiB of heap, one record in each collection."
     command = commandline.command(parser(), settings, options.PLACES)
-    section = "idle-collections-binbench-collections"
-    page.write(settings.out / "collections.md", "Idle collections", words, table, section, command)
+    page.write(settings.out, "collections", words, table, command)
 
 
 if __name__ == "__main__":

@@ -321,8 +321,7 @@ def main() -> None:
     places = (*options.PLACES, "against", "vectors")
     command = commandline.command(parser(), settings, places)
     facts = [("Vectors", settings.vectors.name if settings.vectors else "Gaussian clusters")]
-    file, section = settings.out / "ingest.md", "ingestion-binbench-ingest"
-    page.write(file, "Ingestion", words, lines(rounds), section, command, facts)
+    page.write(settings.out, "ingest", words, lines(rounds), command, facts)
     medians = {figure: spread.median for figure, spread in ratios(rounds).items()}
     print(json.dumps({"ratios": medians, "rounds": rounds}))
 

@@ -12,7 +12,7 @@ import join_faiss
 import join_frames
 import kernels
 import spark_session
-from ann import clusters, commandline, engines, environment, machine, options, tables
+from ann import clusters, commandline, engines, environment, machine, options, page, tables
 from ann.commandline import positive, say
 from ann.errors import Refused
 from ann.results import Spread
@@ -40,7 +40,7 @@ def parser():
         "  faiss          IndexFlat, made on the driver and searched in mapInPandas\n"
         "  faiss-flat     IndexFlat alone, without Spark\n"
         "  lsh            approxSimilarityJoin of MLlib",
-        "Writes join.md.\n\nExample: bin/bench join --rows 20000 --dimension 128 --json")
+        "Writes join.md, and with --data join-files.md.\n\nExample: bin/bench join --rows 20000 --dimension 128 --json")
     add = made.add_argument
     add("--rows", type=commandline.numbers, default=[20_000], metavar="N,…", help="of each side; default 20000")
     add("--dimension", type=positive, default=128, metavar="N", help="default 128")
@@ -282,17 +282,14 @@ def main():
     connector = spark_session.jar()
     if settings.against:
         return join_builds.main(settings, connector)
+    command = commandline.command(parser(), settings, [*options.PLACES, "json"])
     if settings.data:
-        return join_frames.main(settings, connector)
+        return join_frames.main(settings, connector, command)
     engines.Vicinal().prepare()
     found = measure(settings, connector, kernels.WORK / "join")
     words = (f"Vectors of {settings.dimension} components, k = {K}. The seconds of a way that ran a part of the queries are "
              "scaled to all.")
-    facts = [*machine.facts(), ("Java", machine.java_version(os.environ["BENCH_JAVA"])),
-             ("Command", f"`{commandline.command(parser(), settings, [*options.PLACES, 'json'])}`")]
-    (settings.out / "join.md").write_text(
-        tables.page("k-NN joins", words, lines(found), facts, "k-nn-joins-binbench-join"), encoding="utf-8")
-    print("\n".join(lines(found)))
+    page.write(settings.out, "join", words, lines(found), command)
     if settings.json:
         print(json.dumps(summary(settings.rows[-1], settings.dimension, found[settings.rows[-1]])))
 

@@ -16,7 +16,7 @@ from typing import Any
 import join_peers
 import kernels
 import spark_session
-from ann import commandline, machine, tables
+from ann import commandline, machine, page, tables
 from ann.errors import Refused
 from join_data import CHECKED, K, Sides
 
@@ -36,7 +36,7 @@ def add_options(add: Callable[..., object]) -> None:
         "--data",
         type=commandline.names,
         metavar="SET,…",
-        help="instead of the ways: APPROX against EXACT on plain Parquet files, printed only.\n"
+        help="instead of the ways: APPROX against EXACT on plain Parquet files.\n"
         "A set is rectified, latent, uniform, wordnet, or a .fvecs, .bvecs or .parquet file\n"
         "(column embedding); one with fewer than twice --rows is joined with itself",
     )
@@ -183,7 +183,7 @@ def _spark_home(folder: Path) -> Path:
     return folder
 
 
-def main(settings: argparse.Namespace, connector: str) -> None:
+def main(settings: argparse.Namespace, connector: str, command: str) -> None:
     folder = kernels.WORK / "join"
     folder.mkdir(parents=True, exist_ok=True)
     conf = {"spark.sql.shuffle.partitions": str(2 * machine.processors())}
@@ -212,6 +212,7 @@ def main(settings: argparse.Namespace, connector: str) -> None:
         for one in found
     ]
     heads = ["data", "rows", "way", "seconds", "CPU, s", "recall", "plan"]
-    print("\n".join(tables.table(heads, cells)))
+    words = f"k = {K}, {tables.rounds(settings.rounds or 1)}."
+    page.write(settings.out, "join-files", words, tables.table(heads, cells), command)
     if settings.json:
         print(json.dumps([asdict(one) for one in found]))

@@ -7,7 +7,7 @@ import pathlib
 import subprocess
 import sys
 
-from ann import commandline, machine, options
+from ann import commandline, options, page
 from ann.errors import Refused
 
 ROOT = pathlib.Path(__file__).resolve().parents[4]
@@ -45,8 +45,7 @@ def parser():
         "fit any cache. Takes about 8 minutes, and 1 GiB of memory.")
     made.add_argument("--small", action="store_true",
                       help="rows of 32 MiB in place of 512, two dimensions: to see whether it works")
-    made.add_argument("--out", type=options.folder, default=ROOT / "docs" / "benchmarks", metavar="DIR",
-                      help="where kernels.md goes; default docs/benchmarks")
+    options.add_out(made.add_argument, "kernels.md goes")
     return made
 
 
@@ -112,21 +111,9 @@ def table(found):
     return ["| " + " | ".join(row) + " |" for row in rows]
 
 
-def page(found, facts):
+def words(found):
     cold = max(key[3] for key in found)
-    return "\n".join([
-        "# Kernels",
-        "",
-        f"Nanoseconds of a distance, one thread: to one row in the nearest cache / to rows in random order"
-        f" of {cold} MiB.",
-        "",
-        *table(found),
-        "",
-        *(f"* {name}: {value}" for name, value in facts),
-        "",
-        "[How it is measured](README.md#kernels-binbench-kernels)",
-        "",
-    ])
+    return f"Nanoseconds of a distance, one thread: to one row in the nearest cache / to rows in random order of {cold} MiB."
 
 
 def _nanoseconds(value):
@@ -137,10 +124,7 @@ def main():
     settings = parser().parse_args()
     java = os.environ["BENCH_JAVA"]
     found = measure(settings, java)
-    words = PROG + (" --small" if settings.small else "")
-    facts = [*machine.facts(), ("Java", machine.java_version(java)), ("Command", f"`{words}`")]
-    (settings.out / "kernels.md").write_text(page(found, facts), encoding="utf-8")
-    print("\n".join(table(found)))
+    page.write(settings.out, "kernels", words(found), table(found), commandline.command(parser(), settings, options.PLACES))
 
 
 if __name__ == "__main__":

@@ -12,7 +12,7 @@ import time
 
 import kernels
 import spark_session
-from ann import clusters, commandline, engines, environment, machine, options, tables
+from ann import clusters, commandline, engines, environment, machine, options, page, tables
 from ann.commandline import positive, say
 from ann.errors import Refused
 from ann.results import Spread, percentile
@@ -264,12 +264,10 @@ def main():
         (folder / "rows.parquet").unlink(missing_ok=True)
     words = (f"{settings.rows:,} vectors of {settings.dimension} float32 components, {settings.rate} searches a second, "
              f"{tables.rounds(settings.rounds)}.")
-    facts = [*machine.facts(), ("Java", machine.java_version(os.environ["BENCH_JAVA"])), ("Processors", settings.processors),
-             ("Command", f"`{commandline.command(parser(), settings, options.PLACES)}`")]
-    (settings.out / "load.md").write_text(
-        tables.page("Bulk load", words, lines(rounds), facts, "bulk-load-binbench-load"), encoding="utf-8")
+    command = commandline.command(parser(), settings, options.PLACES)
+    page.write(settings.out, "load", words, lines(rounds), command, [("Processors", settings.processors)])
     figures = {name: spread.median for name, spread in ratios(rounds).items()} | medians(rounds)
-    print("\n".join([*lines(rounds), json.dumps(figures | {"rounds": rounds})]))
+    print(json.dumps(figures | {"rounds": rounds}))
 
 
 if __name__ == "__main__":

@@ -8,7 +8,7 @@ import subprocess
 import sys
 
 import kernels
-from ann import commandline, machine, options, tables
+from ann import commandline, options, page, tables
 from ann.commandline import positive
 from ann.errors import Refused
 from ann.results import Spread
@@ -71,11 +71,8 @@ def main():
         shutil.rmtree(folder, ignore_errors=True)
     (kernels.WORK / "log.jsonl").write_text("".join(json.dumps(line) + "\n" for line in lines), encoding="utf-8")
     words = f"Appends are of {settings.mib} MiB with one sync at the end, commits of one record each, which its writer waits for: the time a record."
-    facts = [*machine.facts(), ("Java", machine.java_version(java)), ("Rounds", settings.rounds),
-             ("Command", f"`{commandline.command(parser(), settings, options.PLACES)}`")]
-    (settings.out / "log.md").write_text(
-        tables.page("Log", words, table(lines), facts, "log-binbench-log"), encoding="utf-8")
-    print("\n".join(table(lines)))
+    command = commandline.command(parser(), settings, options.PLACES)
+    page.write(settings.out, "log", words, table(lines), command, [("Rounds", settings.rounds)])
 
 
 if __name__ == "__main__":

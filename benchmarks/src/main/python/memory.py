@@ -1,9 +1,8 @@
 """The command bin/bench memory: the bytes of an index, beside hnswlib."""
 
-import os
 import sys
 
-from ann import commandline, datasets, engines, environment, options
+from ann import commandline, datasets, engines, environment, options, page
 from ann.commandline import say
 
 PROG = "bin/bench memory"
@@ -56,7 +55,7 @@ def table(results):
 def main():
     settings, chosen = parse(sys.argv[1:])
     environment.enter("memory")
-    from ann import comparison, machine, tables
+    from ann import comparison
 
     (engines.WORK / "data").mkdir(parents=True, exist_ok=True)
     there, versions = comparison.prepared(
@@ -69,12 +68,9 @@ def main():
         files = datasets.prepare(data, engines.WORK / "data", settings.limit_rows)
         results.append((data.name, files, comparison.measure(data, files, settings, there)))
     words = f"M = {settings.m}, efConstruction = {settings.ef_construction}."
-    facts = [*machine.facts(), ("Java", machine.java_version(os.environ["BENCH_JAVA"])),
-             ("Engines", ", ".join(f"{name} {version}" for name, version in versions.items())),
-             ("Command", f"`{commandline.command(parser(), settings, options.PLACES)}`")]
-    (settings.out / "memory.md").write_text(
-        tables.page("Memory", words, table(results), facts, "memory-binbench-memory"), encoding="utf-8")
-    print("\n".join(table(results)))
+    facts = [("Engines", ", ".join(f"{name} {version}" for name, version in versions.items()))]
+    command = commandline.command(parser(), settings, options.PLACES)
+    page.write(settings.out, "memory", words, table(results), command, facts)
 
 
 if __name__ == "__main__":

@@ -150,8 +150,7 @@ def main() -> None:
     table = tables.table(heads, rows)
     words = "The node's CPU for a search of one tenant's records, and for a write."
     command = commandline.command(parser(), settings, options.PLACES)
-    section = "partition-keys-binbench-partition"
-    page.write(settings.out / "partition.md", "Partition keys", words, table, section, command)
+    page.write(settings.out, "partition", words, table, command)
 
 
 if __name__ == "__main__":

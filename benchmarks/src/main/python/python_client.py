@@ -72,8 +72,7 @@ def main() -> None:
     table = tables.table(HEADS, rows)
     words = "Rows or queries a second, and the client's CPU for each, beside raw pyarrow Flight."
     command = commandline.command(parser(), settings, options.PLACES)
-    section = "python-client-binbench-python"
-    page.write(settings.out / "python.md", "Python client", words, table, section, command)
+    page.write(settings.out, "python", words, table, command)
 
 
 if __name__ == "__main__":

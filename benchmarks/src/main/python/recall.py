@@ -1,10 +1,9 @@
 """The command bin/bench recall: what is found where a recall is asked for."""
 
 import json
-import os
 import sys
 
-from ann import commandline, datasets, engines, environment, options
+from ann import commandline, datasets, engines, environment, options, page
 from ann.commandline import say
 from ann.errors import Refused
 
@@ -70,9 +69,7 @@ def table(lines):
 def main():
     settings, chosen = parse(sys.argv[1:])
     environment.enter("recall")
-    from ann import machine, tables
-
-    version = engines.Vicinal().prepare()
+    engines.Vicinal().prepare()
     (engines.WORK / "data").mkdir(parents=True, exist_ok=True)
     lines = []
     for data in chosen:
@@ -80,12 +77,8 @@ def main():
         lines += measure(data, datasets.prepare(data, engines.WORK / "data", settings.limit_rows), settings)
     (engines.WORK / "recall.jsonl").write_text("".join(json.dumps(line) + "\n" for line in lines), encoding="utf-8")
     words = f"k = {settings.k}, M = {settings.m}, efConstruction = {settings.ef_construction}, one thread."
-    facts = [*machine.facts(), ("Java", machine.java_version(os.environ["BENCH_JAVA"])), ("Engines", f"vicinal {version}"),
-             ("Command", f"`{commandline.command(parser(), settings, options.PLACES)}`")]
-    (settings.out / "recall.md").write_text(
-        tables.page("Recall that is asked for", words, table(lines), facts, "recall-targets-binbench-recall"),
-        encoding="utf-8")
-    print("\n".join(table(lines)))
+    command = commandline.command(parser(), settings, options.PLACES)
+    page.write(settings.out, "recall", words, table(lines), command)
 
 
 if __name__ == "__main__":

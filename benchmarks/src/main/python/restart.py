@@ -7,7 +7,7 @@ import sys
 
 import kernels
 import log
-from ann import commandline, machine, options, tables
+from ann import commandline, options, page, tables
 from ann.commandline import positive, say
 from ann.results import Spread
 
@@ -50,11 +50,8 @@ def main():
         shutil.rmtree(folder, ignore_errors=True)
     (kernels.WORK / "restart.jsonl").write_text("".join(json.dumps(line) + "\n" for line in lines), encoding="utf-8")
     words = f"Vectors of {settings.dimension} float32 components, closed in order, their files in the page cache."
-    facts = [*machine.facts(), ("Java", machine.java_version(java)), ("Starts", settings.rounds),
-             ("Command", f"`{commandline.command(parser(), settings, options.PLACES)}`")]
-    (settings.out / "restart.md").write_text(
-        tables.page("Restart", words, table(lines), facts, "restart-binbench-restart"), encoding="utf-8")
-    print("\n".join(table(lines)))
+    command = commandline.command(parser(), settings, options.PLACES)
+    page.write(settings.out, "restart", words, table(lines), command, [("Starts", settings.rounds)])
 
 
 if __name__ == "__main__":

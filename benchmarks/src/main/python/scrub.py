@@ -152,8 +152,7 @@ def main() -> None:
     table = tables.table(heads, [row])
     words = "Searches of a node whose processors are all busy, with and without its scrub."
     command = commandline.command(parser(), settings, options.PLACES)
-    section = "scrub-binbench-scrub"
-    page.write(settings.out / "scrub.md", "Cost of the scrub", words, table, section, command)
+    page.write(settings.out, "scrub", words, table, command)
 
 
 if __name__ == "__main__":

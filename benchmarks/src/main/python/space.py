@@ -90,8 +90,7 @@ def main() -> None:
     table = tables.table(heads, [[name, *space.beside(fresh)] for name, space in spaces.items()])
     words = f"{rows:,} live vectors of {DIMENSION}, {settings.idle} s after the last write."
     command = commandline.command(parser(), settings, options.PLACES)
-    section = "dead-rows-binbench-space"
-    page.write(settings.out / "space.md", "Dead rows", words, table, section, command)
+    page.write(settings.out, "space", words, table, command)
 
 
 if __name__ == "__main__":

@@ -160,9 +160,7 @@ def main() -> None:
     table = tables.table(heads, rows)
     words = f"{settings.rows:,} rows a side, {DIMENSION} dimensions, k = {K}."
     command = commandline.command(parser(), settings, options.PLACES)
-    section = "spark-releases-binbench-releases"
-    file = settings.out / "spark-releases.md"
-    page.write(file, "Joins on Spark's releases", words, table, section, command)
+    page.write(settings.out, "spark-releases", words, table, command)
 
 
 if __name__ == "__main__":

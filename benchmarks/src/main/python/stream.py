@@ -8,7 +8,7 @@ import statistics
 import sys
 
 import kernels
-from ann import commandline, engines, machine, options, tables
+from ann import commandline, engines, options, page, tables
 from ann.commandline import positive, say
 from ann.results import Spread, percentile
 from cluster import processes
@@ -167,12 +167,11 @@ def main():
     (kernels.WORK / "stream.json").write_text(json.dumps(found) + "\n", encoding="utf-8")
     words = (f"One subtask and one shard, batches of {BATCH:,} records, a checkpoint each {settings.interval_ms:,} ms, "
              f"{tables.rounds(settings.rounds)}.")
-    facts = [*machine.facts(), ("Java", machine.java_version(java)),
-             ("Command", f"`{commandline.command(parser(), settings, {'json', *options.PLACES})}`")]
-    text = lines(found, settings.dimensions[0])
-    (settings.out / "stream.md").write_text(
-        tables.page("Streams", words, text, facts, "streams-binbench-stream"), encoding="utf-8")
-    print(json.dumps(found) if settings.json else "\n".join(text))
+    command = commandline.command(parser(), settings, {"json", *options.PLACES})
+    with contextlib.redirect_stdout(sys.stderr if settings.json else sys.stdout):
+        page.write(settings.out, "stream", words, lines(found, settings.dimensions[0]), command)
+    if settings.json:
+        print(json.dumps(found))
 
 
 if __name__ == "__main__":

@@ -160,8 +160,7 @@ def main() -> None:
     words = f"{len(vectors):,} rows, {vectors.shape[1]} dimensions, Spark {PYSPARK}."
     settings.data = Path(settings.data).name
     command = commandline.command(parser(), settings, options.PLACES)
-    section = "lake-sync-binbench-sync"
-    page.write(settings.out / "sync.md", "Sync from lake tables", words, table, section, command)
+    page.write(settings.out, "sync", words, table, command)
 
 
 if __name__ == "__main__":

@@ -1,10 +1,9 @@
 """The command bin/bench threads: what a second thread gains, and what inserts cost searches."""
 
 import json
-import os
 import sys
 
-from ann import commandline, datasets, engines, environment, machine, options
+from ann import commandline, datasets, engines, environment, machine, options, page
 from ann.commandline import positive, say
 from ann.errors import Refused
 from ann.results import Spread
@@ -108,7 +107,7 @@ def main():
     environment.enter("threads")
     from ann import tables
 
-    version = engines.Vicinal().prepare()
+    engines.Vicinal().prepare()
     steal = machine.Steal()
     (engines.WORK / "data").mkdir(parents=True, exist_ok=True)
     lines, parts = [], []
@@ -123,12 +122,9 @@ def main():
     words = (f"k = {settings.k}, ef = {settings.ef}, M = {settings.m}, efConstruction = {settings.ef_construction},"
              f" {tables.rounds(settings.rounds)}.")
     part = steal.part()
-    facts = [*machine.facts(), ("Java", machine.java_version(os.environ["BENCH_JAVA"])), ("Engines", f"vicinal {version}"),
-             ("Command", f"`{commandline.command(parser(), settings, options.PLACES)}`"),
-             ("Steal", tables.NONE if part is None else f"{part:.1%} of the processors' time")]
-    page = tables.page("Threads", words, parts[:-1], facts, "threads-binbench-threads")
-    (settings.out / "threads.md").write_text(page, encoding="utf-8")
-    print("\n".join(parts))
+    facts = [("Steal", tables.NONE if part is None else f"{part:.1%} of the processors' time")]
+    command = commandline.command(parser(), settings, options.PLACES)
+    page.write(settings.out, "threads", words, parts[:-1], command, facts)
 
 
 if __name__ == "__main__":

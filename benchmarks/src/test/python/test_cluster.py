@@ -4,11 +4,8 @@ import dataclasses
 
 import pytest
 
-import kernels
-from ann.errors import Refused
+from ann import page
 from cluster import measurements, model, report
-
-DOCS = kernels.ROOT / "docs" / "benchmarks"
 
 
 def cluster(nodes, search_cpu):
@@ -54,11 +51,8 @@ def test_the_bottleneck_follows_the_constants():
     assert model.predict(dataclasses.replace(CONSTANTS, shard_network=1e7), 30)["limit"] == "network"
 
 
-def test_rewrites_the_figures_of_the_page_and_nothing_else():
-    page = (DOCS / "scaling.md").read_text(encoding="utf-8")
-    figures = model.lines(model.constants(FOUND, model.large_scale(DOCS)))
-    written = model.rewritten(page, figures)
-    assert "\n".join(figures) in written
-    assert model.rewritten(written, []) == model.rewritten(page, [])
-    with pytest.raises(Refused, match="no place for figures"):
-        model.rewritten("# Scaling", figures)
+def test_the_manual_has_the_constants_of_the_other_benchmarks():
+    lines = model.lines(model.constants(FOUND, model.large_scale(page.MANUAL)))
+    shown = {row["constant"]: row["value"] for row in page.rows(page.MANUAL, "scaling")}
+    borrowed = [f"| {name} | {value} |" for name, value in shown.items() if name[1] in "qfoge"]
+    assert len(borrowed) == 5 and set(borrowed) <= set(lines)

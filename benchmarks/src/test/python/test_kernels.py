@@ -30,8 +30,7 @@ def test_codes_have_rows_of_their_own():
 
 def test_a_page_names_what_was_measured():
     found = kernels.figures([line("DOT", "scalar", 128, 32, 5)])
-    page = kernels.page(found, [("Java", "17")])
-    assert "random order of 32 MiB" in page and "* Java: 17" in page
+    assert "random order of 32 MiB" in kernels.words(found)
 
 
 def test_small_runs_measure_less():

@@ -39,7 +39,7 @@ def command(parser, options, places):
     for action in parser._actions:
         value = getattr(options, action.dest, None)
         if action.dest not in places and value != action.default and action.dest != "help":
-            words += [action.option_strings[0], _written(value)]
+            words += [action.option_strings[0], *([] if action.nargs == 0 else [_written(value)])]
     return shlex.join(words)
 
 

@@ -1,9 +1,8 @@
 """Runs the engines in turns and writes down what they did."""
 
 import json
-import os
 
-from ann import chart, datasets, engines, machine, options, process, report
+from ann import chart, datasets, engines, options, page, process, report, tables
 from ann.commandline import say
 from ann.errors import Refused, Unavailable
 from ann.results import Results
@@ -16,20 +15,18 @@ def compare(settings, chosen):
     files_folder = WORK / "data"
     files_folder.mkdir(parents=True, exist_ok=True)
     engines_there, versions = prepared([engines.Vicinal(), *(engines.PEERS[name] for name in settings.peers)])
-    facts = [*machine.facts(), ("Java", machine.java_version(os.environ["BENCH_JAVA"])),
-             ("Engines", ", ".join(f"{name} {version}" for name, version in versions.items())),
-             ("Command", f"`{options.command(settings)}`")]
+    named = ("Engines", ", ".join(f"{name} {version}" for name, version in versions.items()))
     for data in chosen:
         say(f"{data.name}: preparing the vectors")
         files = datasets.prepare(data, files_folder, settings.limit_rows)
         results = measure(data, files, settings, engines_there)
-        page = settings.out / f"{data.name}.md"
-        page.write_text(report.page(data, files, settings, results, facts), encoding="utf-8")
         curves = {engine: results.curve(engine) for engine in results.engines()}
-        page.with_suffix(".svg").write_text(
+        (settings.out / f"{data.name}.svg").write_text(
             chart.svg(f"{data.source}, {data.metric}: {files.rows:,} × {files.dimension}", curves), encoding="utf-8")
-        print(page.name)
-        print("\n".join(report.table(results)), flush=True)
+        print(data.name)
+        lines = [*report.table(results), "", f"![Recall and queries a second]({data.name}.svg)"]
+        page.write(settings.out, data.name, report.words(files, settings), lines, options.command(settings),
+                   [named, tables.processor_time(results.lines)])
 
 
 def prepared(wanted):

@@ -9,7 +9,7 @@ import subprocess
 
 def facts():
     """Pairs of a name and a value."""
-    return [("Processor", f"{_processor()}, {os.cpu_count()} cores"),
+    return [("Processor", f"{_processor()}{_vectors()}, {os.cpu_count()} cores"),
             ("Memory", _memory()),
             ("System", _system()),
             ("Huge pages", _huge_pages())]
@@ -49,6 +49,11 @@ def java_version(java):
 
 def _processor():
     return _field("/proc/cpuinfo", "model name") or platform.processor() or platform.machine()
+
+
+def _vectors():
+    flags = (_field("/proc/cpuinfo", "flags") or "").split()
+    return " with AVX-512" if "avx512f" in flags else " with AVX2" if "avx2" in flags else ""
 
 
 def _system():

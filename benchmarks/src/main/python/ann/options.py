@@ -33,7 +33,7 @@ def _parser():
         "Every round runs each engine once, in a process of its own, on one processor and with one\n"
         "thread: it builds its index and searches it at each ef. Rounds of all engines take\n"
         "turns, so that what else the machine does meets all of them.",
-        epilog="For each data set it writes a page in Markdown with a picture (SVG), and the lines of all\n"
+        epilog="For each data set it writes NAME.md with a picture (SVG), and the lines of all\n"
         "runs to target/benchmarks/NAME.jsonl. A peer that cannot be installed is left out.\n\n"
         "Example: bin/bench ann --data sift-5k,fashion-mnist --peers hnswlib,faiss --rounds 3")
     add = parser.add_argument
@@ -68,8 +68,9 @@ def add_index(add):
 
 
 def add_out(add, what):
-    add("--out", type=folder, default=engines.ROOT / "docs" / "benchmarks", metavar="DIR",
-        help=f"where {what}; default docs/benchmarks")
+    add("--out", type=folder, default=str(engines.WORK), metavar="DIR",
+        help=f"where {what}; default target/benchmarks. With docs/benchmarks, the figures replace"
+        " those on the manual's page")
 
 
 def folder(text):

@@ -1,23 +1,85 @@
-"""Writes the page of a measurement."""
+"""Puts the figures of a measurement on their page, and reads them back.
+
+A page of the manual shows several measurements, each between two marks. The text around the marks
+says what the figures mean, and no command changes it.
+"""
 
 import os
 import pathlib
+import subprocess
 from collections.abc import Sequence
 
-from ann import machine, tables
+from ann import machine
+from ann.engines import ROOT
+from ann.errors import Refused
+
+MANUAL = ROOT / "docs" / "benchmarks"
+END = "<!-- end of figures -->"
 
 
 def write(
-    file: pathlib.Path,
-    title: str,
+    out: pathlib.Path,
+    name: str,
     words: str,
     lines: Sequence[str],
-    section: str,
     command: str,
-    facts: Sequence[tuple[str, str]] = (),
+    facts: Sequence[tuple[str, object]] = (),
 ) -> None:
-    """Adds the machine's facts, and prints the lines. The section of README.md has the method."""
+    """Prints the lines, and puts them in a folder with what was measured, how and where."""
+    print("\n".join(lines), flush=True)
+    put(out, name, [words, "", *lines, "", _origin(command, facts)])
+
+
+def put(folder: pathlib.Path, name: str, lines: Sequence[str]) -> None:
+    """Replaces the figures on the page that shows them. Without one, they get a file NAME.md."""
+    page = _showing(folder, name)
+    before, _, after = _parts(page, name) if page else ("", "", "\n")
+    text = "\n".join([before + _begin(name), "", *lines, "", END + after])
+    (page or folder / f"{name}.md").write_text(text, encoding="utf-8")
+
+
+def rows(folder: pathlib.Path, name: str) -> list[dict[str, str]]:
+    """The rows of a measurement's first table, by the heads of its columns."""
+    page = _showing(folder, name)
+    if not page:
+        raise Refused(f"no page in {folder} has '{_begin(name)}'")
+    _, figures, _ = _parts(page, name)
+    table = next((part for part in figures.split("\n\n") if part.startswith("|")), "")
+    cells = [[cell.strip() for cell in line[1:-1].split("|")] for line in table.splitlines()]
+    return [dict(zip(cells[0], row, strict=True)) for row in cells[2:]]
+
+
+def _begin(name: str) -> str:
+    return f"<!-- figures: {name} -->"
+
+
+def _showing(folder: pathlib.Path, name: str) -> pathlib.Path | None:
+    pages = sorted(folder.glob("*.md"))
+    return next((page for page in pages if _begin(name) in page.read_text(encoding="utf-8")), None)
+
+
+def _parts(page: pathlib.Path, name: str) -> tuple[str, str, str]:
+    """The text before the marks, between them and after them."""
+    before, _, rest = page.read_text(encoding="utf-8").partition(_begin(name))
+    figures, end, after = rest.partition(END)
+    if not end or "<!-- figures: " in figures:
+        raise Refused(f"{page} has '{_begin(name)}'; expected '{END}' after its figures")
+    return before, figures, after
+
+
+def _origin(command: str, facts: Sequence[tuple[str, object]]) -> str:
     java = machine.java_version(os.environ["BENCH_JAVA"])
-    every = [*machine.facts(), ("Java", java), *facts, ("Command", f"`{command}`")]
-    file.write_text(tables.page(title, words, lines, every, section), encoding="utf-8")
-    print("\n".join(lines))
+    every = [("Command", f"`{command}`"), ("Commit", commit(ROOT)), *machine.facts()]
+    return "> " + " ".join(f"{name}: {value}." for name, value in [*every, ("Java", java), *facts])
+
+
+def commit(checkout: pathlib.Path) -> str:
+    """What was measured. Changes to the manual do not count, since the figures go there."""
+    if not (checkout / ".git").exists():
+        return "unknown"
+
+    def git(*arguments: str) -> str:
+        return subprocess.check_output(["git", "-C", checkout, *arguments], text=True).strip()
+
+    changes = git("status", "--porcelain", "--", ".", ":!docs", ":!README.md")
+    return git("rev-parse", "--short=8", "HEAD") + (" with changes" if changes else "")

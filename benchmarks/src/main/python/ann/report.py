@@ -7,25 +7,10 @@ from ann.tables import MIB, NONE, number, spread
 RECALLS = (0.95, 0.99)
 
 
-def page(data, files, settings, results, facts):
-    """The page; facts are pairs of a name and a value."""
-    return "\n".join([
-        f"# {data.source}, {data.metric}",
-        "",
-        f"{files.rows:,} vectors of dimension {files.dimension}, {files.queries:,} queries,"
-        f" k = {settings.k}, M = {settings.m}, efConstruction = {settings.ef_construction},"
-        f" one thread, {tables.rounds(settings.rounds)}.",
-        "",
-        f"![Recall and queries a second]({data.name}.svg)",
-        "",
-        *table(results),
-        "",
-        *(f"* {name}: {value}" for name, value in facts),
-        f"* {': '.join(tables.processor_time(results.lines))}",
-        "",
-        "[What the columns mean](README.md)",
-        "",
-    ])
+def words(files, settings):
+    return (f"{files.rows:,} vectors of dimension {files.dimension}, {files.queries:,} queries,"
+            f" k = {settings.k}, M = {settings.m}, efConstruction = {settings.ef_construction},"
+            f" one thread, {tables.rounds(settings.rounds)}.")
 
 
 def table(results):

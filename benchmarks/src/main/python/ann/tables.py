@@ -1,4 +1,4 @@
-"""Figures as text: the cells and lines of tables, and the page around them."""
+"""Figures as text: the cells and lines of tables."""
 
 NONE = "–"
 MIB = 1 << 20
@@ -19,12 +19,6 @@ def spread(value):
     if value is None:
         return NONE
     return f"{'≥ ' if value.at_least else ''}{value.median:.2f} ({value.least:.2f}–{value.greatest:.2f})"
-
-
-def page(title, words, lines, facts, section):
-    """A page; facts are pairs of a name and a value, section is where the columns are explained."""
-    return "\n".join([f"# {title}", "", words, "", *lines, "", *(f"* {name}: {value}" for name, value in facts),
-                      "", f"[What the columns mean](README.md#{section})", ""])
 
 
 def rounds(count):

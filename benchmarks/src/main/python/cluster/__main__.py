@@ -1,4 +1,4 @@
-"""Measures, and writes cluster.md and the figures of scaling.md."""
+"""Measures, and writes the figures and those of the scaling model."""
 
 import contextlib
 import json
@@ -7,12 +7,11 @@ import subprocess
 import sys
 
 import kernels
-from ann import commandline, machine, options, tables
+from ann import commandline, options, page
 from ann.errors import Refused
 from cluster import measurements, model, processes, report
 
 PROG = "bin/bench cluster"
-DOCS = kernels.ROOT / "docs" / "benchmarks"
 
 
 def parser():
@@ -20,10 +19,9 @@ def parser():
         PROG,
         "Measures searches and ingest on 1, 3 and 5 processes, latencies while one of three is killed, a\n"
         "restart and the move of a shard. Takes about 6 minutes and 6 GiB of memory; Linux only.",
-        "Writes docs/benchmarks/cluster.md, the figures of docs/benchmarks/scaling.md, and target/benchmarks/cluster.json.")
-    made.add_argument("--small", action="store_true",
-                      help="few rows and no warm-up, to see whether it works; the pages go to target/benchmarks")
-    made.add_argument("--out", type=options.folder, metavar="DIR", help="where both pages go in place of docs")
+        "Writes cluster.md, scaling.md, and all figures to target/benchmarks/cluster.json.")
+    made.add_argument("--small", action="store_true", help="few rows and no warm-up, to see whether it works")
+    options.add_out(made.add_argument, "both go")
     return made
 
 
@@ -33,8 +31,7 @@ def main():
         raise Refused(f"this is {sys.platform}; expected Linux, whose counters of processor and network are read")
     java = os.environ["BENCH_JAVA"]
     sizes = measurements.SMALL if settings.small else measurements.FULL
-    out = settings.out or (kernels.WORK if settings.small else None)
-    large = model.large_scale(DOCS)
+    large = model.large_scale(page.MANUAL)
     folder = kernels.WORK / "cluster"
     folder.mkdir(parents=True, exist_ok=True)
     # Builds the server where there is none, and says if it is older than its sources.
@@ -48,14 +45,10 @@ def main():
     words = (f"{sizes.rows:,} vectors of {measurements.DIMENSION} float32 components in {measurements.SHARDS} shards, "
              "k = 10, one run. All processes and their client share\nthe processors and the disk of one machine: more "
              "of them show what replication and fan-out cost, not what more machines gain.")
-    facts = [*machine.facts(), ("Java", machine.java_version(java)),
-             ("Other programs", f"at most {report.foreign_share(found):.0%} of the processor time that was used"),
-             ("Command", f"`{PROG}{' --small' if settings.small else ''}`")]
-    ((out or DOCS) / "cluster.md").write_text(
-        tables.page("Cluster", words, report.lines(found), facts, "cluster-binbench-cluster"), encoding="utf-8")
-    scaling = model.rewritten((DOCS / "scaling.md").read_text(encoding="utf-8"), model.lines(model.constants(found, large)))
-    ((out or DOCS) / "scaling.md").write_text(scaling, encoding="utf-8")
-    print("\n".join(report.lines(found)))
+    facts = [("Other programs", f"at most {report.foreign_share(found):.0%} of the processor time that was used")]
+    command = commandline.command(parser(), settings, options.PLACES)
+    page.write(settings.out, "cluster", words, report.lines(found), command, facts)
+    page.put(settings.out, "scaling", model.lines(model.constants(found, large)))
 
 
 if __name__ == "__main__":

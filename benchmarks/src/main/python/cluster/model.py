@@ -3,7 +3,7 @@
 import dataclasses
 import re
 
-from ann import tables
+from ann import page, tables
 from ann.errors import Refused
 from ann.tables import MIB, number
 from cluster.processes import REPLICAS
@@ -20,7 +20,6 @@ USABLE = 0.6
 LINK = 10e9 / 8
 COPIES = 2  # ShardRecovery.COPIES
 LAG_BYTES = GIB  # RatisOptions.lagBytes
-BEGIN, END = "<!-- bin/bench cluster writes from here -->", "<!-- to here -->"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -40,36 +39,29 @@ class Constants:
     merge: float
 
 
-def sibling(page, column):
+def of_a_million(pages, name, column):
     """A figure for Vicinal on a million rows, from the table of another benchmark."""
-    rows = _cells(page)
-    for row in (dict(zip(rows[0], cells)) for cells in rows[2:]):
+    for row in page.rows(pages, name):
         figure = re.search(r"\d[\d,.]*", row.get(column, ""))
         if figure and row.get("rows") == f"{SEGMENT_RECORDS:,}" and row.get("engine", "vicinal") == "vicinal":
             return float(figure[0].replace(",", ""))
-    raise Refused(f"{page} has no '{column}' for {SEGMENT_RECORDS:,} rows; 'bin/bench {page.stem}' writes it")
+    raise Refused(f"{pages} has no '{column}' for {SEGMENT_RECORDS:,} rows; 'bin/bench {name} --out {pages}' writes it")
 
 
-def request_between_nodes(page, column):
+def request_between_nodes(pages, column):
     """What a search of ten rows takes more on another node than on the one asked."""
-    rows = _cells(page)
-    figures = {cells[0]: dict(zip(rows[0], cells)) for cells in rows}
-    far, near = (float(figures[name][column].replace(",", "")) for name in (layouts.FAR, layouts.NEAR))
+    figures = {row["search"]: row[column] for row in page.rows(pages, "serve")}
+    far, near = (float(figures[name].replace(",", "")) for name in (layouts.FAR, layouts.NEAR))
     return far - near
-
-
-def _cells(page):
-    return [[cell.strip() for cell in line.strip("|").split("|")]
-            for line in page.read_text(encoding="utf-8").splitlines() if line.startswith("|")]
 
 
 def large_scale(pages):
     """The constants that other benchmarks measure, on more rows or on warm nodes."""
-    return {"opening": sibling(pages / "restart.md", "from the opening, s") / SEGMENT_RECORDS,
-            "shard_cpu": request_between_nodes(pages / "serve.md", "CPU, µs") / 1e6,
-            "shard_network": request_between_nodes(pages / "serve.md", "network, B"),
-            "walk": sibling(pages / "growth.md", "µs of a search at 0.95") / 1e6,
-            "merge": sibling(pages / "growth.md", "build CPU s") / SEGMENT_RECORDS}
+    return {"opening": of_a_million(pages, "restart", "from the opening, s") / SEGMENT_RECORDS,
+            "shard_cpu": request_between_nodes(pages, "CPU, µs") / 1e6,
+            "shard_network": request_between_nodes(pages, "network, B"),
+            "walk": of_a_million(pages, "growth", "µs of a search at 0.95") / 1e6,
+            "merge": of_a_million(pages, "growth", "build CPU s") / SEGMENT_RECORDS}
 
 
 def constants(found, large):
@@ -110,8 +102,6 @@ def lines(c):
     rows = [predict(c, nodes) for nodes in NODES]
     first, last = rows[len(rows) // 2], rows[-1]
     return [
-        "Constants from [cluster.md](cluster.md); *q* and *f* from [serve.md](serve.md); the last three from [restart.md](restart.md) and",
-        "[growth.md](growth.md).", "",
         *tables.table(["constant", "value"], [
             ["*m*, memory of a record in a replica", f"{c.memory:,.0f} B"],
             ["*d*, disk of a record in a replica", f"{c.disk:,.0f} B"],
@@ -145,12 +135,3 @@ def lines(c):
 def _rough(value):
     """Two digits are more than the model knows."""
     return number(float(f"{value:.2g}"))
-
-
-def rewritten(page, figures):
-    """The text of scaling.md with other lines between its marks."""
-    head, _, rest = page.partition(BEGIN)
-    _, end, tail = rest.partition(END)
-    if not end:
-        raise Refused(f"scaling.md has no place for figures; expected '{BEGIN}', then '{END}'")
-    return "\n".join([head + BEGIN, "", *figures, "", END + tail])

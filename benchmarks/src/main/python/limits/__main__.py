@@ -58,8 +58,7 @@ def main() -> None:
     table = tables.table(HEADS, rows)
     words = f"A standalone node with {settings.heap} MiB of heap. CPU is without the JIT compilers."
     command = commandline.command(parser(), settings, options.PLACES)
-    section = "requests-binbench-limits"
-    page.write(settings.out / "limits.md", "Limits of requests", words, table, section, command)
+    page.write(settings.out, "limits", words, table, command)
     if failures:
         raise Refused("failed: " + "; ".join(failures))
 

@@ -48,8 +48,7 @@ def compare(settings: argparse.Namespace, command: str) -> None:
     )
     peers = ", ".join(f"{name} {version}" for name, version in versions.items() if version)
     lines += report.costs(costs)
-    file, section = settings.out / "peers.md", "other-systems-binbench-peers"
-    page.write(file, "Other systems", words, lines, section, command, [("Peers", peers or "none")])
+    page.write(settings.out, "peers", words, lines, command, [("Peers", peers or "none")])
 
 
 def _measure(

@@ -108,12 +108,8 @@ def main() -> None:
     # It builds the node too, which must neither be stale nor lose its jars while it runs.
     spark_session.jar()
     words, lines = _growth(settings) if settings.growth else _beside_lance(settings)
-    switches = ("no_peers", "no_store", "growth")
-    command = commandline.command(parser(), settings, {"out", *switches})
-    command += "".join(f" --{name.replace('_', '-')}" for name in switches if vars(settings)[name])
-    title = "Ten times the rows" if settings.growth else "Beyond memory"
-    file = settings.out / ("scale-growth.md" if settings.growth else "scale.md")
-    page.write(file, title, words, lines, "beyond-memory-binbench-scale", command)
+    command = commandline.command(parser(), settings, options.PLACES)
+    page.write(settings.out, "scale-growth" if settings.growth else "scale", words, lines, command)
 
 
 if __name__ == "__main__":

@@ -20,9 +20,8 @@ PROG = "bin/bench serve"
 CONNECTIONS = (1, 8, 64)
 OPEN_RATE = 1000
 PROFILE_SECONDS = 5
-SECTION = "served-searches-binbench-serve"
 # These change no figure.
-UNSAID = {"out", "no_peers", "profile", "calls", "against"}
+UNSAID = {"out", "against"}
 
 
 def parser() -> commandline.Parser:
@@ -94,7 +93,7 @@ def measure(cases: list[Case], settings: argparse.Namespace) -> list[str]:
     rest, java = (case for case in cases if case.name in (layouts.REST, layouts.JAVA))
     lines = [*report.costs(cases), "", *report.ratios(cases, [case.name for case in others])]
     say("\n".join(lines))
-    lines += ["", "## Load", "", *report.loads(under_load([rest, java, *others], seconds))]
+    lines += ["", *report.loads(under_load([rest, java, *others], seconds))]
     for case in cases:
         if settings.profile and len(case.nodes) == 1:
             profile(case)
@@ -103,9 +102,8 @@ def measure(cases: list[Case], settings: argparse.Namespace) -> list[str]:
 
 def write(lines: list[str], settings: argparse.Namespace) -> None:
     words = f"The server's cost of one query: {settings.rows:,} SIFT vectors, k = 10, no cache."
-    load = [("Load average at the end", f"{os.getloadavg()[0]:.0f}")]
     command = commandline.command(parser(), settings, UNSAID)
-    page.write(settings.out / "serve.md", "Served searches", words, lines, SECTION, command, load)
+    page.write(settings.out, "serve", words, lines, command)
 
 
 def measure_calls(settings: argparse.Namespace) -> None:
@@ -117,8 +115,8 @@ def measure_calls(settings: argparse.Namespace) -> None:
     with contextlib.closing(client):
         lines = calls.measure(client, data, WORK, settings)
     words = "The nodes' cost of one search from Python, and of one on another node."
-    command = f"{commandline.command(parser(), settings, UNSAID)} --calls"
-    page.write(settings.out / "calls.md", "Calls of a search", words, lines, SECTION, command)
+    command = commandline.command(parser(), settings, UNSAID)
+    page.write(settings.out, "calls", words, lines, command)
 
 
 def main() -> None:

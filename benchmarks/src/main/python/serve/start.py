@@ -10,7 +10,7 @@ import sys
 import time
 
 import kernels
-from ann import commandline, machine, options, tables
+from ann import commandline, options, page, tables
 from ann.commandline import positive, say
 from ann.errors import Refused
 from ann.results import Spread
@@ -160,15 +160,9 @@ def main() -> None:
     with contextlib.closing(client):
         lines = measure(client, settings)
     words = f"One node with SIFT vectors in one shard, {tables.rounds(settings.rounds)}."
-    facts = [
-        *machine.facts(),
-        ("Java", machine.java_version(java)),
-        ("Archive of classes", "yes" if any(SERVER.glob("classes-*.jsa")) else "no"),
-        ("Command", f"`{commandline.command(parser(), settings, (*options.PLACES, 'against'))}`"),
-    ]
-    page = tables.page("Start of a node", words, lines, facts, "start-of-a-node-binbench-start")
-    (settings.out / "start.md").write_text(page, encoding="utf-8")
-    print("\n".join(lines))
+    facts = [("Archive of classes", "yes" if any(SERVER.glob("classes-*.jsa")) else "no")]
+    command = commandline.command(parser(), settings, (*options.PLACES, "against"))
+    page.write(settings.out, "start", words, lines, command, facts)
 
 
 if __name__ == "__main__":

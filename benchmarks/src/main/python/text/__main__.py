@@ -40,8 +40,7 @@ def main() -> None:
     words = f"{settings.documents:,} English documents of {speed.SENTENCES} sentences, and k = 10."
     facts = [("Peers", f"Lucene 9.12, tantivy {engines.pinned('tantivy')}")]
     command = commandline.command(parser(), settings, {"out"})
-    section = "keyword-search-binbench-text"
-    page.write(settings.out / "text.md", "Keyword search", words, lines, section, command, facts)
+    page.write(settings.out, "text", words, lines, command, facts)
 
 
 if __name__ == "__main__":
