@@ -1,38 +1,30 @@
 """The archive of node and tools runs outside the checkout."""
 
-import json
 import re
 import subprocess
 from pathlib import Path
-from typing import Any
-from urllib.request import urlopen
 
 import pytest
 from installation import ROOT, Installation, pack_checkout
 
 
-def post(url: str, document: object) -> Any:
-    with urlopen(url, json.dumps(document).encode()) as response:
-        return json.load(response)
-
-
-def test_it_starts_a_node_and_has_every_program(tmp_path: Path) -> None:
+def test_its_readme_leads_to_a_search_and_it_has_every_program(tmp_path: Path) -> None:
     installed = Installation(pack_checkout(tmp_path), tmp_path)
-    records = [{"id": 1, "vectors": {"v": [1, 0]}}, {"id": 2, "vectors": {"v": [0, 1]}}]
-    with installed.node() as (rest, _):
-        field = {"dimension": 2, "metric": "cosine"}
-        post(f"{rest}/v1/collections", {"name": "docs", "vectors": {"v": field}})
-        post(f"{rest}/v1/collections/docs/records", {"records": records})
-        found = post(f"{rest}/v1/collections/docs/search", {"vector": [0.1, 1], "k": 1})
-
-    assert [neighbor["id"] for neighbor in found["results"][0]["neighbors"]] == [2]
     top = installed.launcher.parents[1]
-    named = re.findall(r"deploy/[\w/.]+", (top / "README.md").read_text("utf-8"))
+    readme = (top / "README.md").read_text("utf-8")
+    _, example = re.findall(r"(?ms)^```sh\n(.*?)^```$", readme)
+    with installed.node() as (rest, _):
+        script = re.sub(r"(?m)^bin/vicinal (.*)", rf'"$VICINAL" \1 --node {rest}', example)
+        found = installed.run("bash", "-ec", script, VICINAL=str(installed.launcher))
+
+    assert found.returncode == 0, found.stdout
+    assert re.findall("Heat|Alien", found.stdout) == ["Alien"]
+    named = re.findall(r"deploy/[\w/.]+", readme)
     assert {(top / name).exists() for name in named} == {True}
     assert "Parquet" in installed.vicinal("import", "--help")
     assert "--topic" in installed.vicinal("ingest", "kafka", "--help")
     assert "--selector" in installed.vicinal("operator", "--help")
-    assert [each.name for each in installed.home.iterdir()] == ["data"]
+    assert {each.name for each in installed.home.iterdir()} == {"data", "films.csv"}
 
 
 @pytest.mark.parametrize("version", ["v1", "0.2.0-SNAPSHOT"])
