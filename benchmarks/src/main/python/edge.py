@@ -18,8 +18,10 @@ import spark_session
 from ann import commandline, environment, options, page, tables
 from ann.commandline import positive, say
 from ann.errors import Refused
+from serve import setting
 
 PROG = "bin/bench edge"
+SIFT_ROWS = 100_000
 K, QUERIES, RECALL_TARGET = 10, 1000, 0.95
 COLUMNS = {
     "first answer, s": ".2f", "p50, ms": ".2f", "p99, ms": ".2f", "recall": ".3f",
@@ -31,9 +33,9 @@ def parser() -> commandline.Parser:
     made = commandline.Parser(
         PROG, "Spark builds index directories, and examples/edge serves them.", "Writes edge.md.")
     add = made.add_argument
-    add("--vectors", type=Path, required=True, metavar="FILE", help="a .bvecs or .fvecs file")
-    add("--rows", type=positive, nargs="+", default=[50_000, 200_000], metavar="N",
-        help="of each directory; default 50000 200000")
+    add("--vectors", type=Path, metavar="FILE", help="a .bvecs or .fvecs file; default SIFT")
+    add("--rows", type=commandline.numbers, default=[50_000, SIFT_ROWS - QUERIES], metavar="N,...",
+        help=f"of each directory; default 50000,{SIFT_ROWS - QUERIES}")
     add("--rounds", type=positive, default=5, metavar="N", help="default 5")
     options.add_out(add, "edge.md goes")
     return made
@@ -100,7 +102,8 @@ def table_row(directory: Path, base: Any, queries: Any, rounds: int) -> list[str
 def read_vectors(settings: argparse.Namespace) -> Any:
     from ann import texmex  # It needs the virtual environment.
 
-    file, needed = settings.vectors, max(settings.rows) + QUERIES
+    file = settings.vectors or setting.vectors(SIFT_ROWS) / "base.fvecs"
+    needed = max(settings.rows) + QUERIES
     if file.suffix not in texmex.COMPONENTS or not file.is_file():
         raise Refused(f"--vectors is {file}; expected a .bvecs or .fvecs file")
     vectors = texmex.read(file)
@@ -122,8 +125,8 @@ def main() -> None:
             for size in settings.rows]
     table = tables.table(["vectors", "files, MiB", *COLUMNS], rows)
     words = "One process of [the edge example](../operations/edge.md) serves a directory of Spark."
-    sizes = " ".join(map(str, settings.rows))
-    command = f"{PROG} --vectors {settings.vectors.name} --rows {sizes} --rounds {settings.rounds}"
+    command = commandline.command(parser(), settings, {*options.PLACES, "vectors"})
+    command += f" --vectors {settings.vectors.name}" if settings.vectors else ""
     page.write(settings.out, "edge", words, table, command)
 
 

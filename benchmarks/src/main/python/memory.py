@@ -68,7 +68,7 @@ def main():
         files = datasets.prepare(data, engines.WORK / "data", settings.limit_rows)
         results.append((data.name, files, comparison.measure(data, files, settings, there)))
     words = f"M = {settings.m}, efConstruction = {settings.ef_construction}."
-    facts = [("Engines", ", ".join(f"{name} {version}" for name, version in versions.items()))]
+    facts = [("Peers", ", ".join(f"{name} {version}" for name, version in versions.items() if name in settings.peers) or "none")]
     command = commandline.command(parser(), settings, options.PLACES)
     page.write(settings.out, "memory", words, table(results), command, facts)
 

@@ -54,5 +54,6 @@ def test_the_bottleneck_follows_the_constants():
 def test_the_manual_has_the_constants_of_the_other_benchmarks():
     lines = model.lines(model.constants(FOUND, model.large_scale(page.MANUAL)))
     shown = {row["constant"]: row["value"] for row in page.rows(page.MANUAL, "scaling")}
-    borrowed = [f"| {name} | {value} |" for name, value in shown.items() if name[1] in "qfoge"]
+    symbols = ("*q*", "*f*", "*o*", "*g*", "*e*")
+    borrowed = [f"| {name} | {value} |" for name, value in shown.items() if name.startswith(symbols)]
     assert len(borrowed) == 5 and set(borrowed) <= set(lines)

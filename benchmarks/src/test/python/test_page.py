@@ -4,7 +4,7 @@ import shutil
 import subprocess
 
 import pytest
-from ann import commandline, page, tables
+from ann import commandline, commit, page, tables
 from ann.errors import Refused
 
 PAGE = """# Speed
@@ -30,7 +30,8 @@ After.
 
 
 @pytest.fixture(autouse=True)
-def java(monkeypatch):
+def launched(monkeypatch):
+    monkeypatch.setenv("BENCH_COMMIT", "0123abcd")
     monkeypatch.setenv("BENCH_JAVA", shutil.which("java"))
 
 
@@ -47,8 +48,7 @@ def test_figures_that_no_page_shows_get_a_file_and_can_be_read_back(tmp_path):
         page.write(tmp_path, "log", "Words.", lines, "bin/bench log", [("Rounds", 3)])
     assert page.rows(tmp_path, "log") == [{"": "a", "µs": "1,500"}]
     origin = (tmp_path / "log.md").read_text("utf-8").split("\n\n")[-2]
-    assert origin.startswith("> Command: `bin/bench log`. Commit: ")
-    assert " Processor: " in origin
+    assert origin.startswith("> Command: `bin/bench log`. Commit: 0123abcd. Processor: ")
     assert origin.endswith(" Rounds: 3.")
 
 
@@ -61,17 +61,32 @@ def test_a_page_that_lost_an_end_mark_keeps_its_text(tmp_path, name, kept):
     assert (tmp_path / "speed.md").read_text("utf-8") == damaged
 
 
+def test_a_page_that_lost_its_first_mark_is_not_replaced(tmp_path):
+    damaged = PAGE.replace("<!-- figures: filter -->", "")
+    (tmp_path / "filter.md").write_text(damaged, "utf-8")
+    with pytest.raises(Refused, match="has '<!-- figures: filter -->'; add it"):
+        page.put(tmp_path, "filter", ["new"])
+    assert (tmp_path / "filter.md").read_text("utf-8") == damaged
+
+
+def test_the_manual_gets_no_stray_page(tmp_path, monkeypatch):
+    monkeypatch.setattr(page, "MANUAL", tmp_path.resolve())
+    with pytest.raises(Refused, match="change --out"):
+        page.put(tmp_path, "kernels", ["new"])
+    assert list(tmp_path.iterdir()) == []
+
+
 def test_the_commit_says_whether_the_code_was_changed(tmp_path):
-    assert page.commit(tmp_path) == "unknown"
+    assert commit.of(tmp_path) == "unknown"
     git = ["git", "-C", tmp_path, "-c", "user.name=a", "-c", "user.email=a@example.org"]
     subprocess.run([*git, "init", "--quiet"], check=True)
     subprocess.run([*git, "commit", "--quiet", "--allow-empty", "-m", "first"], check=True)
     head = subprocess.check_output([*git, "rev-parse", "HEAD"], text=True)[:8]
     (tmp_path / "docs").mkdir()
     (tmp_path / "docs" / "speed.md").touch()
-    assert page.commit(tmp_path) == head
+    assert commit.of(tmp_path) == head
     (tmp_path / "Index.java").touch()
-    assert page.commit(tmp_path) == f"{head} with changes"
+    assert commit.of(tmp_path) == f"{head} with changes"
 
 
 def test_the_command_can_be_typed_again():

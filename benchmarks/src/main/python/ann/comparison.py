@@ -20,13 +20,13 @@ def compare(settings, chosen):
         say(f"{data.name}: preparing the vectors")
         files = datasets.prepare(data, files_folder, settings.limit_rows)
         results = measure(data, files, settings, engines_there)
-        curves = {engine: results.curve(engine) for engine in results.engines()}
-        (settings.out / f"{data.name}.svg").write_text(
-            chart.svg(f"{data.source}, {data.metric}: {files.rows:,} × {files.dimension}", curves), encoding="utf-8")
         print(data.name)
         lines = [*report.table(results), "", f"![Recall and queries a second]({data.name}.svg)"]
         page.write(settings.out, data.name, report.words(files, settings), lines, options.command(settings),
                    [named, tables.processor_time(results.lines)])
+        curves = {engine: results.curve(engine) for engine in results.engines()}
+        (settings.out / f"{data.name}.svg").write_text(
+            chart.svg(f"{data.source}, {data.metric}: {files.rows:,} × {files.dimension}", curves), encoding="utf-8")
 
 
 def prepared(wanted):

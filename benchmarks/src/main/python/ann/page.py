@@ -6,7 +6,6 @@ says what the figures mean, and no command changes it.
 
 import os
 import pathlib
-import subprocess
 from collections.abc import Sequence
 
 from ann import machine
@@ -31,11 +30,16 @@ def write(
 
 
 def put(folder: pathlib.Path, name: str, lines: Sequence[str]) -> None:
-    """Replaces the figures on the page that shows them. Without one, they get a file NAME.md."""
+    """Replaces the figures on the page that shows them. Outside the manual, that may be new."""
     page = _showing(folder, name)
-    before, _, after = _parts(page, name) if page else ("", "", "\n")
+    if page:
+        before, _, after = _parts(page, name)
+    else:
+        page, before, after = folder / f"{name}.md", "", "\n"
+        if page.exists() or folder.resolve() == MANUAL:
+            raise Refused(f"no page in {folder} has '{_begin(name)}'; add it, or change --out")
     text = "\n".join([before + _begin(name), "", *lines, "", END + after])
-    (page or folder / f"{name}.md").write_text(text, encoding="utf-8")
+    page.write_text(text, encoding="utf-8")
 
 
 def rows(folder: pathlib.Path, name: str) -> list[dict[str, str]]:
@@ -69,17 +73,5 @@ def _parts(page: pathlib.Path, name: str) -> tuple[str, str, str]:
 
 def _origin(command: str, facts: Sequence[tuple[str, object]]) -> str:
     java = machine.java_version(os.environ["BENCH_JAVA"])
-    every = [("Command", f"`{command}`"), ("Commit", commit(ROOT)), *machine.facts()]
+    every = [("Command", f"`{command}`"), ("Commit", os.environ["BENCH_COMMIT"]), *machine.facts()]
     return "> " + " ".join(f"{name}: {value}." for name, value in [*every, ("Java", java), *facts])
-
-
-def commit(checkout: pathlib.Path) -> str:
-    """What was measured. Changes to the manual do not count, since the figures go there."""
-    if not (checkout / ".git").exists():
-        return "unknown"
-
-    def git(*arguments: str) -> str:
-        return subprocess.check_output(["git", "-C", checkout, *arguments], text=True).strip()
-
-    changes = git("status", "--porcelain", "--", ".", ":!docs", ":!README.md")
-    return git("rev-parse", "--short=8", "HEAD") + (" with changes" if changes else "")

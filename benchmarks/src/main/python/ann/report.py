@@ -1,4 +1,4 @@
-"""The results of a data set as a page in Markdown."""
+"""The results of a data set in Markdown."""
 
 from ann import tables
 from ann.results import REFERENCE

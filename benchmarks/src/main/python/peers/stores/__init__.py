@@ -1,1 +1,1 @@
-"""A module for each system that Python drives. README.md has the sources of their settings."""
+"""A module for each system that Python drives. peers.md has the sources of their settings."""
