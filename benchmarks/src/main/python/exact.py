@@ -107,7 +107,7 @@ def main():
         measured.append((data.name, files, measure(data, files, settings, flat)))
     lines = [line for _, _, found in measured for line in found]
     (engines.WORK / "exact.jsonl").write_text("".join(json.dumps(line) + "\n" for line in lines), encoding="utf-8")
-    facts = [("Engines", ", ".join(f"{name} {version}" for name, version in versions.items())),
+    facts = [tables.engines(versions),
              tables.processor_time([line for line in lines if line["threads"] == 1])]
     words = f"All queries at once, k = {settings.k}, {tables.rounds(settings.rounds)}."
     command = commandline.command(parser(), settings, options.PLACES)

@@ -176,7 +176,7 @@ def main():
     lines = measure(made, folder / "filters.json", settings, peers)
     (engines.WORK / "filter.jsonl").write_text("".join(json.dumps(line) + "\n" for line in lines), encoding="utf-8")
     found = table(Figures(lines))
-    facts = [("Engines", ", ".join(f"{name} {version}" for name, version in versions.items())), tables.processor_time(lines)]
+    facts = [tables.engines(versions), tables.processor_time(lines)]
     command = commandline.command(parser(), settings, {"out", "data"})
     page.write(settings.out, "filter", words(made, settings), found, command, facts)
 

@@ -107,7 +107,7 @@ def main():
              f" seed {settings.seed}, {clusters.QUERIES} queries, k = {settings.k}, M = {settings.m},"
              f" efConstruction = {settings.ef_construction}, one thread, {tables.rounds(settings.rounds)}.")
     lines = [line for results in by_rows.values() for line in results.lines]
-    facts = [("Engines", ", ".join(f"{name} {version}" for name, version in versions.items())), tables.processor_time(lines)]
+    facts = [tables.engines(versions), tables.processor_time(lines)]
     command = commandline.command(parser(), settings, (*options.PLACES, "against"))
     pictures = [f"![{name}](growth-{name}.svg)" for name, found in (("build", build), ("search", search)) if found]
     page.write(settings.out, "growth", words, [*table(by_rows), "", *pictures], command, facts)

@@ -15,7 +15,6 @@ def compare(settings, chosen):
     files_folder = WORK / "data"
     files_folder.mkdir(parents=True, exist_ok=True)
     engines_there, versions = prepared([engines.Vicinal(), *(engines.PEERS[name] for name in settings.peers)])
-    named = ("Engines", ", ".join(f"{name} {version}" for name, version in versions.items()))
     for data in chosen:
         say(f"{data.name}: preparing the vectors")
         files = datasets.prepare(data, files_folder, settings.limit_rows)
@@ -23,7 +22,7 @@ def compare(settings, chosen):
         print(data.name)
         lines = [*report.table(results), "", f"![Recall and queries a second]({data.name}.svg)"]
         page.write(settings.out, data.name, report.words(files, settings), lines, options.command(settings),
-                   [named, tables.processor_time(results.lines)])
+                   [tables.engines(versions), tables.processor_time(results.lines)])
         curves = {engine: results.curve(engine) for engine in results.engines()}
         (settings.out / f"{data.name}.svg").write_text(
             chart.svg(f"{data.source}, {data.metric}: {files.rows:,} × {files.dimension}", curves), encoding="utf-8")

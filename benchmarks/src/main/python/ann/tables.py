@@ -25,6 +25,10 @@ def rounds(count):
     return f"{count} round{'s' if count > 1 else ''}"
 
 
+def engines(versions):
+    return "Engines", ", ".join(f"{name} {version}" for name, version in versions.items())
+
+
 def processor_time(lines):
     least = min(line["processor_share"] for line in lines)
     return "Processor time", f"every process got {least:.0%} of its processor or more"
