@@ -19,7 +19,7 @@ DECLARED = pa.table(
         "shop": pa.array([1, 1, 2, 2, 3, 3], pa.int16()),
         "name": list("abcdef"),
         "price": [decimal.Decimal("1.50"), None] * 3,
-        "at": [None, datetime.datetime(2020, 1, 2, tzinfo=datetime.UTC)] * 3,
+        "at": [None, datetime.datetime(2020, 1, 2, tzinfo=datetime.timezone.utc)] * 3,
         "tags": [["a", None], None, []] * 2,
         "maker": [{"born": 1}, None, {"born": None}] * 2,
     }
