@@ -5,6 +5,7 @@ import io.vicinal.core.distance.MetricDistance;
 import io.vicinal.core.kmeans.CentroidScores;
 import io.vicinal.core.kmeans.KMeans;
 import io.vicinal.core.kmeans.LocalityOrder;
+import io.vicinal.core.kmeans.Ranking;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.List;
@@ -64,14 +65,19 @@ public final class CoarseQuantizer implements Serializable {
     return byDistance().best(prepared(metric, targets), 1);
   }
 
-  /** For each query its most promising lists, the very best first: so many, or all. */
-  public int[][] probe(List<float[]> queries, int probes) {
-    return forQueries().best(prepared(metric, queries), probes);
+  /** For each query the lists that a rule gives it, the most promising first. */
+  public int[][] probe(List<float[]> queries, ProbeRule rule) {
+    if (rule.isFixed()) {
+      return forQueries().best(prepared(metric, queries), rule.most());
+    }
+    return rank(queries, rule.most()).stream()
+        .map(ranking -> Arrays.copyOf(ranking.centroids(), rule.probes(ranking.ranks())))
+        .toArray(int[][]::new);
   }
 
-  /** As {@link #probe}, all in order. */
-  public int[][] rank(List<float[]> queries, int probes) {
-    return forQueries().ranked(prepared(metric, queries), probes);
+  /** For each query its most promising lists: so many, or all. */
+  public List<Ranking> rank(List<float[]> queries, int lists) {
+    return forQueries().ranked(prepared(metric, queries), lists);
   }
 
   private CentroidScores forQueries() {

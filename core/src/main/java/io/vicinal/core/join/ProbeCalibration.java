@@ -35,13 +35,31 @@ public final class ProbeCalibration {
    */
   public void add(
       int[] order, int[] neighborLists, Difficulty difficulty, IntUnaryOperator mirrored) {
-    if (neighborLists.length > 0) {
-      int[] probes = new int[neighborLists.length];
-      Arrays.setAll(
-          probes, i -> Math.min(probesToReach(neighborLists[i], order), mirrored.applyAsInt(i)));
+    int[] probes = new int[neighborLists.length];
+    Arrays.setAll(
+        probes, i -> Math.min(probesToReach(neighborLists[i], order), mirrored.applyAsInt(i)));
+    add(probes, order.length, difficulty);
+  }
+
+  /**
+   * As the first, for a {@link ProbeRule}: its budget then takes the place of the number of probes.
+   *
+   * @param prices of the first lists of the order; the others are out of reach
+   */
+  public void add(int[] order, int[] prices, int[] neighborLists, Difficulty difficulty) {
+    int[] budgets =
+        Arrays.stream(neighborLists)
+            .map(list -> probesToReach(list, order))
+            .map(probes -> probes <= prices.length ? prices[probes - 1] : Integer.MAX_VALUE)
+            .toArray();
+    add(budgets, prices[prices.length - 1], difficulty);
+  }
+
+  private void add(int[] probes, int most, Difficulty difficulty) {
+    if (probes.length > 0) {
       needed.add(probes);
       difficulties.add(difficulty);
-      mostProbes = Math.max(mostProbes, order.length);
+      mostProbes = Math.max(mostProbes, most);
     }
   }
 

@@ -4,6 +4,7 @@ import static io.vicinal.core.kmeans.CentroidPanels.LANES;
 
 import io.vicinal.core.distance.CodeBlock;
 import io.vicinal.core.distance.TileKernels;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
@@ -66,10 +67,11 @@ public final class CentroidScores {
   }
 
   private boolean areCrowded(float[][] centroids) {
-    int[][] nearest = ranked(Arrays.asList(centroids), 2);
+    List<Ranking> nearest = ranked(Arrays.asList(centroids), 2);
     int crowded = 0;
     for (int list = 0; list < centroids.length; list++) {
-      float[] next = centroids[nearest[list][nearest[list].length - 1]];
+      int[] two = nearest.get(list).centroids();
+      float[] next = centroids[two[two.length - 1]];
       float room = CROWDED * squaredDistance(centroids[list], next);
       boolean hasRoom = room > LEAST_ROOM && 2 * penalties[list] <= room;
       crowded += hasRoom ? 0 : 1;
@@ -109,23 +111,23 @@ public final class CentroidScores {
 
   /** For each vector its best centroids, the very best first: so many, or all. */
   public int[][] best(List<float[]> vectors, int count) {
-    return choose(vectors, new Selection(penalties.length, count)::least);
+    return choose(vectors, new Selection(penalties.length, count)::least).toArray(int[][]::new);
   }
 
   /** As {@link #best}, all in order. */
-  public int[][] ranked(List<float[]> vectors, int count) {
+  public List<Ranking> ranked(List<float[]> vectors, int count) {
     return choose(vectors, new Selection(penalties.length, count)::sorted);
   }
 
-  private int[][] choose(List<float[]> vectors, Function<float[], int[]> selection) {
+  private <T> List<T> choose(List<float[]> vectors, Function<float[], T> selection) {
     int room = TileKernels.wholeTiles(Math.min(BLOCK, vectors.size()));
     int panelCount = (penalties.length + LANES - 1) / LANES;
     CentroidPanels.Block block = panels.newBlock(room);
     float[] sums = new float[room * LANES];
     float[][] products = new float[room][panelCount * LANES];
-    int[][] best = new int[vectors.size()][];
-    for (int from = 0; from < best.length; from += BLOCK) {
-      int rows = Math.min(BLOCK, best.length - from);
+    List<T> best = new ArrayList<>(vectors.size());
+    for (int from = 0; from < vectors.size(); from += BLOCK) {
+      int rows = Math.min(BLOCK, vectors.size() - from);
       block.load(vectors.subList(from, from + rows));
       for (int panel = 0; panel < panelCount; panel++) {
         block.compare(panel, sums);
@@ -134,7 +136,7 @@ public final class CentroidScores {
         }
       }
       for (int row = 0; row < rows; row++) {
-        best[from + row] = selection.apply(toRanks(products[row]));
+        best.add(selection.apply(toRanks(products[row])));
       }
     }
     return best;

@@ -15,7 +15,11 @@ final class Selection {
 
   private final int size;
   private final int count;
+  private final int groups;
+
+  /** Begins with the minimum of each group. */
   private final float[] minima;
+
   private final float[] next;
   private final long[] candidates;
 
@@ -23,8 +27,9 @@ final class Selection {
   Selection(int size, int count) {
     this.size = size;
     this.count = Math.min(count, size);
-    this.minima = new float[Math.min(size, Math.max(LEAST_GROUPS, 2 * this.count))];
-    this.next = new float[minima.length];
+    this.groups = Math.min(size, Math.max(LEAST_GROUPS, 2 * this.count));
+    this.minima = new float[size];
+    this.next = new float[size / 2];
     this.candidates = new long[size];
   }
 
@@ -36,16 +41,21 @@ final class Selection {
   }
 
   /** In ascending order. */
-  int[] sorted(float[] ranks) {
+  Ranking sorted(float[] ranks) {
     select(ranks);
     Arrays.sort(candidates, 0, count);
-    return places();
+    int[] places = places();
+    float[] own = new float[count];
+    for (int i = 0; i < count; i++) {
+      own[i] = ranks[places[i]];
+    }
+    return new Ranking(places, own);
   }
 
   private void select(float[] ranks) {
     float limit = limit(ranks);
     int found = 0;
-    for (int group = 0; group < minima.length; group++) {
+    for (int group = 0; group < groups; group++) {
       // Yes for NaN, of products that overflow.
       if (!(minima[group] > limit)) {
         found = collect(ranks, group, candidate(limit, size), found);
@@ -56,7 +66,7 @@ final class Selection {
 
   private int collect(float[] ranks, int group, long limit, int before) {
     int found = before;
-    for (int place = group; place < size; place += minima.length) {
+    for (int place = group; place < size; place += groups) {
       candidates[found] = candidate(ranks[place], place);
       found += Quickselect.isLess(candidates[found], limit);
     }
@@ -65,26 +75,33 @@ final class Selection {
 
   /** A rank that enough places reach, and few more. */
   private float limit(float[] ranks) {
-    System.arraycopy(ranks, 0, minima, 0, minima.length);
-    for (int from = minima.length; from < size; from += minima.length) {
-      int length = Math.min(minima.length, size - from);
-      System.arraycopy(ranks, from, next, 0, length);
-      for (int i = 0; i < length; i++) {
-        minima[i] = Math.min(minima[i], next[i]);
-      }
-    }
+    findMinima(ranks);
     if (count == 1) {
       int least = Integer.MAX_VALUE;
-      for (float minimum : minima) {
-        least = Math.min(least, FloatOrder.sortable(minimum));
+      for (int group = 0; group < groups; group++) {
+        least = Math.min(least, FloatOrder.sortable(minima[group]));
       }
       return FloatOrder.number(least);
     }
-    for (int group = 0; group < minima.length; group++) {
+    for (int group = 0; group < groups; group++) {
       candidates[group] = candidate(minima[group], group);
     }
-    Quickselect.select(candidates, 0, minima.length, count - 1);
+    Quickselect.select(candidates, 0, groups, count - 1);
     return minima[place(candidates[count - 1])];
+  }
+
+  /** Folds the ranks in half again and again, since short loops are hardly vectorized. */
+  private void findMinima(float[] ranks) {
+    System.arraycopy(ranks, 0, minima, 0, size);
+    for (int length = size; length > groups; ) {
+      int kept = (length + 2 * groups - 1) / (2 * groups) * groups;
+      int folded = length - kept;
+      System.arraycopy(minima, kept, next, 0, folded);
+      for (int i = 0; i < folded; i++) {
+        minima[i] = Math.min(minima[i], next[i]);
+      }
+      length = kept;
+    }
   }
 
   private int[] places() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vicinal.api.Metric;
 import io.vicinal.core.distance.MetricDistance;
 import io.vicinal.core.kmeans.CentroidScores;
+import io.vicinal.core.kmeans.Ranking;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -30,8 +31,8 @@ final class CoarseQuantizerTest {
           metric == Metric.DOT
               ? CentroidScores.byProduct(centroids)
               : CentroidScores.byDistance(centroids);
-      int[][] best = scores.ranked(queries, count);
-      for (int i = 0; i < best.length; i++) {
+      List<Ranking> best = scores.ranked(queries, count);
+      for (int i = 0; i < best.size(); i++) {
         float[] query = queries.get(i);
         List<Float> ranks =
             Arrays.stream(centroids)
@@ -44,7 +45,8 @@ final class CoarseQuantizerTest {
                 .limit(count)
                 .mapToInt(list -> list)
                 .toArray();
-        assertThat(best[i])
+        assertThat(best.get(i).ranks()).hasSameSizeAs(sorted).isSorted();
+        assertThat(best.get(i).centroids())
             .isEqualTo(sorted)
             .containsExactlyInAnyOrder(scores.best(List.of(query), count)[0]);
       }
@@ -81,7 +83,7 @@ final class CoarseQuantizerTest {
     CoarseQuantizer quantizer =
         CoarseQuantizer.train(Metric.EUCLIDEAN, vectors(3000, 3, 1000), 256);
     long ranges =
-        Arrays.stream(quantizer.probe(vectors(100, 3, 1000), 8))
+        Arrays.stream(quantizer.probe(vectors(100, 3, 1000), ProbeRule.fixed(8)))
             .mapToLong(lists -> Arrays.stream(lists).map(list -> list / 32).distinct().count())
             .sum();
 
@@ -93,7 +95,8 @@ final class CoarseQuantizerTest {
     List<float[]> sample = new ArrayList<>(vectors(200, 2, 100));
     sample.add(0, new float[] {3e38f, -3e38f});
 
-    for (int[] lists : CoarseQuantizer.train(Metric.EUCLIDEAN, sample, 16).probe(sample, 3)) {
+    for (int[] lists :
+        CoarseQuantizer.train(Metric.EUCLIDEAN, sample, 16).probe(sample, ProbeRule.fixed(3))) {
       assertThat(lists).hasSize(3).doesNotHaveDuplicates();
     }
   }

@@ -1,5 +1,6 @@
 package io.vicinal.spark.ivf;
 
+import io.vicinal.core.join.ProbeRule;
 import io.vicinal.spark.neighbors.Cell;
 import io.vicinal.spark.neighbors.CellRdd;
 import io.vicinal.spark.neighbors.FlatIterator;
@@ -34,7 +35,7 @@ final class BoundedTargets {
 
   /** The rows, not yet computed. */
   static RDD<InternalRow> of(
-      JoinTask task, RDD<InternalRow> listed, ListedTargets.Layout layout, int probes) {
+      JoinTask task, RDD<InternalRow> listed, ListedTargets.Layout layout, ProbeRule probes) {
     Seq<Attribute> asking =
         RowShuffles.append(
             RowShuffles.append(task.queries(), "list", DataTypes.IntegerType),
@@ -69,7 +70,7 @@ final class BoundedTargets {
 
   /** A block hands out its queries by list, so they keep their order. Rare keys need no bound. */
   private static Iterator<InternalRow> asQueries(
-      JoinTask task, Cell cell, InvertedLists lists, int probes) {
+      JoinTask task, Cell cell, InvertedLists lists, ProbeRule probes) {
     return new FlatIterator<>(
         new Router(
             cell.queries(), SideReader.ofTargets(task), lists, batch -> lists.probe(batch, probes)),

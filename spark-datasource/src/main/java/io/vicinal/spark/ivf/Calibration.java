@@ -3,6 +3,7 @@ package io.vicinal.spark.ivf;
 import io.vicinal.core.join.GraphCosts;
 import io.vicinal.core.join.IvfCosts;
 import io.vicinal.core.join.ProbeCalibration;
+import io.vicinal.core.join.ProbeRule;
 import io.vicinal.core.join.ReductionChoice;
 import io.vicinal.core.join.SampledRecall;
 import io.vicinal.spark.neighbors.CellRdd;
@@ -23,9 +24,6 @@ import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
  * plan that meets the recall target. On the driver, for one use.
  */
 final class Calibration {
-  /** So many cost little beside ranking the centroids, and find pairs across a cell's border. */
-  private static final int LEAST_PROBES = 3;
-
   /** A hint has lists trained that do not pay, and so it has a reduction tried. */
   private static final double HINTED_TRIAL_SECONDS = 0.5;
 
@@ -52,7 +50,7 @@ final class Calibration {
   private CellRdd.Work inPlace;
 
   /** How queries probe, and how many targets each meets. */
-  private record Probing(int probes, double pairs, Optional<ReductionChoice.Chosen> reduced) {}
+  private record Probing(Probes probes, double pairs, Optional<ReductionChoice.Chosen> reduced) {}
 
   /** Runs the job that finds the true neighbours. */
   Calibration(
@@ -106,16 +104,19 @@ final class Calibration {
       note("the sample does not show that lists reach the recall target");
       return exact;
     }
-    int probes = Math.max(LEAST_PROBES, enough.getAsInt());
+    Probes fixed = Probes.fixed(enough.getAsInt(), orders.length, calibration);
+    Probes probes = byGaps(fixed).orElse(fixed);
     Workload oneWay = work.copy();
     double pairs = addProbes(oneWay, probes);
     Probing probing = new Probing(probes, pairs, reduction(targets, pairs));
     IvfJoin join = join(probing, oneWay);
     inPlace = join::joinInPlace;
-    SampledRecall.Summary recall = calibration.recall(probes).summary();
     Candidate ivf =
-        new Candidate("ivf", seconds(probing, oneWay), recall, join.rows(queries, listed.rows()));
-    note("%d of %d lists give %s", probes, listed.layout().lists().clusters(), ivf.figures());
+        new Candidate(
+            "ivf", seconds(probing, oneWay), probes.recall(), join.rows(queries, listed.rows()));
+    note(
+        "%.0f of %d lists give %s",
+        probes.mean(), listed.layout().lists().clusters(), ivf.figures());
     noteDetails(probing, oneWay);
     Candidate best = settings.wantsLists() || ivf.seconds() < exact.seconds() ? ivf : exact;
     if (!allowsSymmetry(selfJoin)) {
@@ -132,8 +133,17 @@ final class Calibration {
       note("symmetry, at %.1f s or more, is not worth a trial", atBest);
       return best;
     }
-    Candidate symmetric = symmetric(symmetry.calibrate(probes), probing, work, added);
+    Candidate symmetric = symmetric(symmetry, fixed.rule().most(), probing, work, added);
     return symmetric.seconds() < mostSeconds ? symmetric : best;
+  }
+
+  /** Not with join keys: the lists of each have ranks of another scale. */
+  private Optional<Probes> byGaps(Probes fixed) {
+    if (!task.keys().isEmpty()) {
+      return Optional.empty();
+    }
+    float[][] ranks = listed.layout().lists().ranks(sample.queries(), IvfCosts.MOST_PROBES);
+    return fixed.byGaps(truth, orders, ranks, settings.recallTarget());
   }
 
   private boolean allowsSymmetry(boolean selfJoin) {
@@ -149,32 +159,34 @@ final class Calibration {
     return obstacle.isEmpty();
   }
 
-  /** Both ways find no less than one way, so they never need more probes. */
+  /** Both ways find no less than one way, so they never need more than its fixed probes. */
   private Candidate symmetric(
-      ProbeCalibration calibration, Probing oneWay, Workload work, double addedSeconds) {
-    int enough = calibration.probesFor(settings.recallTarget()).orElse(oneWay.probes());
-    int probes = Math.max(LEAST_PROBES, Math.min(enough, oneWay.probes()));
+      Symmetry symmetry, int mostProbes, Probing oneWay, Workload work, double addedSeconds) {
+    ProbeCalibration calibration = symmetry.calibrate(mostProbes);
+    int enough = calibration.probesFor(settings.recallTarget()).orElse(mostProbes);
+    Probes probes = Probes.fixed(Math.min(enough, mostProbes), orders.length, calibration);
     double pairs = addProbes(work, probes);
     Probing probing =
         new Probing(
             probes,
             pairs,
             oneWay.reduced().flatMap(chosen -> chosen.without(oneWay.pairs() - pairs, costs)));
-    SampledRecall.Summary recall = calibration.recall(probes).summary();
+
     Candidate symmetric =
         new Candidate(
             "symmetric ivf",
             seconds(probing, work) + addedSeconds,
-            recall,
+            probes.recall(),
             join(probing, work).symmetricRows(queries, listed.rows()));
-    note("with symmetry, %d lists give %s", probes, symmetric.figures());
+    note("with symmetry, %.0f lists give %s", probes.mean(), symmetric.figures());
     noteDetails(probing, work);
     return symmetric;
   }
 
   private IvfJoin join(Probing probing, Workload work) {
     JoinTask scan = probing.reduced().map(chosen -> task.reducing(chosen.reduction())).orElse(task);
-    return new IvfJoin(scan, listed.layout(), probing.probes(), work.splits(settings.tasks()));
+    return new IvfJoin(
+        scan, listed.layout(), probing.probes().rule(), work.splits(settings.tasks()));
   }
 
   private double seconds(Probing probing, Workload work) {
@@ -183,6 +195,10 @@ final class Calibration {
   }
 
   private void noteDetails(Probing probing, Workload work) {
+    ProbeRule rule = probing.probes().rule();
+    if (!rule.isFixed()) {
+      note("a query probes from %d to %d of them", rule.least(), rule.most());
+    }
     probing
         .reduced()
         .ifPresent(
@@ -194,7 +210,7 @@ final class Calibration {
   }
 
   /** Returns the mean number of targets that a query is compared with. */
-  private double addProbes(Workload work, int probes) {
+  private double addProbes(Workload work, Probes probes) {
     InvertedLists lists = listed.layout().lists();
     double pairs = 0;
     for (int query = 0; query < orders.length; query++) {
@@ -202,7 +218,7 @@ final class Calibration {
       int[] probed =
           truth.needsRescan(query)
               ? all
-              : Arrays.copyOf(orders[query], Math.min(probes, all.length));
+              : Arrays.copyOf(orders[query], Math.min(probes.counts()[query], all.length));
       double rows = Arrays.stream(probed).mapToDouble(lists::size).sum();
       work.add(sample.weight(), probed, costs.probe(all.length, probed.length, rows));
       pairs += rows;

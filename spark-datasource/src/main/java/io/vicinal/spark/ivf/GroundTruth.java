@@ -3,6 +3,7 @@ package io.vicinal.spark.ivf;
 import io.vicinal.api.Metric;
 import io.vicinal.core.distance.FloatOrder;
 import io.vicinal.core.join.ProbeCalibration;
+import io.vicinal.core.join.ProbeRule;
 import io.vicinal.core.join.SampledRecall;
 import io.vicinal.core.join.SampledRecall.Difficulty;
 import io.vicinal.core.vector.IndexResult;
@@ -172,6 +173,15 @@ final class GroundTruth implements Serializable {
     ProbeCalibration calibration = new ProbeCalibration();
     for (int query = 0; query < counted.length; query++) {
       calibration.add(orders[query], lists(query), difficulty(query));
+    }
+    return calibration;
+  }
+
+  /** As above, for the budget of a rule; each order has its ranks. */
+  ProbeCalibration calibrate(int[][] orders, float[][] ranks, ProbeRule rule) {
+    ProbeCalibration calibration = new ProbeCalibration();
+    for (int query = 0; query < counted.length; query++) {
+      calibration.add(orders[query], rule.prices(ranks[query]), lists(query), difficulty(query));
     }
     return calibration;
   }

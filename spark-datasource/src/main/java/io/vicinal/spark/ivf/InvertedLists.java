@@ -3,6 +3,8 @@ package io.vicinal.spark.ivf;
 import io.vicinal.api.Metric;
 import io.vicinal.core.join.CoarseQuantizer;
 import io.vicinal.core.join.IvfCosts;
+import io.vicinal.core.join.ProbeRule;
+import io.vicinal.core.kmeans.Ranking;
 import io.vicinal.spark.neighbors.SideReader;
 import java.io.Serializable;
 import java.util.ArrayList;
@@ -108,14 +110,27 @@ final class InvertedLists implements Serializable {
     return find(targets, CoarseQuantizer::assign);
   }
 
-  /** For each query so many lists; none if its key is clustered and it has no vector. */
-  int[][] probe(List<KeyedRow> queries, int probes) {
-    return find(queries, (quantizer, vectors) -> quantizer.probe(vectors, probes));
+  /** For each query the lists of a rule; none if its key is clustered and it has no vector. */
+  int[][] probe(List<KeyedRow> queries, ProbeRule rule) {
+    return find(queries, (quantizer, vectors) -> quantizer.probe(vectors, rule));
   }
 
-  /** As {@link #probe}, in the order of their promise. */
+  /** As {@link #probe}, so many in the order of their promise. */
   int[][] rank(List<KeyedRow> queries, int probes) {
-    return find(queries, (quantizer, vectors) -> quantizer.rank(vectors, probes));
+    return find(
+        queries,
+        (quantizer, vectors) ->
+            quantizer.rank(vectors, probes).stream().map(Ranking::centroids).toArray(int[][]::new));
+  }
+
+  /**
+   * The ranks of the lists that {@link #rank} gives queries with vectors, in a join without keys.
+   */
+  float[][] ranks(List<KeyedRow> queries, int probes) {
+    CoarseQuantizer only = clustered.values().iterator().next().quantizer();
+    return only.rank(queries.stream().map(KeyedRow::vector).toList(), probes).stream()
+        .map(Ranking::ranks)
+        .toArray(float[][]::new);
   }
 
   /** As {@link #probe}, with all lists of each query's key. Queries of one key share an array. */

@@ -1,5 +1,6 @@
 package io.vicinal.spark.ivf;
 
+import io.vicinal.core.join.ProbeRule;
 import io.vicinal.spark.neighbors.Cell;
 import io.vicinal.spark.neighbors.CellRdd;
 import io.vicinal.spark.neighbors.FlatIterator;
@@ -43,7 +44,7 @@ final class IvfJoin implements Serializable {
 
   private final JoinTask task;
   private final ListedTargets.Layout layout;
-  private final int probes;
+  private final ProbeRule probes;
 
   /** For each shard and the end, the number of its first task. */
   private final int[] firstTasks;
@@ -55,7 +56,7 @@ final class IvfJoin implements Serializable {
   }
 
   /** A join with so many tasks for each shard. */
-  IvfJoin(JoinTask task, ListedTargets.Layout layout, int probes, int[] splits) {
+  IvfJoin(JoinTask task, ListedTargets.Layout layout, ProbeRule probes, int[] splits) {
     this.task = task;
     this.layout = layout;
     this.probes = probes;

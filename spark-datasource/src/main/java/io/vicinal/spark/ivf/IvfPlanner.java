@@ -2,6 +2,7 @@ package io.vicinal.spark.ivf;
 
 import io.vicinal.core.join.GraphCosts;
 import io.vicinal.core.join.IvfCosts;
+import io.vicinal.core.join.ProbeRule;
 import io.vicinal.core.join.SampledRecall;
 import io.vicinal.spark.neighbors.CellRdd;
 import io.vicinal.spark.neighbors.JoinKeys;
@@ -139,7 +140,7 @@ public final class IvfPlanner {
   }
 
   private RDD<InternalRow> byKeys(ListedTargets listed, Workload work) {
-    return new IvfJoin(task, listed.layout(), 1, work.splits(settings.tasks()))
+    return new IvfJoin(task, listed.layout(), ProbeRule.fixed(1), work.splits(settings.tasks()))
         .rows(queries.rows(), listed.rows());
   }
 

@@ -1,0 +1,100 @@
+package io.vicinal.core.join;
+
+import java.io.Serializable;
+import java.util.Arrays;
+
+/**
+ * Says how many of its best lists a query probes: those whose <em>price</em> is within a budget.
+ *
+ * <p>The n-th list costs {@code n · exp(gap / unit)}, where the gap is how much worse its centroid
+ * ranks than the first. A query that lies deep in one list so probes fewer than a query between
+ * many. A <em>fixed</em> rule gives every query equally many.
+ *
+ * @param least lists of a query, which are free
+ * @param most lists of a query, whatever their price
+ */
+public record ProbeRule(double unit, int least, int most, int budget) implements Serializable {
+  private static final long serialVersionUID = 1L;
+
+  /** So many cost little beside ranking the centroids, and find pairs across a cell's border. */
+  private static final int LEAST_PROBES = 3;
+
+  /** Two prices can be added. */
+  private static final int HIGHEST_PRICE = Integer.MAX_VALUE / 2;
+
+  /** By gaps, a query probes from a third of the fixed number of lists to three times as many. */
+  private static final int SPREAD = 3;
+
+  /** So many lists for each query, but 3 at least. */
+  public static ProbeRule fixed(int probes) {
+    int most = Math.max(LEAST_PROBES, probes);
+    return new ProbeRule(Double.POSITIVE_INFINITY, most, most, most);
+  }
+
+  /**
+   * A rule by gaps in place of this fixed one, with a budget that is still to be calibrated. Its
+   * unit is the median rise of the ranks over the last two thirds of the fixed probes. Where they
+   * do not rise, or overflow, the rule stays fixed.
+   *
+   * @param ranks for each of some queries, those of its best lists in ascending order
+   */
+  public ProbeRule byGaps(float[][] ranks) {
+    double[] rises =
+        Arrays.stream(ranks)
+            .mapToDouble(own -> (double) rank(own, most - 1) - rank(own, most / SPREAD))
+            .sorted()
+            .toArray();
+    double median = rises[rises.length / 2];
+
+    return median > 0 && Double.isFinite(median)
+        ? new ProbeRule(median, Math.max(LEAST_PROBES, most / SPREAD), SPREAD * most, HIGHEST_PRICE)
+        : this;
+  }
+
+  private static float rank(float[] ranks, int place) {
+    return ranks[Math.min(place, ranks.length - 1)];
+  }
+
+  /** This rule with another budget. */
+  public ProbeRule withBudget(int other) {
+    return new ProbeRule(unit, least, most, other);
+  }
+
+  /** Whether all queries probe equally many lists, so that their order does not matter. */
+  public boolean isFixed() {
+    return least == most;
+  }
+
+  /** The ascending prices of the lists that a query may probe, from their ascending ranks. */
+  public int[] prices(float[] ranks) {
+    int[] prices = new int[Math.min(most, ranks.length)];
+    Arrays.setAll(prices, place -> price(ranks, place));
+    return prices;
+  }
+
+  /** How many lists a query probes, from their ascending ranks. */
+  public int probes(float[] ranks) {
+    int affordable = 0;
+    int end = Math.min(most, ranks.length);
+    while (affordable < end) {
+      int middle = (affordable + end) >>> 1;
+      if (price(ranks, middle) <= budget) {
+        affordable = middle + 1;
+      } else {
+        end = middle;
+      }
+    }
+    return affordable;
+  }
+
+  private int price(float[] ranks, int place) {
+    if (place < least) {
+      return 0;
+    }
+    double gap = (double) ranks[place] - ranks[0];
+    // StrictMath, since a repeated task must probe the same lists on any executor.
+    double price = (place + 1) * StrictMath.exp(gap / unit);
+    // No for NaN, too.
+    return price < HIGHEST_PRICE ? (int) Math.ceil(price) : HIGHEST_PRICE;
+  }
+}

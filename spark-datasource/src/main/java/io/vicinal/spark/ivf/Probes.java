@@ -1,0 +1,54 @@
+package io.vicinal.spark.ivf;
+
+import io.vicinal.core.join.ProbeCalibration;
+import io.vicinal.core.join.ProbeRule;
+import io.vicinal.core.join.SampledRecall;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * A rule for probes, and what it does for the sampled queries.
+ *
+ * @param counts for each of them, how many lists it probes if there are so many
+ */
+@SuppressWarnings("ArrayRecordComponent") // It is never compared.
+record Probes(ProbeRule rule, int[] counts, SampledRecall.Summary recall) {
+  /** A rule by gaps must save this share of the probes, since it has each query sort its lists. */
+  private static final double LEAST_GAIN = 0.1;
+
+  /** So many for each of so many queries. */
+  static Probes fixed(int probes, int queries, ProbeCalibration calibration) {
+    ProbeRule rule = ProbeRule.fixed(probes);
+    int[] counts = new int[queries];
+    Arrays.fill(counts, rule.most());
+    return new Probes(rule, counts, calibration.recall(rule.most()).summary());
+  }
+
+  /**
+   * The rule by gaps that reaches a recall target, if it needs fewer probes than this fixed one.
+   *
+   * @param orders for each query the lists that it would probe, best first
+   * @param ranks of those lists
+   */
+  Optional<Probes> byGaps(GroundTruth truth, int[][] orders, float[][] ranks, double target) {
+    ProbeRule open = rule.byGaps(ranks);
+    if (open.isFixed()) {
+      return Optional.empty();
+    }
+    ProbeCalibration calibration = truth.calibrate(orders, ranks, open);
+    OptionalInt budget = calibration.probesFor(target);
+    if (budget.isEmpty()) {
+      return Optional.empty();
+    }
+    ProbeRule limited = open.withBudget(budget.getAsInt());
+    int[] fewer = Arrays.stream(ranks).mapToInt(limited::probes).toArray();
+    return Optional.of(new Probes(limited, fewer, calibration.recall(limited.budget()).summary()))
+        .filter(other -> other.mean() <= (1 - LEAST_GAIN) * mean());
+  }
+
+  /** Of a query's lists. */
+  double mean() {
+    return Arrays.stream(counts).average().orElse(0);
+  }
+}
