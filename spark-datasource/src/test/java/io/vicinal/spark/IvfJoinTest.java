@@ -73,6 +73,33 @@ final class IvfJoinTest {
         .isGreaterThan(NearestTables.metric(found, "numTrueNeighbors") * 95 / 100);
   }
 
+  /** Two thirds of the rows lie in eight tight clusters, and the others are noise. */
+  @ParameterizedTest
+  @EnumSource(names = {"EUCLIDEAN", "DOT"})
+  void aQueryInsideAClusterProbesFewerListsThanOthers(Metric metric) {
+    String query =
+        """
+        SELECT id, rpad('', 300, '.') AS padding, transform(sequence(1, 16), i -> float(if(id % 3 = 0,
+          hash(id, i), 2 * double(hash(id % 8, i)) + hash(id, i) / 5) / 2e9)) AS v
+        FROM range(0, 7000, 1, 2)
+        """;
+    Dataset<Row> rows = session.sql(query).localCheckpoint();
+    KnnJoin join = join(rows.where("id < 900").as("q"), rows.where("id >= 900").as("t")).by(metric);
+    Set<Row> truth =
+        new HashSet<>(join.exact().join().select("q.id", "t.id", "t.padding").collectAsList());
+    for (int megabytes : SHARD_MEGABYTES) {
+      session.conf().set(NearestSettings.BROADCAST, megabytes);
+      Dataset<Row> found = byLists(join.recallTarget(0.99)).select("q.id", "t.id", "t.padding");
+
+      assertThat(found.collectAsList())
+          .hasSameSizeAs(truth)
+          .doesNotHaveDuplicates()
+          .filteredOn(truth::contains)
+          .hasSizeGreaterThanOrEqualTo(truth.size() * 99 / 100);
+      assertThat(SparkFixture.plan(found)).contains("that is the mean, and a query probes");
+    }
+  }
+
   /** Every 30th query has a few targets anywhere, and query 7 has none. */
   @Test
   void findsAsManyNeighborsAsPassTheCondition() {

@@ -42,6 +42,18 @@ final class ProbeCalibrationTest {
   }
 
   @Test
+  void findsTheBudgetThatPaysForEnoughLists() {
+    ProbeCalibration calibration = new ProbeCalibration();
+    int[] order = {7, 8, 9, 6};
+    IntStream.range(0, 100)
+        .forEach(i -> calibration.add(order, new int[] {0, 40, 900}, order, ORDINARY));
+
+    assertThat(calibration.probesFor(0.5)).hasValue(40);
+    assertThat(calibration.probesFor(0.75)).hasValue(900);
+    assertThat(calibration.probesFor(0.8)).as("the last list has no price").isEmpty();
+  }
+
+  @Test
   void weighsAQueryWithManyNeighborsLikeAnyOther() {
     ProbeCalibration calibration = new ProbeCalibration();
     calibration.add(new int[] {0, 1}, new int[9], ORDINARY);

@@ -3,7 +3,6 @@ package io.vicinal.spark.ivf;
 import io.vicinal.core.join.GraphCosts;
 import io.vicinal.core.join.IvfCosts;
 import io.vicinal.core.join.ProbeCalibration;
-import io.vicinal.core.join.ProbeRule;
 import io.vicinal.core.join.ReductionChoice;
 import io.vicinal.core.join.SampledRecall;
 import io.vicinal.spark.neighbors.CellRdd;
@@ -11,6 +10,7 @@ import io.vicinal.spark.neighbors.JoinTask;
 import io.vicinal.spark.neighbors.TargetScan;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -195,9 +195,9 @@ final class Calibration {
   }
 
   private void noteDetails(Probing probing, Workload work) {
-    ProbeRule rule = probing.probes().rule();
-    if (!rule.isFixed()) {
-      note("a query probes from %d to %d of them", rule.least(), rule.most());
+    if (!probing.probes().rule().isFixed()) {
+      IntSummaryStatistics each = Arrays.stream(probing.probes().counts()).summaryStatistics();
+      note("that is the mean, and a query probes %d to %d", each.getMin(), each.getMax());
     }
     probing
         .reduced()
