@@ -32,6 +32,14 @@ final class SegmentRounds {
   /** Fewer rows are searched in full: that costs little, and often is an exact scan. */
   private static final int LEAST_SHARING_ROWS = 4096;
 
+  /**
+   * Without a filter, so many are searched on a graph. They share a query too where they are a
+   * minor part of the shard, as recent writes are.
+   */
+  private static final int LEAST_MINOR_ROWS = 512;
+
+  private static final int MINOR_DIVISOR = 16;
+
   /** Queries of one scan: a request whose client has gone stops between two. */
   private static final int MOST_SCANNED = 256;
 
@@ -95,9 +103,16 @@ final class SegmentRounds {
 
   private Part part(int number) {
     SegmentSearch segment = segments.get(number);
-    boolean shares = batch.isShareable() && segment.count() >= LEAST_SHARING_ROWS;
+    boolean shares =
+        batch.isShareable() && (segment.count() >= LEAST_SHARING_ROWS || isMinorGraph(segment));
     QueryShare share = shares ? QueryShare.ofSegment(segment.count(), rows) : QueryShare.WHOLE;
     return new Part(number, segment, share, shares ? depth(share) : new Depth(quota, effort));
+  }
+
+  private boolean isMinorGraph(SegmentSearch segment) {
+    return batch.request().filter().isEmpty()
+        && segment.count() >= LEAST_MINOR_ROWS
+        && segment.count() <= rows / MINOR_DIVISOR;
   }
 
   private void stagedRounds(List<Part> parts) {

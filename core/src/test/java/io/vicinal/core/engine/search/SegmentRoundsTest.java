@@ -68,6 +68,24 @@ class SegmentRoundsTest {
     }
   }
 
+  @Test
+  void recentWritesAreSearchedNarrowlyUnlessTheyAreTheNeighbors() {
+    fill(0);
+    add(SEGMENTS, 600, 10);
+    String inFull = "of 600 rows, ef 40";
+
+    assertThat(assertFindsNeighbors(requests(0, 10)))
+        .allSatisfy(
+            each ->
+                assertThat(each.statistics().plan())
+                    .contains("of 600 rows, ef")
+                    .doesNotContain(inFull));
+    List<SearchRequest> recent =
+        IntStream.range(0, 30).mapToObj(i -> SearchRequest.nearest("v", near(10), 10)).toList();
+    assertThat(assertFindsNeighbors(recent))
+        .allSatisfy(each -> assertThat(each.statistics().plan()).contains(inFull));
+  }
+
   /** Also that a batch, a single search, and many threads find the same. */
   private List<SearchResult> assertFindsNeighbors(List<SearchRequest> requests) {
     List<SearchResult> found = engine.reader().searchAll(requests);
@@ -90,13 +108,17 @@ class SegmentRoundsTest {
   /** Each segment lies so far from the one before. */
   private void fill(int apart) {
     for (int segment = 0; segment < SEGMENTS; segment++) {
-      List<Mutation> rows = new ArrayList<>();
-      for (int id = segment * ROWS; rows.size() < ROWS; id++) {
-        rows.add(new Mutation.Upsert(VectorRecord.of(RecordId.of(id), "v", near(segment * apart))));
-      }
-      EngineFixture.apply(engine, segment + 1, rows, allocator);
+      add(segment, ROWS, segment * apart);
       engine.checkpoint();
     }
+  }
+
+  private void add(int segment, int count, int x) {
+    List<Mutation> rows = new ArrayList<>();
+    for (int id = segment * ROWS; rows.size() < count; id++) {
+      rows.add(new Mutation.Upsert(VectorRecord.of(RecordId.of(id), "v", near(x))));
+    }
+    EngineFixture.apply(engine, segment + 1, rows, allocator);
   }
 
   private List<SearchRequest> requests(int apart, int k) {
