@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -195,6 +196,15 @@ public final class OpenCollection {
   /** One of them. */
   public Optional<LocalShard> shard(int number) {
     return Optional.ofNullable(here.get(number)).map(Replica::shard);
+  }
+
+  Optional<LocalShard> shard(UUID group) {
+    for (Replica replica : here.values()) {
+      if (replica.shard().group().equals(group)) {
+        return Optional.of(replica.shard());
+      }
+    }
+    return Optional.empty();
   }
 
   /** Why it has to be closed, if one of them is damaged and has no other replica. */

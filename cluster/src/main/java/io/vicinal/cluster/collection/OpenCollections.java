@@ -154,7 +154,14 @@ public final class OpenCollections {
 
   /** The open shard with that log. */
   Optional<LocalShard> shard(UUID group) {
-    return shards().stream().filter(shard -> shard.group().equals(group)).findAny();
+    // Every request of another node asks, so this builds no list.
+    for (OpenCollection collection : open.values()) {
+      Optional<LocalShard> found = collection.shard(group);
+      if (found.isPresent()) {
+        return found;
+      }
+    }
+    return Optional.empty();
   }
 
   /**

@@ -19,10 +19,13 @@ import java.util.function.LongSupplier;
 public final class PeerLoads {
   private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** A node that has just answered is awake and has warm caches, so it keeps its turn a while. */
+  static final int ORDERS_OF_A_TURN = 64;
+
   private final Map<String, Load> loads = new HashMap<>();
   private final LongSupplier clock;
   private final LongFunction<CompletableFuture<Boolean>> timers;
-  private int turn;
+  private int orders;
 
   private static final class Load {
     int waiting;
@@ -88,7 +91,7 @@ public final class PeerLoads {
   /** The nodes in the order to ask them in; equal ones take turns. */
   synchronized List<String> leastFirst(List<String> nodes) {
     List<String> order = new ArrayList<>(nodes);
-    Collections.rotate(order, turn++);
+    Collections.rotate(order, orders++ / ORDERS_OF_A_TURN);
     order.sort(
         Comparator.comparing((String node) -> load(node).suspect)
             .thenComparingInt(node -> load(node).waiting));

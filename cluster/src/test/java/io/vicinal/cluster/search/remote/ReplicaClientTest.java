@@ -1,5 +1,6 @@
 package io.vicinal.cluster.search.remote;
 
+import static io.vicinal.cluster.search.remote.PeerLoads.ORDERS_OF_A_TURN;
 import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Two replicas, with a clock, timers and a network that the test drives. */
@@ -124,7 +126,21 @@ class ReplicaClientTest {
 
     assertThat(answeredAfter(1)).isEqualTo("b");
     questions.remove().answer();
-    assertThat(List.of(answeredAfter(1), answeredAfter(1))).containsExactlyInAnyOrder("a", "b");
+    assertThat(answersOfTwoTurns()).contains("a", "b");
+  }
+
+  @Test
+  void idleNodesTakeTurnsOfManyRequestsAndABusyOneLosesItsTurn() {
+    List<String> nodes = answersOfTwoTurns();
+    assertThat(nodes.subList(0, ORDERS_OF_A_TURN)).containsOnly("a");
+    assertThat(nodes.subList(ORDERS_OF_A_TURN, nodes.size())).containsOnly("b");
+
+    assertThat(List.of(ask(), ask())).noneMatch(CompletableFuture::isDone);
+    assertThat(questions).extracting(Question::node).containsExactly("a", "b");
+  }
+
+  private List<String> answersOfTwoTurns() {
+    return Stream.generate(() -> answeredAfter(1)).limit(2 * ORDERS_OF_A_TURN).toList();
   }
 
   @Test
