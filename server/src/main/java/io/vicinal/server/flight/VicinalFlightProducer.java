@@ -255,7 +255,7 @@ final class VicinalFlightProducer implements FlightProducer {
     }
     return new TableSearchAction(
             batches,
-            schema -> CallOrigin.view(context, schema),
+            CallOrigin.readsStorage(context),
             FlightActions.knownKeys(knowsSchemaIds),
             () ->
                 pacing.awaitTurn(

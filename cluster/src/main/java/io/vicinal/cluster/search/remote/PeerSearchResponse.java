@@ -10,6 +10,7 @@ import io.vicinal.core.engine.search.QueryBatch;
 import io.vicinal.core.engine.search.RecordHit;
 import io.vicinal.core.engine.search.ShardPlan;
 import io.vicinal.core.text.TextStatistics;
+import io.vicinal.protocol.json.RecurringDocuments;
 import io.vicinal.protocol.search.ExplanationDocument;
 import io.vicinal.protocol.search.PackedNeighbors;
 import java.nio.ByteBuffer;
@@ -40,7 +41,7 @@ record PeerSearchResponse(
     List<Shard> shards, List<List<Plan>> plans, @Nullable List<TextStatistics> statistics) {
   private static final int QUERY_BYTES = 2 * Integer.BYTES + Float.BYTES + Long.BYTES;
   private static final RecurringDocuments<PeerSearchResponse> PARSED =
-      new RecurringDocuments<>(PeerSearchResponse.class);
+      ShardMessage.recurring(PeerSearchResponse.class);
 
   /** The commit number at which a shard was read, and by which replica. */
   record Shard(long commit, ShardResponse.@Nullable Origin origin) {}
@@ -115,7 +116,7 @@ record PeerSearchResponse(
       List<RemoteTarget> targets,
       Map<Integer, QueryBatch> batches,
       HitMerge merge) {
-    PeerSearchResponse response = PARSED.of(message);
+    PeerSearchResponse response = message.as(PARSED);
     for (int i = 0; i < targets.size(); i++) {
       targets.get(i).reader().requireAt(response.shards.get(i).commit());
       targets.get(i).answeredBy(response.shards.get(i).origin());

@@ -1,6 +1,7 @@
 package io.vicinal.cluster.search.remote;
 
 import io.vicinal.protocol.json.Json;
+import io.vicinal.protocol.json.RecurringDocuments;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
@@ -26,6 +27,11 @@ final class ShardMessage {
 
   static ShardMessage of(Object document, ByteBuffer rest) {
     return new ShardMessage(0, Json.write(document), rest);
+  }
+
+  /** For the documents of a type that often recur. */
+  static <T> RecurringDocuments<T> recurring(Class<T> type) {
+    return new RecurringDocuments<>(json -> read(json, type));
   }
 
   /** The same answer, saying at which commit number it was read. */
@@ -55,10 +61,6 @@ final class ShardMessage {
     return new ShardMessage(commit, document, source.slice());
   }
 
-  ByteBuffer document() {
-    return ByteBuffer.wrap(document);
-  }
-
   int documentBytes() {
     return document.length;
   }
@@ -70,6 +72,14 @@ final class ShardMessage {
 
   /** The document. */
   <T> T as(Class<T> type) {
-    return Json.read(document, type, "a response of another node");
+    return read(document, type);
+  }
+
+  <T> T as(RecurringDocuments<T> known) {
+    return known.parse(document);
+  }
+
+  private static <T> T read(byte[] json, Class<T> type) {
+    return Json.read(json, type, "a response of another node");
   }
 }

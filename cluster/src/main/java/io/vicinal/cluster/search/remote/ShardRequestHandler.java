@@ -30,6 +30,7 @@ import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.transaction.PendingCommit;
 import io.vicinal.protocol.CountDocument;
 import io.vicinal.protocol.ScanDocument;
+import io.vicinal.protocol.json.RecurringDocuments;
 import io.vicinal.protocol.snapshot.SnapshotDocument;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -61,8 +62,7 @@ public final class ShardRequestHandler implements AutoCloseable {
   private final Admission admission;
   private final OpenScans scans;
   private final Executor searchers;
-  private final RecurringDocuments<PeerSearch> searches =
-      new RecurringDocuments<>(PeerSearch.class);
+  private final RecurringDocuments<PeerSearch> searches = ShardMessage.recurring(PeerSearch.class);
 
   /**
    * Answers.
@@ -125,7 +125,7 @@ public final class ShardRequestHandler implements AutoCloseable {
       ShardMessage message,
       BiFunction<UUID, Long, ServedShard> shards,
       Map<Integer, ShardSearcher> open) {
-    PeerSearch call = searches.of(message);
+    PeerSearch call = message.as(searches);
     List<ServedShard> asked =
         call.shards().stream().map(each -> shards.apply(each.group(), each.atLeast())).toList();
     List<Supplier<PeerSearchResponse.Shard>> reports = new ArrayList<>();

@@ -101,7 +101,12 @@ public final class CallOrigin implements FlightServerMiddleware {
 
   /** How the caller wants to see the records of a collection. */
   public static TableView view(CallContext context, CollectionSchema schema) {
-    return context.getMiddleware(KEY).readsStorage ? TableView.STORAGE : TableView.of(schema);
+    return readsStorage(context) ? TableView.STORAGE : TableView.of(schema);
+  }
+
+  /** Whether the caller wants records as they are stored, whatever table was declared. */
+  public static boolean readsStorage(CallContext context) {
+    return context.getMiddleware(KEY).readsStorage;
   }
 
   public static Key<CallOrigin> key() {

@@ -34,7 +34,7 @@ final class NeighborTable {
   /** All that decides the columns. */
   private record Shape(
       CollectionSchema schema,
-      boolean isStored,
+      boolean readsStorage,
       Projection fields,
       Optional<Grouping> grouping,
       List<String> highlighted,
@@ -49,17 +49,21 @@ final class NeighborTable {
 
   /** The table of a search, for this thread; refuses what {@link NeighborBatch#create} does. */
   static NeighborTable of(
-      CollectionSchema schema, SearchOptions options, TableView view, BufferAllocator allocator) {
+      CollectionSchema schema,
+      SearchOptions options,
+      boolean readsStorage,
+      BufferAllocator allocator) {
     Shape shape =
         new Shape(
             schema,
-            view.equals(TableView.STORAGE),
+            readsStorage,
             options.projection(),
             options.grouping(),
             options.highlighted(schema),
             allocator);
     NeighborTable table = LAST.get();
     if (table == null || !table.shape.equals(shape)) {
+      TableView view = readsStorage ? TableView.STORAGE : TableView.of(schema);
       table = new NeighborTable(shape, NeighborBatch.create(schema, options, view, allocator));
       LAST.set(table);
     }

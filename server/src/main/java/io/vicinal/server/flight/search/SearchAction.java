@@ -12,6 +12,7 @@ import io.vicinal.protocol.FlightCommand.NearestDocument;
 import io.vicinal.protocol.NearestProgress;
 import io.vicinal.protocol.SearchOptions;
 import io.vicinal.protocol.json.Json;
+import io.vicinal.protocol.json.RecurringDocuments;
 import io.vicinal.protocol.search.PackedNeighbors;
 import io.vicinal.protocol.search.PackedVectors;
 import io.vicinal.protocol.search.SearchMessage;
@@ -24,6 +25,9 @@ import org.apache.arrow.memory.BufferAllocator;
 
 /** Serves one search as a unary call, which saves a stream's threads, schemas and messages. */
 public final class SearchAction {
+  private static final RecurringDocuments<NearestDocument> COMMANDS =
+      new RecurringDocuments<>(json -> Json.readRequest(json, NearestDocument.class, "search"));
+
   private SearchAction() {}
 
   /** The result for a body; both are {@link SearchMessage}s. */
@@ -31,7 +35,7 @@ public final class SearchAction {
       BatchDatabase database, byte[] body, NearestProgress.Keys keys, BufferAllocator allocator) {
     CallMemory.current().account().advise(Remedy.SEARCH);
     SearchMessage message = SearchMessage.of(body);
-    NearestDocument command = Json.readRequest(message.document(), NearestDocument.class, "search");
+    NearestDocument command = COMMANDS.parse(message.document());
     if (command.filterColumn() != null
         || command.keywords() != null
         || command.search().groupBy() != null

@@ -9,12 +9,12 @@ import io.vicinal.api.SearchResult;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
-import io.vicinal.arrow.TableView;
 import io.vicinal.cluster.admission.Remedy;
 import io.vicinal.protocol.FlightCommand;
 import io.vicinal.protocol.FlightCommand.NearestDocument;
 import io.vicinal.protocol.NearestProgress;
 import io.vicinal.protocol.SearchOptions;
+import io.vicinal.protocol.json.RecurringDocuments;
 import io.vicinal.protocol.search.PackedVectors;
 import io.vicinal.protocol.search.SearchMessage;
 import io.vicinal.server.flight.call.CallMemory;
@@ -22,28 +22,30 @@ import io.vicinal.server.flight.collection.BatchDatabase;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import org.apache.arrow.memory.BufferAllocator;
 
 /**
  * Serves one search as a unary call, with the columns that a {@link NearestStream} would send. It
  * is for clients whose results are Arrow tables.
  *
- * @param views gives the view of a collection's records that the caller wants
+ * @param readsStorage whether the caller wants the stored columns, not those of the table
  * @param keys those of an explanation that the caller knows
  * @param awaitTurn returns when the key's rate limit lets the query pass
  */
 public record TableSearchAction(
     BatchDatabase database,
-    Function<CollectionSchema, TableView> views,
+    boolean readsStorage,
     NearestProgress.Keys keys,
     Runnable awaitTurn,
     BufferAllocator allocator) {
+  private static final RecurringDocuments<FlightCommand> COMMANDS =
+      new RecurringDocuments<>(FlightCommand::parse);
+
   /** The result for a body; both are {@link SearchMessage}s. */
   public byte[] run(byte[] body) {
     CallMemory.current().account().advise(Remedy.SEARCH);
     SearchMessage message = SearchMessage.of(body);
-    NearestDocument command = FlightCommand.parse(message.document()).nearest();
+    NearestDocument command = COMMANDS.parse(message.document()).nearest();
     if (command == null || command.filterColumn() != null || command.keywords() != null) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
@@ -54,7 +56,7 @@ public record TableSearchAction(
     CollectionSchema schema = collection.schema();
     SearchOptions options = command.search();
     SearchRequest request = options.toRequest(schema, query(options, message.data(), schema));
-    NeighborTable table = NeighborTable.of(schema, options, views.apply(schema), allocator);
+    NeighborTable table = NeighborTable.of(schema, options, readsStorage, allocator);
     awaitTurn.run();
     SearchResult result = collection.search(request);
     return SearchMessage.encode(
