@@ -2,6 +2,7 @@
 
 import argparse
 import contextlib
+import dataclasses
 import pathlib
 import statistics
 import sys
@@ -18,6 +19,7 @@ from serve import layouts, report
 from serve.cases import Case
 
 PYTHON = "Python client"
+PACED = f"{layouts.REST}, at the rate of the {PYTHON}"
 # The measured searches warm the nodes up; older builds know the option too.
 OPTIONS = [*layouts.OPTIONS, "--set=search.warm-up=0s"]
 
@@ -54,7 +56,8 @@ def from_python(
     cases = [rest, Case(PYTHON, PythonLoad(data), "python", node.flight, "one", [node])]
     for case in cases:
         case.tune()
-    return cases
+    # A node that idles between two searches pays more for each, whatever the protocol.
+    return [*cases, dataclasses.replace(rest, name=PACED, turns=[], pacer=cases[1])]
 
 
 def take_turns(cases: Sequence[Case], rounds: int, seconds: float) -> None:
@@ -63,17 +66,19 @@ def take_turns(cases: Sequence[Case], rounds: int, seconds: float) -> None:
     for number in range(rounds):
         say(f"round {number + 1} of {rounds}")
         for case in cases:
-            case.turns.append(case.turn(seconds))
+            rate = round(case.pacer.turns[-1].rate) if case.pacer else 0
+            case.turns.append(case.turn(seconds, rate=rate))
 
 
 def lines(clients: Sequence[Case], builds: Mapping[str, Sequence[Case]]) -> list[str]:
     """Each build has the case on the node asked, then that on another node."""
-    rest, python = ([turn.cpu for turn in case.turns] for case in clients)
+    rest, python, paced = ([turn.cpu for turn in case.turns] for case in clients)
     added = {
         name: [b.cpu - a.cpu for a, b in zip(near.turns, far.turns, strict=True)]
         for name, (near, far) in builds.items()
     }
     figures = [[f"{PYTHON} / {layouts.REST}", _ratio(python, rest)]]
+    figures.append([f"{PYTHON} / {PACED}", _ratio(python, paced)])
     for name, micros in added.items():
         figures.append(
             [f"a remote shard adds, {name}, µs", tables.number(statistics.median(micros))]

@@ -39,7 +39,10 @@ class Turn:
 
 @dataclasses.dataclass
 class Case:
-    """CPU time is that of all the nodes, and of the other processes with their children."""
+    """CPU time is that of all the nodes, and of the other processes with their children.
+
+    Where cases take turns, one with a pacer searches at the rate of that one's last turn.
+    """
 
     name: str
     client: Load
@@ -51,6 +54,7 @@ class Case:
     ef: int = WIDTHS[0]
     recall: float = 0.0
     turns: list[Turn] = dataclasses.field(default_factory=list)
+    pacer: "Case | None" = None
 
     def turn(self, seconds: float, connections: int = 1, rate: int = 0) -> Turn:
         """A closed loop, or an open one at a rate. Without seconds, each query once."""
