@@ -32,13 +32,15 @@ final class SegmentRounds {
   /** Fewer rows are searched in full: that costs little, and often is an exact scan. */
   private static final int LEAST_SHARING_ROWS = 4096;
 
-  /**
-   * Without a filter, so many are searched on a graph. They share a query too where they are a
-   * minor part of the shard, as recent writes are.
-   */
+  /** Without a filter, so many are searched on a graph, which a minor segment may do narrowly. */
   private static final int LEAST_MINOR_ROWS = 512;
 
-  private static final int MINOR_DIVISOR = 16;
+  /**
+   * The most that a minor segment has of its shard, as that of recent writes does. It takes this
+   * share however small it is, since a narrower search would often miss a row that was just
+   * written.
+   */
+  private static final QueryShare MINOR = new QueryShare(1.0 / 16);
 
   /** Queries of one scan: a request whose client has gone stops between two. */
   private static final int MOST_SCANNED = 256;
@@ -103,16 +105,18 @@ final class SegmentRounds {
 
   private Part part(int number) {
     SegmentSearch segment = segments.get(number);
-    boolean shares =
-        batch.isShareable() && (segment.count() >= LEAST_SHARING_ROWS || isMinorGraph(segment));
-    QueryShare share = shares ? QueryShare.ofSegment(segment.count(), rows) : QueryShare.WHOLE;
-    return new Part(number, segment, share, shares ? depth(share) : new Depth(quota, effort));
+    if (!batch.isShareable() || (segment.count() < LEAST_SHARING_ROWS && !isMinor(segment))) {
+      return new Part(number, segment, QueryShare.WHOLE, new Depth(quota, effort));
+    }
+    QueryShare share =
+        segment.count() < LEAST_SHARING_ROWS ? MINOR : QueryShare.ofSegment(segment.count(), rows);
+    return new Part(number, segment, share, depth(share));
   }
 
-  private boolean isMinorGraph(SegmentSearch segment) {
+  private boolean isMinor(SegmentSearch segment) {
     return batch.request().filter().isEmpty()
         && segment.count() >= LEAST_MINOR_ROWS
-        && segment.count() <= rows / MINOR_DIVISOR;
+        && segment.count() <= MINOR.fraction() * rows;
   }
 
   private void stagedRounds(List<Part> parts) {
