@@ -19,13 +19,14 @@ import java.util.function.LongSupplier;
 public final class PeerLoads {
   private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** A node that has just answered is awake and has warm caches, so it keeps its turn a while. */
-  static final int ORDERS_OF_A_TURN = 64;
+  /** A node that has just searched is awake and has warm caches, so it keeps its turn a while. */
+  static final int SEARCHES_PER_TURN = 64;
 
   private final Map<String, Load> loads = new HashMap<>();
   private final LongSupplier clock;
   private final LongFunction<CompletableFuture<Boolean>> timers;
-  private int orders;
+  private int turn;
+  private int searches;
 
   private static final class Load {
     int waiting;
@@ -90,8 +91,17 @@ public final class PeerLoads {
 
   /** The nodes in the order to ask them in; equal ones take turns. */
   synchronized List<String> leastFirst(List<String> nodes) {
+    return leastFirst(nodes, turn++);
+  }
+
+  /** As {@link #leastFirst}, with long turns. The searches of all shards count towards one. */
+  synchronized List<String> leastFirstForSearch(List<String> nodes) {
+    return leastFirst(nodes, searches++ / SEARCHES_PER_TURN);
+  }
+
+  private List<String> leastFirst(List<String> nodes, int rotation) {
     List<String> order = new ArrayList<>(nodes);
-    Collections.rotate(order, orders++ / ORDERS_OF_A_TURN);
+    Collections.rotate(order, rotation);
     order.sort(
         Comparator.comparing((String node) -> load(node).suspect)
             .thenComparingInt(node -> load(node).waiting));

@@ -59,12 +59,15 @@ final class ReplicaClient {
   /** Asks any of them. */
   CompletableFuture<Answer> ask(ShardRequest call, ByteBuffer rest) {
     Latencies usual = latencies.computeIfAbsent(call.operation(), each -> new Latencies(1));
-    return new Attempts(request(call, rest), call.operation().isSmall(), usual, Set.of()).begin();
+    List<String> order = loads.leastFirst(place.nodes());
+    return new Attempts(request(call, rest), call.operation().isSmall(), usual, order).begin();
   }
 
   /** Sends any of them but some a {@link PeerSearch} of this shard. */
   CompletableFuture<Answer> search(ByteBuffer request, int queries, Set<String> passedOver) {
-    return new Attempts(request, true, ofSearches(queries), passedOver).begin();
+    List<String> order = loads.leastFirstForSearch(place.nodes());
+    order.removeAll(passedOver);
+    return new Attempts(request, true, ofSearches(queries), order).begin();
   }
 
   /**
@@ -106,7 +109,9 @@ final class ReplicaClient {
 
   /** Those of the nodes that are not suspect, the least busy first. */
   List<String> healthyNodes() {
-    return loads.leastFirst(place.nodes()).stream().filter(node -> !loads.isSuspect(node)).toList();
+    return loads.leastFirstForSearch(place.nodes()).stream()
+        .filter(node -> !loads.isSuspect(node))
+        .toList();
   }
 
   boolean isOn(String node) {
@@ -178,7 +183,7 @@ final class ReplicaClient {
     private final Latencies usual;
     private final TraceContext trace = TraceContext.current();
     private final long start = loads.nanoTime();
-    private final List<String> order = loads.leastFirst(place.nodes());
+    private final List<String> order;
     private final CompletableFuture<Answer> result = new CompletableFuture<>();
     private int asked;
     private int failed;
@@ -186,8 +191,8 @@ final class ReplicaClient {
     /** What a node said that has split the shard: it has the call repeated on the new ones. */
     private volatile @Nullable Throwable split;
 
-    Attempts(ByteBuffer request, boolean isHedged, Latencies usual, Set<String> passedOver) {
-      order.removeAll(passedOver);
+    Attempts(ByteBuffer request, boolean isHedged, Latencies usual, List<String> order) {
+      this.order = order;
       this.request = request;
       this.isHedged = isHedged;
       this.usual = usual;

@@ -1,6 +1,5 @@
 package io.vicinal.cluster.search.remote;
 
-import static io.vicinal.cluster.search.remote.PeerLoads.ORDERS_OF_A_TURN;
 import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,10 +15,10 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Two replicas, with a clock, timers and a network that the test drives. */
@@ -126,21 +125,25 @@ class ReplicaClientTest {
 
     assertThat(answeredAfter(1)).isEqualTo("b");
     questions.remove().answer();
-    assertThat(answersOfTwoTurns()).contains("a", "b");
+    assertThat(List.of(answeredAfter(1), answeredAfter(1))).containsExactlyInAnyOrder("a", "b");
   }
 
   @Test
-  void idleNodesTakeTurnsOfManyRequestsAndABusyOneLosesItsTurn() {
-    List<String> nodes = answersOfTwoTurns();
-    assertThat(nodes.subList(0, ORDERS_OF_A_TURN)).containsOnly("a");
-    assertThat(nodes.subList(ORDERS_OF_A_TURN, nodes.size())).containsOnly("b");
+  void idleNodesTakeLongTurnsAtSearchesAndABusyOneLosesItsTurn() {
+    for (String node : List.of("a", "b")) {
+      for (int i = 0; i < PeerLoads.SEARCHES_PER_TURN; i++) {
+        CompletableFuture<String> answer = search();
+        questions.remove().answer();
+        assertThat(answer).isCompletedWithValue(node);
+      }
+    }
 
-    assertThat(List.of(ask(), ask())).noneMatch(CompletableFuture::isDone);
+    assertThat(List.of(search(), search())).noneMatch(CompletableFuture::isDone);
     assertThat(questions).extracting(Question::node).containsExactly("a", "b");
   }
 
-  private List<String> answersOfTwoTurns() {
-    return Stream.generate(() -> answeredAfter(1)).limit(2 * ORDERS_OF_A_TURN).toList();
+  private CompletableFuture<String> search() {
+    return calls.search(ShardMessage.NOTHING, 1, Set.of()).thenApply(ReplicaClient.Answer::node);
   }
 
   @Test
