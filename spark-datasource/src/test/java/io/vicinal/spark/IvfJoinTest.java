@@ -74,9 +74,8 @@ final class IvfJoinTest {
   }
 
   /** Two thirds of the rows lie in eight tight clusters, and the others are noise. */
-  @ParameterizedTest
-  @EnumSource(names = {"EUCLIDEAN", "DOT"})
-  void aQueryInsideAClusterProbesFewerListsThanOthers(Metric metric) {
+  @Test
+  void aQueryInsideAClusterProbesFewerListsThanOthers() {
     String query =
         """
         SELECT id, rpad('', 300, '.') AS padding, transform(sequence(1, 16), i -> float(if(id % 3 = 0,
@@ -84,7 +83,7 @@ final class IvfJoinTest {
         FROM range(0, 7000, 1, 2)
         """;
     Dataset<Row> rows = session.sql(query).localCheckpoint();
-    KnnJoin join = join(rows.where("id < 900").as("q"), rows.where("id >= 900").as("t")).by(metric);
+    KnnJoin join = join(rows.where("id < 900").as("q"), rows.where("id >= 900").as("t"));
     Set<Row> truth =
         new HashSet<>(join.exact().join().select("q.id", "t.id", "t.padding").collectAsList());
     for (int megabytes : SHARD_MEGABYTES) {
@@ -97,6 +96,12 @@ final class IvfJoinTest {
           .filteredOn(truth::contains)
           .hasSizeGreaterThanOrEqualTo(truth.size() * 99 / 100);
       assertThat(SparkFixture.plan(found)).contains("that is the mean, and a query probes");
+    }
+    for (KnnJoin fixed :
+        List.of(join.by(Metric.DOT), join.where("t.id % 2 = q.id % 2 OR t.id > 6000"))) {
+      Dataset<Row> planned = byLists(fixed.recallTarget(0.99));
+      planned.queryExecution().toRdd();
+      assertThat(SparkFixture.plan(planned)).contains("lists give").doesNotContain("the mean");
     }
   }
 

@@ -10,6 +10,8 @@ import java.util.function.IntUnaryOperator;
 /**
  * Finds how many lists a query must probe, from the true neighbours of sampled queries. Lists are
  * scanned exactly, so a neighbour is found if and only if its list is probed. For one thread.
+ *
+ * <p>Where lists are added with prices, every number of probes here is a budget.
  */
 public final class ProbeCalibration {
   /** For each query and neighbour, the probes that it takes to find it. */
@@ -42,7 +44,7 @@ public final class ProbeCalibration {
   }
 
   /**
-   * As the first, for a {@link ProbeRule}: its budget then takes the place of the number of probes.
+   * Adds a query whose lists have the prices of a {@link ProbeRule}.
    *
    * @param prices of the first lists of the order; the others are out of reach
    */

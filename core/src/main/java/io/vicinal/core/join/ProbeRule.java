@@ -14,18 +14,26 @@ import java.util.Arrays;
  * @param most lists of a query, whatever their price
  */
 public record ProbeRule(double unit, int least, int most, int budget) implements Serializable {
+  /** So many cost little beside ranking the centroids, and find pairs across a cell's border. */
+  public static final int LEAST_PROBES = 3;
+
   private static final long serialVersionUID = 1L;
 
-  /** So many cost little beside ranking the centroids, and find pairs across a cell's border. */
-  private static final int LEAST_PROBES = 3;
-
-  /** Two prices can be added. */
+  /** Low enough that the binary search for a budget does not overflow. */
   private static final int HIGHEST_PRICE = Integer.MAX_VALUE / 2;
 
   /** By gaps, a query probes from a third of the fixed number of lists to three times as many. */
   private static final int SPREAD = 3;
 
-  /** So many lists for each query, but 3 at least. */
+  /** Refuses a unit that is not positive, and limits out of order. */
+  public ProbeRule {
+    if (!(unit > 0) || least < 1 || most < least) {
+      throw new IllegalArgumentException(
+          "probes " + least + ".." + most + ", unit " + unit + "; expected 1 or more, and above 0");
+    }
+  }
+
+  /** So many lists for each query, but {@value #LEAST_PROBES} at least. */
   public static ProbeRule fixed(int probes) {
     int most = Math.max(LEAST_PROBES, probes);
     return new ProbeRule(Double.POSITIVE_INFINITY, most, most, most);
@@ -47,8 +55,13 @@ public record ProbeRule(double unit, int least, int most, int budget) implements
     double median = rises[rises.length / 2];
 
     return median > 0 && Double.isFinite(median)
-        ? new ProbeRule(median, Math.max(LEAST_PROBES, most / SPREAD), SPREAD * most, HIGHEST_PRICE)
+        ? new ProbeRule(median, Math.max(LEAST_PROBES, most / SPREAD), mostByGaps(), HIGHEST_PRICE)
         : this;
+  }
+
+  /** The most lists of a query under the rule {@link #byGaps}. */
+  public int mostByGaps() {
+    return Math.max(most, Math.min(IvfCosts.MOST_PROBES, SPREAD * most));
   }
 
   private static float rank(float[] ranks, int place) {
@@ -94,7 +107,7 @@ public record ProbeRule(double unit, int least, int most, int budget) implements
     double gap = (double) ranks[place] - ranks[0];
     // StrictMath, since a repeated task must probe the same lists on any executor.
     double price = (place + 1) * StrictMath.exp(gap / unit);
-    // No for NaN, too.
+    // Ranks that have overflowed give NaN, and so the highest price.
     return price < HIGHEST_PRICE ? (int) Math.ceil(price) : HIGHEST_PRICE;
   }
 }

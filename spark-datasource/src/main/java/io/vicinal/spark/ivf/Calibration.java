@@ -1,12 +1,15 @@
 package io.vicinal.spark.ivf;
 
+import io.vicinal.api.Metric;
 import io.vicinal.core.join.GraphCosts;
 import io.vicinal.core.join.IvfCosts;
 import io.vicinal.core.join.ProbeCalibration;
 import io.vicinal.core.join.ReductionChoice;
 import io.vicinal.core.join.SampledRecall;
+import io.vicinal.spark.interop.Conjunctions;
 import io.vicinal.spark.neighbors.CellRdd;
 import io.vicinal.spark.neighbors.JoinTask;
+import io.vicinal.spark.neighbors.NearestSpec;
 import io.vicinal.spark.neighbors.TargetScan;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
 import org.apache.spark.rdd.RDD;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
@@ -32,6 +36,9 @@ final class Calibration {
 
   /** Symmetry must save this share of the time, as the estimate of its shuffles is rough. */
   private static final double LEAST_SYMMETRIC_GAIN = 0.1;
+
+  /** The sizes of lists are estimates, so they must seem to hold more than a query needs. */
+  private static final double LEAST_TARGETS_PER_NEIGHBOR = 2;
 
   private final JoinTask task;
   private final RDD<InternalRow> queries;
@@ -137,13 +144,37 @@ final class Calibration {
     return symmetric.seconds() < mostSeconds ? symmetric : best;
   }
 
-  /** Not with join keys: the lists of each have ranks of another scale. */
+  /**
+   * Not where gaps have no common scale: across join keys, or under dot, where they grow with the
+   * query's length. Nor where fewer probes could leave a query to an exact rescan, whose cost the
+   * sample does not show.
+   */
   private Optional<Probes> byGaps(Probes fixed) {
-    if (!task.keys().isEmpty()) {
+    NearestSpec spec = task.parts().spec();
+    boolean rescans = IvfJoin.rescans(spec);
+    boolean hasCondition = !Conjunctions.split(task.parts().condition()).isEmpty();
+    if (!task.keys().isEmpty() || spec.metric() == Metric.DOT || (rescans && hasCondition)) {
       return Optional.empty();
     }
-    float[][] ranks = listed.layout().lists().ranks(sample.queries(), IvfCosts.MOST_PROBES);
-    return fixed.byGaps(truth, orders, ranks, settings.recallTarget());
+    float[][] ranks = listed.layout().lists().ranks(sample.queries(), fixed.rule().mostByGaps());
+    return fixed
+        .byGaps(truth, orders, ranks, settings.recallTarget())
+        .filter(
+            probes -> !rescans || fewestTargets(probes) >= LEAST_TARGETS_PER_NEIGHBOR * spec.k());
+  }
+
+  /** In the lists of any sampled query. */
+  private double fewestTargets(Probes probes) {
+    InvertedLists lists = listed.layout().lists();
+    return IntStream.range(0, orders.length)
+        .mapToDouble(
+            query ->
+                Arrays.stream(orders[query])
+                    .limit(probes.counts()[query])
+                    .mapToDouble(lists::size)
+                    .sum())
+        .min()
+        .orElse(0);
   }
 
   private boolean allowsSymmetry(boolean selfJoin) {

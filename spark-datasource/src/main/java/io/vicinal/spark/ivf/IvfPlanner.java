@@ -140,7 +140,11 @@ public final class IvfPlanner {
   }
 
   private RDD<InternalRow> byKeys(ListedTargets listed, Workload work) {
-    return new IvfJoin(task, listed.layout(), ProbeRule.fixed(1), work.splits(settings.tasks()))
+    return new IvfJoin(
+            task,
+            listed.layout(),
+            ProbeRule.fixed(ProbeRule.LEAST_PROBES),
+            work.splits(settings.tasks()))
         .rows(queries.rows(), listed.rows());
   }
 
