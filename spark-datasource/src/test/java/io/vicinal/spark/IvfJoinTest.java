@@ -95,13 +95,13 @@ final class IvfJoinTest {
           .doesNotHaveDuplicates()
           .filteredOn(truth::contains)
           .hasSizeGreaterThanOrEqualTo(truth.size() * 99 / 100);
-      assertThat(SparkFixture.plan(found)).contains("that is the mean, and a query probes");
+      assertThat(SparkFixture.plan(found)).containsPattern("\\d+ to \\d+ \\(mean \\d+\\) of");
     }
     for (KnnJoin fixed :
         List.of(join.by(Metric.DOT), join.where("t.id % 2 = q.id % 2 OR t.id > 6000"))) {
       Dataset<Row> planned = byLists(fixed.recallTarget(0.99));
       planned.queryExecution().toRdd();
-      assertThat(SparkFixture.plan(planned)).contains("lists give").doesNotContain("the mean");
+      assertThat(SparkFixture.plan(planned)).contains("lists give").doesNotContain("(mean");
     }
   }
 

@@ -65,19 +65,52 @@ public final class CoarseQuantizer implements Serializable {
     return byDistance().best(prepared(metric, targets), 1);
   }
 
-  /** For each query the lists that a rule gives it, the most promising first. */
+  /**
+   * For each query the lists that a rule gives it, the most promising first. Under dot, the rule
+   * must be fixed.
+   */
   public int[][] probe(List<float[]> queries, ProbeRule rule) {
     if (rule.isFixed()) {
       return forQueries().best(prepared(metric, queries), rule.most());
     }
-    return rank(queries, rule.most()).stream()
-        .map(ranking -> Arrays.copyOf(ranking.centroids(), rule.probes(ranking.ranks())))
-        .toArray(int[][]::new);
+    List<float[]> prepared = prepared(metric, queries);
+    List<Ranking> rankings = byDistance().ranked(prepared, rule.most());
+    int[][] lists = new int[queries.size()][];
+    Arrays.setAll(
+        lists,
+        i ->
+            Arrays.copyOf(
+                rankings.get(i).centroids(), rule.probes(gaps(prepared.get(i), rankings.get(i)))));
+    return lists;
   }
 
-  /** For each query its most promising lists: so many, or all. */
-  public List<Ranking> rank(List<float[]> queries, int lists) {
-    return forQueries().ranked(prepared(metric, queries), lists);
+  /**
+   * For each query and each of its so many nearest lists, the squared distance of the centroid over
+   * that of the nearest, less 1. As ratios, they do not grow with an outlier's distance.
+   */
+  public float[][] gaps(List<float[]> queries, int lists) {
+    List<float[]> prepared = prepared(metric, queries);
+    List<Ranking> rankings = byDistance().ranked(prepared, lists);
+    float[][] gaps = new float[queries.size()][];
+    Arrays.setAll(gaps, i -> gaps(prepared.get(i), rankings.get(i)));
+    return gaps;
+  }
+
+  private float[] gaps(float[] query, Ranking ranking) {
+    float nearest = CentroidScores.squaredDistance(query, centroids[ranking.centroids()[0]]);
+    float[] ranks = ranking.ranks();
+    float[] gaps = new float[ranks.length];
+    for (int i = 1; i < gaps.length; i++) {
+      gaps[i] = 2 * (ranks[i] - ranks[0]) / nearest;
+    }
+    return gaps;
+  }
+
+  /** For each query its most promising lists in order: so many, or all. */
+  public int[][] rank(List<float[]> queries, int lists) {
+    return forQueries().ranked(prepared(metric, queries), lists).stream()
+        .map(Ranking::centroids)
+        .toArray(int[][]::new);
   }
 
   private CentroidScores forQueries() {

@@ -6,9 +6,10 @@ import java.util.Arrays;
 /**
  * Says how many of its best lists a query probes: those whose <em>price</em> is within a budget.
  *
- * <p>The n-th list costs {@code n · exp(gap / unit)}, where the gap is how much worse its centroid
- * ranks than the first. A query that lies deep in one list so probes fewer than a query between
- * many. A <em>fixed</em> rule gives every query equally many.
+ * <p>The n-th list costs {@code n · exp(gap / unit)}, where the {@linkplain CoarseQuantizer#gaps
+ * gap} is how much farther its centroid is than the nearest. A query that lies deep in one list so
+ * probes fewer than one between many, or far from all. A <em>fixed</em> rule gives every query
+ * equally many.
  *
  * @param least lists of a query, which are free
  * @param most lists of a query, whatever their price
@@ -41,21 +42,22 @@ public record ProbeRule(double unit, int least, int most, int budget) implements
 
   /**
    * A rule by gaps in place of this fixed one, with a budget that is still to be calibrated. Its
-   * unit is the median rise of the ranks over the last two thirds of the fixed probes. Where they
-   * do not rise, or overflow, the rule stays fixed.
+   * unit is twice the median rise of the gaps over the last two thirds of the fixed probes. Where
+   * they do not rise, or overflow, the rule stays fixed.
    *
-   * @param ranks for each of some queries, those of its best lists in ascending order
+   * @param gaps for each of some queries, those of its best lists in ascending order
    */
-  public ProbeRule byGaps(float[][] ranks) {
+  public ProbeRule byGaps(float[][] gaps) {
     double[] rises =
-        Arrays.stream(ranks)
-            .mapToDouble(own -> (double) rank(own, most - 1) - rank(own, most / SPREAD))
+        Arrays.stream(gaps)
+            .mapToDouble(own -> (double) gap(own, most - 1) - gap(own, most / SPREAD))
             .sorted()
             .toArray();
     double median = rises[rises.length / 2];
 
     return median > 0 && Double.isFinite(median)
-        ? new ProbeRule(median, Math.max(LEAST_PROBES, most / SPREAD), mostByGaps(), HIGHEST_PRICE)
+        ? new ProbeRule(
+            2 * median, Math.max(LEAST_PROBES, most / SPREAD), mostByGaps(), HIGHEST_PRICE)
         : this;
   }
 
@@ -64,8 +66,8 @@ public record ProbeRule(double unit, int least, int most, int budget) implements
     return Math.max(most, Math.min(IvfCosts.MOST_PROBES, SPREAD * most));
   }
 
-  private static float rank(float[] ranks, int place) {
-    return ranks[Math.min(place, ranks.length - 1)];
+  private static float gap(float[] gaps, int place) {
+    return gaps[Math.min(place, gaps.length - 1)];
   }
 
   /** This rule with another budget. */
@@ -78,20 +80,20 @@ public record ProbeRule(double unit, int least, int most, int budget) implements
     return least == most;
   }
 
-  /** The ascending prices of the lists that a query may probe, from their ascending ranks. */
-  public int[] prices(float[] ranks) {
-    int[] prices = new int[Math.min(most, ranks.length)];
-    Arrays.setAll(prices, place -> price(ranks, place));
+  /** The ascending prices of the lists that a query may probe, from their ascending gaps. */
+  public int[] prices(float[] gaps) {
+    int[] prices = new int[Math.min(most, gaps.length)];
+    Arrays.setAll(prices, place -> price(gaps, place));
     return prices;
   }
 
-  /** How many lists a query probes, from their ascending ranks. */
-  public int probes(float[] ranks) {
+  /** How many lists a query probes, from their ascending gaps. */
+  public int probes(float[] gaps) {
     int affordable = 0;
-    int end = Math.min(most, ranks.length);
+    int end = Math.min(most, gaps.length);
     while (affordable < end) {
       int middle = (affordable + end) >>> 1;
-      if (price(ranks, middle) <= budget) {
+      if (price(gaps, middle) <= budget) {
         affordable = middle + 1;
       } else {
         end = middle;
@@ -100,14 +102,14 @@ public record ProbeRule(double unit, int least, int most, int budget) implements
     return affordable;
   }
 
-  private int price(float[] ranks, int place) {
+  private int price(float[] gaps, int place) {
     if (place < least) {
       return 0;
     }
-    double gap = (double) ranks[place] - ranks[0];
+
     // StrictMath, since a repeated task must probe the same lists on any executor.
-    double price = (place + 1) * StrictMath.exp(gap / unit);
-    // Ranks that have overflowed give NaN, and so the highest price.
+    double price = (place + 1) * StrictMath.exp(gaps[place] / unit);
+    // A gap that is no number has the highest price.
     return price < HIGHEST_PRICE ? (int) Math.ceil(price) : HIGHEST_PRICE;
   }
 }

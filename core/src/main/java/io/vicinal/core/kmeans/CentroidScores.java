@@ -79,8 +79,8 @@ public final class CentroidScores {
     return crowded > MOST_CROWDED_SHARE * centroids.length;
   }
 
-  /** Not by the kernels, whose order of summing varies. */
-  private static float squaredDistance(float[] a, float[] b) {
+  /** The same in every JVM; the order in which the kernels sum varies. */
+  public static float squaredDistance(float[] a, float[] b) {
     float squares = 0;
     for (int i = 0; i < a.length; i++) {
       squares += (a[i] - b[i]) * (a[i] - b[i]);

@@ -91,6 +91,22 @@ final class CoarseQuantizerTest {
   }
 
   @Test
+  void anOutlierProbesMoreListsThanAQueryAmongTheTargets() {
+    List<float[]> sample = vectors(3000, 8, 100);
+    CoarseQuantizer quantizer = CoarseQuantizer.train(Metric.EUCLIDEAN, sample, 100);
+    ProbeRule rule = ProbeRule.fixed(12).byGaps(quantizer.gaps(sample, 36)).withBudget(30);
+    List<float[]> outliers = vectors(50, 8, 5000);
+    int most =
+        Arrays.stream(quantizer.probe(sample.subList(0, 50), rule))
+            .mapToInt(lists -> lists.length)
+            .max()
+            .orElseThrow();
+
+    assertThat(Arrays.stream(quantizer.probe(outliers, rule)).map(lists -> lists.length))
+        .allMatch(probes -> probes > most);
+  }
+
+  @Test
   void findsListsForVectorsWhoseProductsOverflow() {
     List<float[]> sample = new ArrayList<>(vectors(200, 2, 100));
     sample.add(0, new float[] {3e38f, -3e38f});

@@ -13,7 +13,6 @@ import io.vicinal.spark.neighbors.NearestSpec;
 import io.vicinal.spark.neighbors.TargetScan;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -122,8 +121,8 @@ final class Calibration {
         new Candidate(
             "ivf", seconds(probing, oneWay), probes.recall(), join.rows(queries, listed.rows()));
     note(
-        "%.0f of %d lists give %s",
-        probes.mean(), listed.layout().lists().clusters(), ivf.figures());
+        "%s of %d lists give %s",
+        probes.figures(), listed.layout().lists().clusters(), ivf.figures());
     noteDetails(probing, oneWay);
     Candidate best = settings.wantsLists() || ivf.seconds() < exact.seconds() ? ivf : exact;
     if (!allowsSymmetry(selfJoin)) {
@@ -145,9 +144,9 @@ final class Calibration {
   }
 
   /**
-   * Not where gaps have no common scale: across join keys, or under dot, where they grow with the
-   * query's length. Nor where fewer probes could leave a query to an exact rescan, whose cost the
-   * sample does not show.
+   * Not with join keys, whose lists have no common unit, nor under dot, which ranks by no distance.
+   * Nor where fewer probes could leave a query to an exact rescan, whose cost the sample does not
+   * show.
    */
   private Optional<Probes> byGaps(Probes fixed) {
     NearestSpec spec = task.parts().spec();
@@ -156,9 +155,9 @@ final class Calibration {
     if (!task.keys().isEmpty() || spec.metric() == Metric.DOT || (rescans && hasCondition)) {
       return Optional.empty();
     }
-    float[][] ranks = listed.layout().lists().ranks(sample.queries(), fixed.rule().mostByGaps());
+    float[][] gaps = listed.layout().lists().gaps(sample.queries(), fixed.rule().mostByGaps());
     return fixed
-        .byGaps(truth, orders, ranks, settings.recallTarget())
+        .byGaps(truth, orders, gaps, settings.recallTarget())
         .filter(
             probes -> !rescans || fewestTargets(probes) >= LEAST_TARGETS_PER_NEIGHBOR * spec.k());
   }
@@ -209,7 +208,7 @@ final class Calibration {
             seconds(probing, work) + addedSeconds,
             probes.recall(),
             join(probing, work).symmetricRows(queries, listed.rows()));
-    note("with symmetry, %.0f lists give %s", probes.mean(), symmetric.figures());
+    note("with symmetry, %s lists give %s", probes.figures(), symmetric.figures());
     noteDetails(probing, work);
     return symmetric;
   }
@@ -226,10 +225,6 @@ final class Calibration {
   }
 
   private void noteDetails(Probing probing, Workload work) {
-    if (!probing.probes().rule().isFixed()) {
-      IntSummaryStatistics each = Arrays.stream(probing.probes().counts()).summaryStatistics();
-      note("that is the mean, and a query probes %d to %d", each.getMin(), each.getMax());
-    }
     probing
         .reduced()
         .ifPresent(

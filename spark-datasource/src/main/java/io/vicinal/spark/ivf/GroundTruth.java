@@ -177,11 +177,11 @@ final class GroundTruth implements Serializable {
     return calibration;
   }
 
-  /** As above, for the budget of a rule; each order has its ranks. */
-  ProbeCalibration calibrate(int[][] orders, float[][] ranks, ProbeRule rule) {
+  /** As above, for the budget of a rule; each order has its gaps. */
+  ProbeCalibration calibrate(int[][] orders, float[][] gaps, ProbeRule rule) {
     ProbeCalibration calibration = new ProbeCalibration();
     for (int query = 0; query < counted.length; query++) {
-      calibration.add(orders[query], rule.prices(ranks[query]), lists(query), difficulty(query));
+      calibration.add(orders[query], rule.prices(gaps[query]), lists(query), difficulty(query));
     }
     return calibration;
   }

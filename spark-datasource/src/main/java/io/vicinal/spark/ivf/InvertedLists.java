@@ -4,7 +4,6 @@ import io.vicinal.api.Metric;
 import io.vicinal.core.join.CoarseQuantizer;
 import io.vicinal.core.join.IvfCosts;
 import io.vicinal.core.join.ProbeRule;
-import io.vicinal.core.kmeans.Ranking;
 import io.vicinal.spark.neighbors.SideReader;
 import java.io.Serializable;
 import java.util.ArrayList;
@@ -117,20 +116,13 @@ final class InvertedLists implements Serializable {
 
   /** As {@link #probe}, so many in the order of their promise. */
   int[][] rank(List<KeyedRow> queries, int probes) {
-    return find(
-        queries,
-        (quantizer, vectors) ->
-            quantizer.rank(vectors, probes).stream().map(Ranking::centroids).toArray(int[][]::new));
+    return find(queries, (quantizer, vectors) -> quantizer.rank(vectors, probes));
   }
 
-  /**
-   * The ranks of the lists that {@link #rank} gives queries with vectors, in a join without keys.
-   */
-  float[][] ranks(List<KeyedRow> queries, int probes) {
+  /** The {@link CoarseQuantizer#gaps} of queries with vectors, in a join without keys. */
+  float[][] gaps(List<KeyedRow> queries, int lists) {
     CoarseQuantizer only = clustered.values().iterator().next().quantizer();
-    return only.rank(queries.stream().map(KeyedRow::vector).toList(), probes).stream()
-        .map(Ranking::ranks)
-        .toArray(float[][]::new);
+    return only.gaps(queries.stream().map(KeyedRow::vector).toList(), lists);
   }
 
   /** As {@link #probe}, with all lists of each query's key. Queries of one key share an array. */

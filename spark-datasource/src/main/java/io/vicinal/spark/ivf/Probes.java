@@ -4,6 +4,7 @@ import io.vicinal.core.join.ProbeCalibration;
 import io.vicinal.core.join.ProbeRule;
 import io.vicinal.core.join.SampledRecall;
 import java.util.Arrays;
+import java.util.IntSummaryStatistics;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -29,26 +30,33 @@ record Probes(ProbeRule rule, int[] counts, SampledRecall.Summary recall) {
    * The rule by gaps that reaches a recall target, if it needs fewer probes than this fixed one.
    *
    * @param orders for each query the lists that it would probe, best first
-   * @param ranks of those lists
+   * @param gaps of those lists
    */
-  Optional<Probes> byGaps(GroundTruth truth, int[][] orders, float[][] ranks, double target) {
-    ProbeRule open = rule.byGaps(ranks);
+  Optional<Probes> byGaps(GroundTruth truth, int[][] orders, float[][] gaps, double target) {
+    ProbeRule open = rule.byGaps(gaps);
     if (open.isFixed()) {
       return Optional.empty();
     }
-    ProbeCalibration calibration = truth.calibrate(orders, ranks, open);
+    ProbeCalibration calibration = truth.calibrate(orders, gaps, open);
     OptionalInt budget = calibration.probesFor(target);
     if (budget.isEmpty()) {
       return Optional.empty();
     }
     ProbeRule limited = open.withBudget(budget.getAsInt());
-    int[] fewer = Arrays.stream(ranks).mapToInt(limited::probes).toArray();
+    int[] fewer = Arrays.stream(gaps).mapToInt(limited::probes).toArray();
     return Optional.of(new Probes(limited, fewer, calibration.recall(limited.budget()).summary()))
         .filter(other -> other.mean() <= (1 - LEAST_GAIN) * mean());
   }
 
-  /** Of a query's lists. */
-  double mean() {
+  /** The number of a query's lists, for people who read a plan. */
+  String figures() {
+    IntSummaryStatistics each = Arrays.stream(counts).summaryStatistics();
+    return rule.isFixed()
+        ? Integer.toString(rule.most())
+        : each.getMin() + " to " + each.getMax() + " (mean " + Math.round(mean()) + ")";
+  }
+
+  private double mean() {
     return Arrays.stream(counts).average().orElse(0);
   }
 }
