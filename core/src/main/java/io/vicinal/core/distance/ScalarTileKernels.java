@@ -24,6 +24,11 @@ final class ScalarTileKernels implements TileKernels {
   }
 
   @Override
+  public boolean codesPay() {
+    return false;
+  }
+
+  @Override
   public int panelQueries() {
     return QUERIES;
   }

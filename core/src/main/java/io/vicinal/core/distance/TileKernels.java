@@ -26,6 +26,9 @@ public interface TileKernels {
   /** The tiles for rounded vectors, whose panels have as many queries. */
   CodeTileKernels codes();
 
+  /** Whether {@link #codes} multiply faster than floats on this processor. */
+  boolean codesPay();
+
   /** Queries of a panel: as many as fill the registers of this virtual machine. */
   int panelQueries();
 

@@ -3,7 +3,6 @@ package io.vicinal.core.exact;
 import io.vicinal.api.Metric;
 import io.vicinal.core.distance.CodeBlock;
 import io.vicinal.core.distance.CodeTileKernels.Slice;
-import io.vicinal.core.distance.Kernels;
 import io.vicinal.core.distance.MetricDistance;
 import io.vicinal.core.distance.TileKernels;
 import java.util.ArrayList;
@@ -16,9 +15,9 @@ import java.util.stream.IntStream;
  * rows. For one thread.
  *
  * <p>Where it pays, the sums are upper bounds from a {@link CodeBlock}. Those take about half the
- * time on most processors, and let more rows pass that are too far. How many depends on the data,
- * so the scan keeps an account: pairs of codes earn credit, and false positives spend it. In debt
- * it compares floats, which earn so little that trying codes again costs a few per cent at most.
+ * time, and let more rows pass that are too far. How many depends on the data, so the scan keeps an
+ * account: pairs of codes earn credit, and false positives spend it. In debt it compares floats,
+ * which earn so little that trying codes again costs a few per cent at most.
  */
 final class ScanTiles {
   private static final int BLOCK_QUERIES = 128;
@@ -59,9 +58,7 @@ final class ScanTiles {
     this.tiles = distance.tiles();
     this.bounds = bounds;
     this.mayCode =
-        metric != Metric.MANHATTAN
-            && width >= CodeBlock.LEAST_DIMENSION
-            && Kernels.best() != Kernels.scalar();
+        metric != Metric.MANHATTAN && width >= CodeBlock.LEAST_DIMENSION && tiles.codesPay();
     this.rows = rows;
     this.places = IntStream.range(0, rows.length).toArray();
     this.centre = new float[width];

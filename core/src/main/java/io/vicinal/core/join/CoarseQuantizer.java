@@ -1,6 +1,7 @@
 package io.vicinal.core.join;
 
 import io.vicinal.api.Metric;
+import io.vicinal.core.distance.Kernels;
 import io.vicinal.core.distance.MetricDistance;
 import io.vicinal.core.kmeans.CentroidScores;
 import io.vicinal.core.kmeans.KMeans;
@@ -26,6 +27,9 @@ public final class CoarseQuantizer implements Serializable {
   private final Metric metric;
   private final float[][] centroids;
   private final double[] shares;
+
+  /** Decided where it is trained, since every executor must rank the centroids alike. */
+  private final boolean estimates = Kernels.best().tiles().codesPay();
 
   /** Packed for the kernels of this JVM, on first use. */
   private transient @Nullable CentroidScores byDistance;
@@ -119,7 +123,10 @@ public final class CoarseQuantizer implements Serializable {
 
   private synchronized CentroidScores byDistance() {
     if (byDistance == null) {
-      byDistance = CentroidScores.byEstimatedDistance(centroids);
+      byDistance =
+          estimates
+              ? CentroidScores.byEstimatedDistance(centroids)
+              : CentroidScores.byDistance(centroids);
     }
     return byDistance;
   }

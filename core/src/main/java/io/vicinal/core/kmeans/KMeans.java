@@ -1,5 +1,6 @@
 package io.vicinal.core.kmeans;
 
+import io.vicinal.core.distance.Kernels;
 import io.vicinal.core.distance.MetricDistance;
 import java.nio.FloatBuffer;
 import java.util.Arrays;
@@ -10,9 +11,13 @@ import java.util.stream.IntStream;
 
 /** Lloyd's k-means; spherical under cosine. The result does not depend on the threads. */
 public final class KMeans {
-  /** Runs on the common fork-join pool, and assigns vectors by estimated distances. */
+  /** Runs on the common fork-join pool, and assigns vectors by estimated distances if that pays. */
   public static final KMeans PARALLEL =
-      new KMeans(IntStream::parallel, CentroidScores::byEstimatedDistance);
+      new KMeans(
+          IntStream::parallel,
+          Kernels.best().tiles().codesPay()
+              ? CentroidScores::byEstimatedDistance
+              : CentroidScores::byDistance);
 
   /** Runs on the caller's thread. */
   public static final KMeans SEQUENTIAL =

@@ -60,7 +60,7 @@ public abstract class StreamingScanContract {
   }
 
   @Test
-  public void comparesCodesWithVectorKernelsUntilTheyMissTooOften() {
+  public void comparesCodesWhereTheyPayUntilTheyMissTooOften() {
     float[][] rows = Stream.generate(() -> vector(128, 0)).limit(64).toArray(float[][]::new);
     RankBounds bounds = new RankBounds(Metric.EUCLIDEAN, 128);
     ScanTiles ofFloats = new ScanTiles(Metric.EUCLIDEAN, bounds, 128, rows);
@@ -68,7 +68,7 @@ public abstract class StreamingScanContract {
     ScanTiles tiles = new ScanTiles(Metric.EUCLIDEAN, bounds, 128, rows);
     float floats = firstSum(ofFloats, rows);
 
-    assertThat(firstSum(tiles, rows) > floats).isEqualTo(Kernels.best() != Kernels.scalar());
+    assertThat(firstSum(tiles, rows) > floats).isEqualTo(Kernels.best().tiles().codesPay());
     tiles.missed(1 << 20);
     assertThat(firstSum(tiles, rows)).isEqualTo(floats);
   }

@@ -1,0 +1,34 @@
+package io.vicinal.simd;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Tells who made the processor, which only Linux says. It decides speed, and never a result. */
+final class Processor {
+  private static final Logger logger = LoggerFactory.getLogger(Processor.class);
+
+  private Processor() {}
+
+  static boolean isIntel() {
+    return isIntel(Path.of("/proc/cpuinfo"));
+  }
+
+  /** False where the file does not say. */
+  static boolean isIntel(Path cpuInfo) {
+    try (Stream<String> lines = Files.lines(cpuInfo, StandardCharsets.ISO_8859_1)) {
+      return lines
+          .filter(line -> line.startsWith("vendor_id"))
+          .limit(1)
+          .anyMatch(line -> line.endsWith("GenuineIntel"));
+    } catch (IOException | UncheckedIOException | SecurityException e) {
+      logger.debug("the vendor of the processor is unknown: {}", e.toString());
+      return false;
+    }
+  }
+}
