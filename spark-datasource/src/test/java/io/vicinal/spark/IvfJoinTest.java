@@ -78,8 +78,8 @@ final class IvfJoinTest {
   void aQueryInsideAClusterProbesFewerListsThanOthers() {
     String query =
         """
-        SELECT id, rpad('', 300, '.') AS padding, transform(sequence(1, 16), i -> float(if(id % 3 = 0,
-          hash(id, i), 2 * double(hash(id % 8, i)) + hash(id, i) / 5) / 2e9)) AS v
+        SELECT id, rpad('', 300, '.') AS padding, transform(sequence(1, 16), i -> float(
+          if(id % 3 = 0, hash(id, i), 2 * double(hash(id % 8, i)) + hash(id, i) / 5) / 2e9)) AS v
         FROM range(0, 7000, 1, 2)
         """;
     Dataset<Row> rows = session.sql(query).localCheckpoint();
