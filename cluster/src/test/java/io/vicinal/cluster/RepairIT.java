@@ -322,7 +322,11 @@ class RepairIT {
     DatabaseStatus status = cluster.node(node).status();
     await()
         .atMost(PATIENCE)
-        .until(() -> status.repairs() > 0 && status.damagedReplicas().isEmpty());
+        .untilAsserted(
+            () -> {
+              assertThat(status.damagedReplicas()).as("with the logs %s", status.logs()).isEmpty();
+              assertThat(status.repairs()).isPositive();
+            });
     assertHasAll(node);
     assertThat(Layouts.shards(points(node))).allMatch(LocalShard.class::isInstance);
     assertThat(scrub(node).damage()).isEmpty();

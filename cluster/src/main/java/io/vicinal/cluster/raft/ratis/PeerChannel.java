@@ -1,5 +1,6 @@
 package io.vicinal.cluster.raft.ratis;
 
+import java.net.ConnectException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -7,6 +8,7 @@ import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.apache.ratis.thirdparty.io.grpc.ClientCall;
 import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -15,6 +17,7 @@ import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
+import org.apache.ratis.thirdparty.io.netty.channel.ConnectTimeoutException;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
 /**
@@ -31,6 +34,9 @@ final class PeerChannel implements ClientInterceptor {
 
   private final String node;
   private final ManagedChannel channel;
+
+  /** Whether the last call was refused: to try again then costs a round trip, not a timeout. */
+  private volatile boolean wasRefused;
 
   private PeerChannel(String node, NettyChannelBuilder builder) {
     this.node = node;
@@ -49,7 +55,7 @@ final class PeerChannel implements ClientInterceptor {
       Optional<SslContext> tls,
       UnaryOperator<NettyChannelBuilder> settings) {
     NettyChannelBuilder builder =
-        NettyChannelBuilder.forTarget(PeerResolver.target(address))
+        PeerResolver.channelTo(address)
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
             .maxInboundMessageSize(Integer.MAX_VALUE)
             .keepAliveTime(SILENCE_SECONDS, TimeUnit.SECONDS)
@@ -61,6 +67,10 @@ final class PeerChannel implements ClientInterceptor {
   @Override
   public <Q, R> ClientCall<Q, R> interceptCall(
       MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+    if (wasRefused && channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+      // gRPC would repeat its last failure without trying, though the node may be back.
+      channel.enterIdle();
+    }
     return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
       @Override
       public void start(ClientCall.Listener<R> listener, Metadata headers) {
@@ -74,9 +84,12 @@ final class PeerChannel implements ClientInterceptor {
     return new SimpleForwardingClientCallListener<>(listener) {
       @Override
       public void onClose(Status status, Metadata trailers) {
+        wasRefused =
+            status.getCause() instanceof ConnectException cause
+                && !(cause instanceof ConnectTimeoutException);
         if (RecipientCheck.hasRejected(trailers)) {
           channel.enterIdle();
-        } else if (!status.isOk()) {
+        } else if (!status.isOk() && !wasRefused) {
           // By itself gRPC would connect again after up to two minutes, and until then refuse.
           channel.resetConnectBackoff();
         }

@@ -7,8 +7,10 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.io.grpc.EquivalentAddressGroup;
 import org.apache.ratis.thirdparty.io.grpc.NameResolver;
@@ -16,6 +18,7 @@ import org.apache.ratis.thirdparty.io.grpc.NameResolverProvider;
 import org.apache.ratis.thirdparty.io.grpc.NameResolverRegistry;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusOr;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,30 +34,39 @@ final class PeerResolver extends NameResolver {
   private static final Logger logger = LoggerFactory.getLogger(PeerResolver.class);
   private static final String SCHEME = "vicinal-peer";
 
+  /**
+   * The addresses last found. The channel keeps them, since it makes a resolver after each rest.
+   */
+  private static final Args.Key<AtomicReference<List<EquivalentAddressGroup>>> KNOWN =
+      Args.Key.create("known addresses");
+
   static {
     NameResolverRegistry.getDefaultRegistry().register(new Provider());
   }
 
   private final URI target;
+  private final AtomicReference<List<EquivalentAddressGroup>> known;
   private final AtomicBoolean resolving = new AtomicBoolean();
   private volatile @Nullable Listener2 listener;
 
   /** For the thread that has set {@link #resolving}. */
-  private Set<EquivalentAddressGroup> known = Set.of();
+  private Set<EquivalentAddressGroup> reported = Set.of();
 
-  private PeerResolver(URI target) {
+  private PeerResolver(URI target, AtomicReference<List<EquivalentAddressGroup>> known) {
     this.target = target;
+    this.known = known;
   }
 
-  /** The target of a channel that resolves {@code HOST:PORT} in this way. */
-  static String target(String address) {
+  /** The builder of one channel that resolves {@code HOST:PORT} in this way. */
+  static NettyChannelBuilder channelTo(String address) {
     String target = SCHEME + "://" + address;
     if (URI.create(target).getHost() == null) {
       throw new VicinalException(
           ErrorCode.INVALID_CONFIGURATION,
           "a node's address is '" + address + "'; expected a host of letters, digits, '-' and '.'");
     }
-    return target;
+    return NettyChannelBuilder.forTarget(target)
+        .setNameResolverArg(KNOWN, new AtomicReference<>(List.of()));
   }
 
   @Override
@@ -78,25 +90,37 @@ final class PeerResolver extends NameResolver {
 
   private void resolve(Listener2 channel) {
     try {
-      List<EquivalentAddressGroup> found =
-          Stream.of(InetAddress.getAllByName(target.getHost()))
-              .map(
-                  each -> new EquivalentAddressGroup(new InetSocketAddress(each, target.getPort())))
-              .toList();
-      if (!known.equals(Set.copyOf(found))) {
-        known = Set.copyOf(found);
+      List<EquivalentAddressGroup> found = lookUp();
+      if (!reported.equals(Set.copyOf(found))) {
+        reported = Set.copyOf(found);
         channel.onResult(
             ResolutionResult.newBuilder().setAddressesOrError(StatusOr.fromValue(found)).build());
       }
     } catch (UnknownHostException e) {
-      if (known.isEmpty()) {
-        channel.onError(Status.UNAVAILABLE.withDescription(e.getMessage()).withCause(e));
-      } else {
-        logger.debug("{} does not resolve; keeping {}", target.getHost(), known, e);
-      }
+      channel.onError(Status.UNAVAILABLE.withDescription(e.getMessage()).withCause(e));
     } finally {
       resolving.set(false);
     }
+  }
+
+  private List<EquivalentAddressGroup> lookUp() throws UnknownHostException {
+    try {
+      known.set(
+          Stream.of(InetAddress.getAllByName(target.getHost()))
+              .map(
+                  each -> new EquivalentAddressGroup(new InetSocketAddress(each, target.getPort())))
+              .toList());
+    } catch (UnknownHostException e) {
+      if (last().isEmpty()) {
+        throw e;
+      }
+      logger.debug("{} does not resolve; keeping {}", target.getHost(), last(), e);
+    }
+    return last();
+  }
+
+  private List<EquivalentAddressGroup> last() {
+    return Objects.requireNonNull(known.get());
   }
 
   @Override
@@ -107,7 +131,7 @@ final class PeerResolver extends NameResolver {
   private static final class Provider extends NameResolverProvider {
     @Override
     public NameResolver newNameResolver(URI target, Args arguments) {
-      return new PeerResolver(target);
+      return new PeerResolver(target, Objects.requireNonNull(arguments.getArg(KNOWN)));
     }
 
     @Override

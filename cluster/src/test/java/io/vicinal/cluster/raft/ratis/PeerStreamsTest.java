@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -115,6 +116,19 @@ class PeerStreamsTest {
     await().untilAsserted(() -> assertRefused(ErrorCode.UNAVAILABLE, () -> ask("a"), "node b"));
     server = listen();
     await().ignoreException(VicinalException.class).until(() -> ask("back").equals("back"));
+  }
+
+  @Test
+  void theFirstRequestAfterTheReturnOfANodeReachesIt() throws IOException, InterruptedException {
+    PeerStreams streams =
+        new PeerStreams(channel, Duration.ofMinutes(1), Duration.ofMinutes(1), System::nanoTime);
+    server.shutdownNow().awaitTermination();
+    assertThatThrownBy(streams.ask(bytes("a"))::join).hasMessageContaining("UNAVAILABLE");
+    await().until(() -> channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE);
+
+    server = listen();
+
+    assertThat(PeerMessages.decode(streams.ask(bytes("back")).join())).isEqualTo(bytes("back"));
   }
 
   @Test
