@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells who made the processor, which only Linux says. It decides speed, and never a result. */
+/** Tells who made the processor, which only Linux says. */
 final class Processor {
   private static final Logger logger = LoggerFactory.getLogger(Processor.class);
 

@@ -1,11 +1,10 @@
 package io.vicinal.simd;
 
+import static java.lang.invoke.MethodHandles.lookup;
 import static jdk.incubator.vector.VectorOperators.ADD;
 import static jdk.incubator.vector.VectorOperators.LSHR;
 
 import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
 import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.ShortVector;
 import jdk.incubator.vector.VectorSpecies;
@@ -13,12 +12,9 @@ import jdk.incubator.vector.VectorSpecies;
 /**
  * Kernels over codes, on the widest vectors of the processor.
  *
- * <p>Implementation notes: each kernel is called by a handle that is no constant, so that no
- * compiler copies it into the caller. Where that of Java 17 did so with two of them, as in a
- * process with codes of 4 and of 8 bits, it allocated their vectors, and a search took two to five
- * times as long. A call for a batch of codes costs nothing beside them. A kernel takes no vector
- * from one round of its loop to the next, but a number: such sums were boxed in six of ten
- * processes. The notes of {@link VectorKernels} hold as well.
+ * <p>Implementation notes: each kernel is called by one of the {@link KernelHandles}. A kernel
+ * takes no vector from one round of its loop to the next, but a number: such sums were boxed in six
+ * of ten processes. The notes of {@link VectorKernels} hold as well.
  */
 final class VectorCodeKernels {
   private static final VectorSpecies<Integer> INTS =
@@ -42,26 +38,10 @@ final class VectorCodeKernels {
   /** Ints of two vectors, or of one if that is a line. */
   private static final int STEP = Math.min(LINE, 2 * LANES);
 
-  private final MethodHandle bytes = kernel("bytes");
-  private final MethodHandle nibbles = kernel("nibbles");
-  private final MethodHandle bits = kernel("bits");
-
-  private static MethodHandle kernel(String name) {
-    MethodType type =
-        MethodType.methodType(
-            void.class,
-            int[][].class,
-            int[].class,
-            int.class,
-            short[].class,
-            int.class,
-            int[].class);
-    try {
-      return MethodHandles.lookup().findStatic(VectorCodeKernels.class, name, type);
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("no kernel '" + name + "'", e);
-    }
-  }
+  private final MethodHandle bytes = KernelHandles.find(lookup(), "bytes");
+  private final MethodHandle nibbles = KernelHandles.find(lookup(), "nibbles");
+  private final MethodHandle bits = KernelHandles.find(lookup(), "bits");
+  private final MethodHandle columns = KernelHandles.find(lookup(), "columns");
 
   void dotBytes(int[][] arrays, int[] places, int count, short[] query, int ints, int[] into) {
     call(bytes, arrays, places, count, query, ints, into);
@@ -75,7 +55,16 @@ final class VectorCodeKernels {
     call(bits, arrays, places, count, query, ints, into);
   }
 
-  static void addProducts(int[] codes, int[] query, int[] sums) {
+  void addProducts(int[] codes, int[] query, int[] sums) {
+    try {
+      columns.invokeExact(codes, query, sums);
+    } catch (Throwable e) {
+      throw KernelHandles.unchecked(e);
+    }
+  }
+
+  @SuppressWarnings("UnusedMethod") // called by its handle
+  private static void columns(int[] codes, int[] query, int[] sums) {
     for (int column = 0; column < query.length; column++) {
       int numbers = query[column];
       addColumn(codes, column * sums.length, numbers & LOW_BYTES, numbers >>> 8 & LOW_BYTES, sums);
@@ -86,10 +75,13 @@ final class VectorCodeKernels {
   private static void addColumn(int[] codes, int first, int low, int high, int[] sums) {
     for (int row = 0; row < sums.length; row += LANES) {
       IntVector four = IntVector.fromArray(INTS, codes, first + row);
-      ShortVector lows = lowBytes(four).mul(IntVector.broadcast(INTS, low).reinterpretAsShorts());
-      ShortVector highs =
-          highBytes(four).mul(IntVector.broadcast(INTS, high).reinterpretAsShorts());
-      IntVector.fromArray(INTS, sums, row).add(widened(lows.add(highs))).intoArray(sums, row);
+      ShortVector lows = IntVector.broadcast(INTS, low).reinterpretAsShorts();
+      ShortVector highs = IntVector.broadcast(INTS, high).reinterpretAsShorts();
+      lows = four.and(LOW_BYTES).reinterpretAsShorts().mul(lows);
+      highs = four.lanewise(LSHR, 8).and(LOW_BYTES).reinterpretAsShorts().mul(highs);
+      IntVector halves = lows.add(highs).reinterpretAsInts();
+      IntVector products = halves.and(0xffff).add(halves.lanewise(LSHR, 16));
+      IntVector.fromArray(INTS, sums, row).add(products).intoArray(sums, row);
     }
   }
 
@@ -103,10 +95,8 @@ final class VectorCodeKernels {
       int[] into) {
     try {
       kernel.invokeExact(arrays, places, count, query, ints, into);
-    } catch (RuntimeException | Error e) {
-      throw e;
     } catch (Throwable e) {
-      throw new IllegalStateException("kernels declare no exception", e);
+      throw KernelHandles.unchecked(e);
     }
   }
 
@@ -189,16 +179,22 @@ final class VectorCodeKernels {
    */
   private static int dotBytesOf(int[] codes, int at, short[] query, int place) {
     IntVector four = IntVector.fromArray(INTS, codes, at);
-    ShortVector low = lowBytes(four).mul(ShortVector.fromArray(SHORTS, query, place));
-    ShortVector high = highBytes(four).mul(ShortVector.fromArray(SHORTS, query, place + HALVES));
+    ShortVector low = four.and(LOW_BYTES).reinterpretAsShorts();
+    ShortVector high = four.lanewise(LSHR, 8).and(LOW_BYTES).reinterpretAsShorts();
+    low = low.mul(ShortVector.fromArray(SHORTS, query, place));
+    high = high.mul(ShortVector.fromArray(SHORTS, query, place + HALVES));
     // Two products of 255 · 127 at most fit in 16 bits: nothing is carried over.
-    IntVector sums = widened(low.add(high));
+    IntVector halves = low.add(high).reinterpretAsInts();
+    IntVector sums = halves.and(0xffff).add(halves.lanewise(LSHR, 16));
     if (LANES < LINE) {
       four = IntVector.fromArray(INTS, codes, at + LANES);
       int next = place + 2 * LANES;
-      low = lowBytes(four).mul(ShortVector.fromArray(SHORTS, query, next));
-      high = highBytes(four).mul(ShortVector.fromArray(SHORTS, query, next + HALVES));
-      sums = sums.add(widened(low.add(high)));
+      low = four.and(LOW_BYTES).reinterpretAsShorts();
+      high = four.lanewise(LSHR, 8).and(LOW_BYTES).reinterpretAsShorts();
+      low = low.mul(ShortVector.fromArray(SHORTS, query, next));
+      high = high.mul(ShortVector.fromArray(SHORTS, query, next + HALVES));
+      halves = low.add(high).reinterpretAsInts();
+      sums = sums.add(halves.and(0xffff).add(halves.lanewise(LSHR, 16)));
     }
     return sums.reduceLanes(ADD);
   }
@@ -206,31 +202,15 @@ final class VectorCodeKernels {
   /** The inner product of the lowest four bits of each half of a vector of ints with a query. */
   private static int dotBitsOf(int[] codes, int at, int shift, short[] query, int place) {
     IntVector many = IntVector.fromArray(INTS, codes, at).lanewise(LSHR, shift);
-    ShortVector s0 = oneBit(many).mul(ShortVector.fromArray(SHORTS, query, place));
-    many = many.lanewise(LSHR, 1);
-    ShortVector s1 = oneBit(many).mul(ShortVector.fromArray(SHORTS, query, place + HALVES));
-    many = many.lanewise(LSHR, 1);
-    s0 = s0.add(oneBit(many).mul(ShortVector.fromArray(SHORTS, query, place + 2 * HALVES)));
-    many = many.lanewise(LSHR, 1);
-    s1 = s1.add(oneBit(many).mul(ShortVector.fromArray(SHORTS, query, place + 3 * HALVES)));
-    return widened(s0.add(s1)).reduceLanes(ADD);
-  }
-
-  private static ShortVector lowBytes(IntVector four) {
-    return four.and(LOW_BYTES).reinterpretAsShorts();
-  }
-
-  private static ShortVector highBytes(IntVector four) {
-    return four.lanewise(LSHR, 8).and(LOW_BYTES).reinterpretAsShorts();
-  }
-
-  private static ShortVector oneBit(IntVector many) {
-    return many.and(LOW_BITS).reinterpretAsShorts();
-  }
-
-  /** The sums of the halves of each int, without signs. */
-  private static IntVector widened(ShortVector sums) {
-    IntVector halves = sums.reinterpretAsInts();
-    return halves.and(0xffff).add(halves.lanewise(LSHR, 16));
+    ShortVector b0 = many.and(LOW_BITS).reinterpretAsShorts();
+    ShortVector b1 = many.lanewise(LSHR, 1).and(LOW_BITS).reinterpretAsShorts();
+    ShortVector b2 = many.lanewise(LSHR, 2).and(LOW_BITS).reinterpretAsShorts();
+    ShortVector b3 = many.lanewise(LSHR, 3).and(LOW_BITS).reinterpretAsShorts();
+    b0 = b0.mul(ShortVector.fromArray(SHORTS, query, place));
+    b1 = b1.mul(ShortVector.fromArray(SHORTS, query, place + HALVES));
+    b2 = b2.mul(ShortVector.fromArray(SHORTS, query, place + 2 * HALVES));
+    b3 = b3.mul(ShortVector.fromArray(SHORTS, query, place + 3 * HALVES));
+    IntVector halves = b0.add(b2).add(b1.add(b3)).reinterpretAsInts();
+    return halves.and(0xffff).add(halves.lanewise(LSHR, 16)).reduceLanes(ADD);
   }
 }

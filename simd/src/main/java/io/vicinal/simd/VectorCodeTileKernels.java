@@ -1,10 +1,13 @@
 package io.vicinal.simd;
 
+import static java.lang.invoke.MethodHandles.lookup;
+import static jdk.incubator.vector.FloatVector.fromArray;
 import static jdk.incubator.vector.VectorOperators.ADD;
 import static jdk.incubator.vector.VectorOperators.ASHR;
 import static jdk.incubator.vector.VectorOperators.LSHL;
 
 import io.vicinal.core.distance.CodeTileKernels;
+import java.lang.invoke.MethodHandle;
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.ShortVector;
@@ -30,12 +33,15 @@ final class VectorCodeTileKernels implements CodeTileKernels {
   private static final int INTS_OF_ROW = SLICE / 2;
   private static final int ROUNDER_BITS = Float.floatToRawIntBits(ROUNDER);
 
+  private final MethodHandle encode = KernelHandles.find(lookup(), "encodeOf");
+  private final MethodHandle products = KernelHandles.find(lookup(), "productsOf");
+
   @Override
   public void squares(float[] from, int at, int width, float[] byPlace) {
     for (int place = 0; place < GROUP; place += LANES) {
       FloatVector sums = FloatVector.zero(FLOATS);
       for (int i = 0; i < width; i += GROUP) {
-        FloatVector x = floats(from, at + place + i);
+        FloatVector x = fromArray(FLOATS, from, at + place + i);
         sums = x.mul(x).add(sums);
       }
       sums.intoArray(byPlace, place);
@@ -44,12 +50,22 @@ final class VectorCodeTileKernels implements CodeTileKernels {
 
   @Override
   public float encode(float[] from, int at, int width, float scale, int[] into, int intoAt) {
+    try {
+      return (float) encode.invokeExact(from, at, width, scale, into, intoAt);
+    } catch (Throwable e) {
+      throw KernelHandles.unchecked(e);
+    }
+  }
+
+  @SuppressWarnings("UnusedMethod") // called by its handle
+  private static float encodeOf(
+      float[] from, int at, int width, float scale, int[] into, int intoAt) {
     FloatVector errors = FloatVector.zero(FLOATS);
     for (int i = 0; i < width / 2; i += LANES) {
       // Skips the second halves of the groups before.
       int place = at + i + (i & -HALF);
-      FloatVector low = floats(from, place).mul(scale);
-      FloatVector high = floats(from, place + HALF).mul(scale);
+      FloatVector low = fromArray(FLOATS, from, place).mul(scale);
+      FloatVector high = fromArray(FLOATS, from, place + HALF).mul(scale);
       FloatVector roundedLow = low.add(ROUNDER);
       FloatVector roundedHigh = high.add(ROUNDER);
       IntVector upper = roundedHigh.reinterpretAsInts().lanewise(LSHL, Short.SIZE);
@@ -63,6 +79,16 @@ final class VectorCodeTileKernels implements CodeTileKernels {
 
   @Override
   public void products(
+      Slice rows, int count, Slice panel, int width, short[] scratch, float[] sums) {
+    try {
+      products.invokeExact(rows, count, panel, width, scratch, sums);
+    } catch (Throwable e) {
+      throw KernelHandles.unchecked(e);
+    }
+  }
+
+  @SuppressWarnings("UnusedMethod") // called by its handle
+  private static void productsOf(
       Slice rows, int count, Slice panel, int width, short[] scratch, float[] sums) {
     for (int row = 0; row < count; row += 4) {
       products4(rows.codes(), row, panel.codes(), width / 2, scratch);
@@ -82,18 +108,18 @@ final class VectorCodeTileKernels implements CodeTileKernels {
     ShortVector b3 = a0;
     int x0 = row * INTS_OF_ROW;
     for (int i = 0; i < ints; i++) {
-      ShortVector u = pairs(q, i * QUERIES);
-      ShortVector v = pairs(q, i * QUERIES + LANES);
-      ShortVector t = all(x, x0 + i);
+      ShortVector u = IntVector.fromArray(INTS, q, i * QUERIES).reinterpretAsShorts();
+      ShortVector v = IntVector.fromArray(INTS, q, i * QUERIES + LANES).reinterpretAsShorts();
+      ShortVector t = IntVector.broadcast(INTS, x[x0 + i]).reinterpretAsShorts();
       a0 = t.mul(u).add(a0);
       b0 = t.mul(v).add(b0);
-      t = all(x, x0 + i + INTS_OF_ROW);
+      t = IntVector.broadcast(INTS, x[x0 + i + INTS_OF_ROW]).reinterpretAsShorts();
       a1 = t.mul(u).add(a1);
       b1 = t.mul(v).add(b1);
-      t = all(x, x0 + i + 2 * INTS_OF_ROW);
+      t = IntVector.broadcast(INTS, x[x0 + i + 2 * INTS_OF_ROW]).reinterpretAsShorts();
       a2 = t.mul(u).add(a2);
       b2 = t.mul(v).add(b2);
-      t = all(x, x0 + i + 3 * INTS_OF_ROW);
+      t = IntVector.broadcast(INTS, x[x0 + i + 3 * INTS_OF_ROW]).reinterpretAsShorts();
       a3 = t.mul(u).add(a3);
       b3 = t.mul(v).add(b3);
     }
@@ -111,9 +137,9 @@ final class VectorCodeTileKernels implements CodeTileKernels {
   /** Adds to the sums of one vector of queries. Java 17 converts ints fastest by their bits. */
   private static void widen(
       short[] halves, Slice rows, int count, Slice panel, int lane, float[] sums) {
-    FloatVector units = floats(panel.units(), lane);
+    FloatVector units = fromArray(FLOATS, panel.units(), lane);
     // Each product comes out of its bits with ROUNDER added, which this takes away again.
-    FloatVector margins = floats(panel.margins(), lane).sub(ROUNDER);
+    FloatVector margins = fromArray(FLOATS, panel.margins(), lane).sub(ROUNDER);
     float[] rowUnits = rows.units();
     float[] rowMargins = rows.margins();
     for (int row = 0; row < count; row++) {
@@ -122,19 +148,7 @@ final class VectorCodeTileKernels implements CodeTileKernels {
       IntVector low = both.lanewise(LSHL, Short.SIZE).lanewise(ASHR, Short.SIZE);
       IntVector bits = both.lanewise(ASHR, Short.SIZE).add(low).add(ROUNDER_BITS);
       FloatVector products = bits.reinterpretAsFloats().add(margins).add(rowMargins[row]);
-      products.mul(units.mul(rowUnits[row])).add(floats(sums, at)).intoArray(sums, at);
+      products.mul(units.mul(rowUnits[row])).add(fromArray(FLOATS, sums, at)).intoArray(sums, at);
     }
-  }
-
-  private static FloatVector floats(float[] array, int index) {
-    return FloatVector.fromArray(FLOATS, array, index);
-  }
-
-  private static ShortVector pairs(int[] array, int index) {
-    return IntVector.fromArray(INTS, array, index).reinterpretAsShorts();
-  }
-
-  private static ShortVector all(int[] array, int index) {
-    return IntVector.broadcast(INTS, array[index]).reinterpretAsShorts();
   }
 }

@@ -1,5 +1,8 @@
 package io.vicinal.simd;
 
+import static jdk.incubator.vector.FloatVector.fromArray;
+import static jdk.incubator.vector.VectorOperators.LSHL;
+
 import io.vicinal.core.distance.DistanceKernels;
 import io.vicinal.core.distance.TileKernels;
 import java.util.Optional;
@@ -19,6 +22,11 @@ import jdk.incubator.vector.VectorSpecies;
  * code of the process has called the same method on vectors of another length: there is one species
  * of each element type, and a kernel that worked on half vectors made exact search 28 times slower.
  * Tails of fewer components than a vector are scalar because masks are emulated below AVX-512.
+ *
+ * <p>No method takes or returns a vector. The compiler copies a kernel into a caller until that has
+ * 18,000 nodes, and from then on only the Vector API's own methods. A helper that came too late
+ * would box its vector, in those processes that happen to compile the caller first. See also {@link
+ * KernelHandles}.
  */
 final class VectorKernels implements DistanceKernels {
   static final VectorSpecies<Float> SPECIES =
@@ -112,8 +120,8 @@ final class VectorKernels implements DistanceKernels {
   }
 
   @Override
-  public void addProducts(int[] codes, int[] query, int[] sums) {
-    VectorCodeKernels.addProducts(codes, query, sums);
+  public void addProducts(int[] columns, int[] query, int[] sums) {
+    codes.addProducts(columns, query, sums);
   }
 
   @Override
@@ -127,7 +135,7 @@ final class VectorKernels implements DistanceKernels {
     FloatVector sums = FloatVector.zero(SPECIES);
     int i = 0;
     for (int end = d - LANES; i <= end; i += LANES) {
-      sums = at(a, ao + i).fma(at(b, bo + i), sums);
+      sums = fromArray(SPECIES, a, ao + i).fma(fromArray(SPECIES, b, bo + i), sums);
     }
     float sum = sums.reduceLanes(VectorOperators.ADD);
     for (; i < d; i++) {
@@ -140,7 +148,7 @@ final class VectorKernels implements DistanceKernels {
     FloatVector sums = FloatVector.zero(SPECIES);
     int i = 0;
     for (int end = d - LANES; i <= end; i += LANES) {
-      FloatVector difference = at(a, ao + i).sub(at(b, bo + i));
+      FloatVector difference = fromArray(SPECIES, a, ao + i).sub(fromArray(SPECIES, b, bo + i));
       sums = difference.fma(difference, sums);
     }
     float sum = sums.reduceLanes(VectorOperators.ADD);
@@ -166,11 +174,11 @@ final class VectorKernels implements DistanceKernels {
     FloatVector s2 = s0;
     FloatVector s3 = s0;
     for (int i = 0; i < d; i += LANES) {
-      FloatVector x = at(a, ao + i);
-      s0 = x.fma(at(b0, o0 + i), s0);
-      s1 = x.fma(at(b1, o1 + i), s1);
-      s2 = x.fma(at(b2, o2 + i), s2);
-      s3 = x.fma(at(b3, o3 + i), s3);
+      FloatVector x = fromArray(SPECIES, a, ao + i);
+      s0 = x.fma(fromArray(SPECIES, b0, o0 + i), s0);
+      s1 = x.fma(fromArray(SPECIES, b1, o1 + i), s1);
+      s2 = x.fma(fromArray(SPECIES, b2, o2 + i), s2);
+      s3 = x.fma(fromArray(SPECIES, b3, o3 + i), s3);
     }
     into[0] = s0.reduceLanes(VectorOperators.ADD);
     into[1] = s1.reduceLanes(VectorOperators.ADD);
@@ -193,11 +201,11 @@ final class VectorKernels implements DistanceKernels {
     FloatVector s2 = s0;
     FloatVector s3 = s0;
     for (int i = 0; i < d; i += LANES) {
-      FloatVector x = at(a, ao + i);
-      FloatVector d0 = x.sub(at(b0, o0 + i));
-      FloatVector d1 = x.sub(at(b1, o1 + i));
-      FloatVector d2 = x.sub(at(b2, o2 + i));
-      FloatVector d3 = x.sub(at(b3, o3 + i));
+      FloatVector x = fromArray(SPECIES, a, ao + i);
+      FloatVector d0 = x.sub(fromArray(SPECIES, b0, o0 + i));
+      FloatVector d1 = x.sub(fromArray(SPECIES, b1, o1 + i));
+      FloatVector d2 = x.sub(fromArray(SPECIES, b2, o2 + i));
+      FloatVector d3 = x.sub(fromArray(SPECIES, b3, o3 + i));
       s0 = d0.fma(d0, s0);
       s1 = d1.fma(d1, s1);
       s2 = d2.fma(d2, s2);
@@ -213,7 +221,7 @@ final class VectorKernels implements DistanceKernels {
     FloatVector sums = FloatVector.zero(SPECIES);
     int i = 0;
     for (int end = d - LANES; i <= end; i += LANES) {
-      sums = sums.add(at(a, ao + i).sub(at(b, bo + i)).abs());
+      sums = sums.add(fromArray(SPECIES, a, ao + i).sub(fromArray(SPECIES, b, bo + i)).abs());
     }
     float sum = sums.reduceLanes(VectorOperators.ADD);
     for (; i < d; i++) {
@@ -237,11 +245,11 @@ final class VectorKernels implements DistanceKernels {
     FloatVector s2 = s0;
     FloatVector s3 = s0;
     for (int i = 0; i < d; i += LANES) {
-      FloatVector x = at(a, ao + i);
-      s0 = s0.add(x.sub(at(b0, o0 + i)).abs());
-      s1 = s1.add(x.sub(at(b1, o1 + i)).abs());
-      s2 = s2.add(x.sub(at(b2, o2 + i)).abs());
-      s3 = s3.add(x.sub(at(b3, o3 + i)).abs());
+      FloatVector x = fromArray(SPECIES, a, ao + i);
+      s0 = s0.add(x.sub(fromArray(SPECIES, b0, o0 + i)).abs());
+      s1 = s1.add(x.sub(fromArray(SPECIES, b1, o1 + i)).abs());
+      s2 = s2.add(x.sub(fromArray(SPECIES, b2, o2 + i)).abs());
+      s3 = s3.add(x.sub(fromArray(SPECIES, b3, o3 + i)).abs());
     }
     into[0] = s0.reduceLanes(VectorOperators.ADD);
     into[1] = s1.reduceLanes(VectorOperators.ADD);
@@ -273,21 +281,25 @@ final class VectorKernels implements DistanceKernels {
       FloatVector factor = FloatVector.broadcast(SPECIES, vector[row]);
       IntVector pairs = IntVector.fromArray(INTS, matrix, start + at);
       h0 = pairs.reinterpretAsFloats().fma(factor, h0);
-      l0 = low(pairs).fma(factor, l0);
+      l0 = pairs.lanewise(LSHL, 16).reinterpretAsFloats().fma(factor, l0);
       pairs = IntVector.fromArray(INTS, matrix, start + at + LANES);
       h1 = pairs.reinterpretAsFloats().fma(factor, h1);
-      l1 = low(pairs).fma(factor, l1);
+      l1 = pairs.lanewise(LSHL, 16).reinterpretAsFloats().fma(factor, l1);
       pairs = IntVector.fromArray(INTS, matrix, other + at);
       h2 = pairs.reinterpretAsFloats().fma(factor, h2);
-      l2 = low(pairs).fma(factor, l2);
+      l2 = pairs.lanewise(LSHL, 16).reinterpretAsFloats().fma(factor, l2);
       pairs = IntVector.fromArray(INTS, matrix, other + at + LANES);
       h3 = pairs.reinterpretAsFloats().fma(factor, h3);
-      l3 = low(pairs).fma(factor, l3);
+      l3 = pairs.lanewise(LSHL, 16).reinterpretAsFloats().fma(factor, l3);
     }
-    store(l0, h0, into, first);
-    store(l1, h1, into, first + LANES);
-    store(l2, h2, into, third);
-    store(l3, h3, into, third + LANES);
+    l0.intoArray(into, place(first));
+    h0.intoArray(into, place(first) + PAIRS);
+    l1.intoArray(into, place(first + LANES));
+    h1.intoArray(into, place(first + LANES) + PAIRS);
+    l2.intoArray(into, place(third));
+    h2.intoArray(into, place(third) + PAIRS);
+    l3.intoArray(into, place(third + LANES));
+    h3.intoArray(into, place(third + LANES) + PAIRS);
   }
 
   /** Where an int of a first row lies in a matrix. */
@@ -295,19 +307,8 @@ final class VectorKernels implements DistanceKernels {
     return ints / BLOCK_PAIRS * BLOCK_PAIRS * rows + ints % BLOCK_PAIRS;
   }
 
-  /** The lower halves of the ints as bfloat16. */
-  private static FloatVector low(IntVector pairs) {
-    return pairs.lanewise(VectorOperators.LSHL, 16).reinterpretAsFloats();
-  }
-
-  /** At most 35 bytecodes, or it would not be inlined, and the loops before it would box. */
-  private static void store(FloatVector low, FloatVector high, float[] into, int ints) {
-    int at = (ints / PAIRS) * 2 * PAIRS + ints % PAIRS;
-    low.intoArray(into, at);
-    high.intoArray(into, at + PAIRS);
-  }
-
-  private static FloatVector at(float[] array, int index) {
-    return FloatVector.fromArray(SPECIES, array, index);
+  /** Where the sum of the lower half of an int goes; that of the upper half is PAIRS later. */
+  private static int place(int ints) {
+    return (ints / PAIRS) * 2 * PAIRS + ints % PAIRS;
   }
 }

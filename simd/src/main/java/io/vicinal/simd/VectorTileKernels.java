@@ -1,7 +1,12 @@
 package io.vicinal.simd;
 
+import static java.lang.invoke.MethodHandles.lookup;
+import static jdk.incubator.vector.FloatVector.broadcast;
+import static jdk.incubator.vector.FloatVector.fromArray;
+
 import io.vicinal.core.distance.CodeTileKernels;
 import io.vicinal.core.distance.TileKernels;
+import java.lang.invoke.MethodHandle;
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorSpecies;
@@ -42,6 +47,7 @@ final class VectorTileKernels implements TileKernels {
   }
 
   private final CodeTileKernels codes = new VectorCodeTileKernels();
+  private final MethodHandle reaching = KernelHandles.find(lookup(), "reachingOf");
 
   @Override
   public CodeTileKernels codes() {
@@ -77,48 +83,48 @@ final class VectorTileKernels implements TileKernels {
 
   private static void products8(float[] x, int row, float[] q, int from, int to, float[] s) {
     int at = row * QUERIES;
-    FloatVector a0 = vector(s, at);
-    FloatVector b0 = vector(s, at + LANES);
-    FloatVector a1 = vector(s, at + QUERIES);
-    FloatVector b1 = vector(s, at + QUERIES + LANES);
-    FloatVector a2 = vector(s, at + 2 * QUERIES);
-    FloatVector b2 = vector(s, at + 2 * QUERIES + LANES);
-    FloatVector a3 = vector(s, at + 3 * QUERIES);
-    FloatVector b3 = vector(s, at + 3 * QUERIES + LANES);
-    FloatVector a4 = vector(s, at + 4 * QUERIES);
-    FloatVector b4 = vector(s, at + 4 * QUERIES + LANES);
-    FloatVector a5 = vector(s, at + 5 * QUERIES);
-    FloatVector b5 = vector(s, at + 5 * QUERIES + LANES);
-    FloatVector a6 = vector(s, at + 6 * QUERIES);
-    FloatVector b6 = vector(s, at + 6 * QUERIES + LANES);
-    FloatVector a7 = vector(s, at + 7 * QUERIES);
-    FloatVector b7 = vector(s, at + 7 * QUERIES + LANES);
+    FloatVector a0 = fromArray(SPECIES, s, at);
+    FloatVector b0 = fromArray(SPECIES, s, at + LANES);
+    FloatVector a1 = fromArray(SPECIES, s, at + QUERIES);
+    FloatVector b1 = fromArray(SPECIES, s, at + QUERIES + LANES);
+    FloatVector a2 = fromArray(SPECIES, s, at + 2 * QUERIES);
+    FloatVector b2 = fromArray(SPECIES, s, at + 2 * QUERIES + LANES);
+    FloatVector a3 = fromArray(SPECIES, s, at + 3 * QUERIES);
+    FloatVector b3 = fromArray(SPECIES, s, at + 3 * QUERIES + LANES);
+    FloatVector a4 = fromArray(SPECIES, s, at + 4 * QUERIES);
+    FloatVector b4 = fromArray(SPECIES, s, at + 4 * QUERIES + LANES);
+    FloatVector a5 = fromArray(SPECIES, s, at + 5 * QUERIES);
+    FloatVector b5 = fromArray(SPECIES, s, at + 5 * QUERIES + LANES);
+    FloatVector a6 = fromArray(SPECIES, s, at + 6 * QUERIES);
+    FloatVector b6 = fromArray(SPECIES, s, at + 6 * QUERIES + LANES);
+    FloatVector a7 = fromArray(SPECIES, s, at + 7 * QUERIES);
+    FloatVector b7 = fromArray(SPECIES, s, at + 7 * QUERIES + LANES);
     int x0 = row * SLICE - from;
     for (int i = from; i < to; i++) {
-      FloatVector u = vector(q, i * QUERIES);
-      FloatVector v = vector(q, i * QUERIES + LANES);
-      FloatVector t = all(x, x0 + i);
+      FloatVector u = fromArray(SPECIES, q, i * QUERIES);
+      FloatVector v = fromArray(SPECIES, q, i * QUERIES + LANES);
+      FloatVector t = broadcast(SPECIES, x[x0 + i]);
       a0 = t.fma(u, a0);
       b0 = t.fma(v, b0);
-      t = all(x, x0 + i + SLICE);
+      t = broadcast(SPECIES, x[x0 + i + SLICE]);
       a1 = t.fma(u, a1);
       b1 = t.fma(v, b1);
-      t = all(x, x0 + i + 2 * SLICE);
+      t = broadcast(SPECIES, x[x0 + i + 2 * SLICE]);
       a2 = t.fma(u, a2);
       b2 = t.fma(v, b2);
-      t = all(x, x0 + i + 3 * SLICE);
+      t = broadcast(SPECIES, x[x0 + i + 3 * SLICE]);
       a3 = t.fma(u, a3);
       b3 = t.fma(v, b3);
-      t = all(x, x0 + i + 4 * SLICE);
+      t = broadcast(SPECIES, x[x0 + i + 4 * SLICE]);
       a4 = t.fma(u, a4);
       b4 = t.fma(v, b4);
-      t = all(x, x0 + i + 5 * SLICE);
+      t = broadcast(SPECIES, x[x0 + i + 5 * SLICE]);
       a5 = t.fma(u, a5);
       b5 = t.fma(v, b5);
-      t = all(x, x0 + i + 6 * SLICE);
+      t = broadcast(SPECIES, x[x0 + i + 6 * SLICE]);
       a6 = t.fma(u, a6);
       b6 = t.fma(v, b6);
-      t = all(x, x0 + i + 7 * SLICE);
+      t = broadcast(SPECIES, x[x0 + i + 7 * SLICE]);
       a7 = t.fma(u, a7);
       b7 = t.fma(v, b7);
     }
@@ -142,28 +148,28 @@ final class VectorTileKernels implements TileKernels {
 
   private static void products4(float[] x, int row, float[] q, int from, int to, float[] s) {
     int at = row * QUERIES;
-    FloatVector a0 = vector(s, at);
-    FloatVector b0 = vector(s, at + LANES);
-    FloatVector a1 = vector(s, at + QUERIES);
-    FloatVector b1 = vector(s, at + QUERIES + LANES);
-    FloatVector a2 = vector(s, at + 2 * QUERIES);
-    FloatVector b2 = vector(s, at + 2 * QUERIES + LANES);
-    FloatVector a3 = vector(s, at + 3 * QUERIES);
-    FloatVector b3 = vector(s, at + 3 * QUERIES + LANES);
+    FloatVector a0 = fromArray(SPECIES, s, at);
+    FloatVector b0 = fromArray(SPECIES, s, at + LANES);
+    FloatVector a1 = fromArray(SPECIES, s, at + QUERIES);
+    FloatVector b1 = fromArray(SPECIES, s, at + QUERIES + LANES);
+    FloatVector a2 = fromArray(SPECIES, s, at + 2 * QUERIES);
+    FloatVector b2 = fromArray(SPECIES, s, at + 2 * QUERIES + LANES);
+    FloatVector a3 = fromArray(SPECIES, s, at + 3 * QUERIES);
+    FloatVector b3 = fromArray(SPECIES, s, at + 3 * QUERIES + LANES);
     int x0 = row * SLICE - from;
     for (int i = from; i < to; i++) {
-      FloatVector u = vector(q, i * QUERIES);
-      FloatVector v = vector(q, i * QUERIES + LANES);
-      FloatVector t = all(x, x0 + i);
+      FloatVector u = fromArray(SPECIES, q, i * QUERIES);
+      FloatVector v = fromArray(SPECIES, q, i * QUERIES + LANES);
+      FloatVector t = broadcast(SPECIES, x[x0 + i]);
       a0 = t.fma(u, a0);
       b0 = t.fma(v, b0);
-      t = all(x, x0 + i + SLICE);
+      t = broadcast(SPECIES, x[x0 + i + SLICE]);
       a1 = t.fma(u, a1);
       b1 = t.fma(v, b1);
-      t = all(x, x0 + i + 2 * SLICE);
+      t = broadcast(SPECIES, x[x0 + i + 2 * SLICE]);
       a2 = t.fma(u, a2);
       b2 = t.fma(v, b2);
-      t = all(x, x0 + i + 3 * SLICE);
+      t = broadcast(SPECIES, x[x0 + i + 3 * SLICE]);
       a3 = t.fma(u, a3);
       b3 = t.fma(v, b3);
     }
@@ -188,28 +194,28 @@ final class VectorTileKernels implements TileKernels {
   /** Four rows for every processor: a difference takes a register more than a product. */
   private static void differences4(float[] x, int row, float[] q, int from, int to, float[] s) {
     int at = row * QUERIES;
-    FloatVector a0 = vector(s, at);
-    FloatVector b0 = vector(s, at + LANES);
-    FloatVector a1 = vector(s, at + QUERIES);
-    FloatVector b1 = vector(s, at + QUERIES + LANES);
-    FloatVector a2 = vector(s, at + 2 * QUERIES);
-    FloatVector b2 = vector(s, at + 2 * QUERIES + LANES);
-    FloatVector a3 = vector(s, at + 3 * QUERIES);
-    FloatVector b3 = vector(s, at + 3 * QUERIES + LANES);
+    FloatVector a0 = fromArray(SPECIES, s, at);
+    FloatVector b0 = fromArray(SPECIES, s, at + LANES);
+    FloatVector a1 = fromArray(SPECIES, s, at + QUERIES);
+    FloatVector b1 = fromArray(SPECIES, s, at + QUERIES + LANES);
+    FloatVector a2 = fromArray(SPECIES, s, at + 2 * QUERIES);
+    FloatVector b2 = fromArray(SPECIES, s, at + 2 * QUERIES + LANES);
+    FloatVector a3 = fromArray(SPECIES, s, at + 3 * QUERIES);
+    FloatVector b3 = fromArray(SPECIES, s, at + 3 * QUERIES + LANES);
     int x0 = row * SLICE - from;
     for (int i = from; i < to; i++) {
-      FloatVector u = vector(q, i * QUERIES);
-      FloatVector v = vector(q, i * QUERIES + LANES);
-      FloatVector t = all(x, x0 + i);
+      FloatVector u = fromArray(SPECIES, q, i * QUERIES);
+      FloatVector v = fromArray(SPECIES, q, i * QUERIES + LANES);
+      FloatVector t = broadcast(SPECIES, x[x0 + i]);
       a0 = a0.sub(t.sub(u).abs());
       b0 = b0.sub(t.sub(v).abs());
-      t = all(x, x0 + i + SLICE);
+      t = broadcast(SPECIES, x[x0 + i + SLICE]);
       a1 = a1.sub(t.sub(u).abs());
       b1 = b1.sub(t.sub(v).abs());
-      t = all(x, x0 + i + 2 * SLICE);
+      t = broadcast(SPECIES, x[x0 + i + 2 * SLICE]);
       a2 = a2.sub(t.sub(u).abs());
       b2 = b2.sub(t.sub(v).abs());
-      t = all(x, x0 + i + 3 * SLICE);
+      t = broadcast(SPECIES, x[x0 + i + 3 * SLICE]);
       a3 = a3.sub(t.sub(u).abs());
       b3 = b3.sub(t.sub(v).abs());
     }
@@ -227,7 +233,7 @@ final class VectorTileKernels implements TileKernels {
   public float centre(float[] from, int at, float[] centre, float[] into, int intoAt) {
     FloatVector squares = FloatVector.zero(SPECIES);
     for (int i = 0; i < centre.length; i += LANES) {
-      FloatVector x = vector(from, at + i).sub(vector(centre, i));
+      FloatVector x = fromArray(SPECIES, from, at + i).sub(fromArray(SPECIES, centre, i));
       x.intoArray(into, intoAt + i);
       squares = x.fma(x, squares);
     }
@@ -237,30 +243,37 @@ final class VectorTileKernels implements TileKernels {
   @Override
   public boolean reaches(float[] sums, int row, float bias, float[] limits) {
     int at = row * QUERIES;
-    FloatVector a = vector(sums, at).add(bias);
-    FloatVector b = vector(sums, at + LANES).add(bias);
-    return a.compare(VectorOperators.GE, vector(limits, 0))
-        .or(b.compare(VectorOperators.GE, vector(limits, LANES)))
+    FloatVector a = fromArray(SPECIES, sums, at).add(bias);
+    FloatVector b = fromArray(SPECIES, sums, at + LANES).add(bias);
+    return a.compare(VectorOperators.GE, fromArray(SPECIES, limits, 0))
+        .or(b.compare(VectorOperators.GE, fromArray(SPECIES, limits, LANES)))
         .anyTrue();
   }
 
   @Override
   public int reaching(float[] sums, int row, float bias, float[] limits) {
+    try {
+      return (int) reaching.invokeExact(sums, row, bias, limits);
+    } catch (Throwable e) {
+      throw KernelHandles.unchecked(e);
+    }
+  }
+
+  @SuppressWarnings("UnusedMethod") // called by its handle
+  private static int reachingOf(float[] sums, int row, float bias, float[] limits) {
     int at = row * QUERIES;
     // Java 17 has no intrinsic for VectorMask.toLong, and adds the lanes of floats one by one.
-    FloatVector a = vector(sums, at).add(bias);
-    FloatVector b = vector(sums, at + LANES).add(bias);
+    FloatVector a = fromArray(SPECIES, sums, at).add(bias);
+    FloatVector b = fromArray(SPECIES, sums, at + LANES).add(bias);
     FloatVector none = FloatVector.zero(SPECIES);
-    a = none.blend(vector(BITS, 0), a.compare(VectorOperators.GE, vector(limits, 0)));
-    b = none.blend(vector(BITS, LANES), b.compare(VectorOperators.GE, vector(limits, LANES)));
+    a =
+        none.blend(
+            fromArray(SPECIES, BITS, 0),
+            a.compare(VectorOperators.GE, fromArray(SPECIES, limits, 0)));
+    b =
+        none.blend(
+            fromArray(SPECIES, BITS, LANES),
+            b.compare(VectorOperators.GE, fromArray(SPECIES, limits, LANES)));
     return a.reinterpretAsInts().or(b.reinterpretAsInts()).reduceLanes(VectorOperators.OR);
-  }
-
-  private static FloatVector vector(float[] array, int index) {
-    return FloatVector.fromArray(SPECIES, array, index);
-  }
-
-  private static FloatVector all(float[] array, int index) {
-    return FloatVector.broadcast(SPECIES, array[index]);
   }
 }
