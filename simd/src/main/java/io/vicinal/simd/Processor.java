@@ -13,11 +13,9 @@ import org.slf4j.LoggerFactory;
 final class Processor {
   private static final Logger logger = LoggerFactory.getLogger(Processor.class);
 
-  private Processor() {}
+  static final boolean IS_INTEL = isIntel(Path.of("/proc/cpuinfo"));
 
-  static boolean isIntel() {
-    return isIntel(Path.of("/proc/cpuinfo"));
-  }
+  private Processor() {}
 
   /** False where the file does not say. */
   static boolean isIntel(Path cpuInfo) {

@@ -31,12 +31,6 @@ final class VectorTileKernels implements TileKernels {
   /** 18 KiB of a panel at most. An odd number of cache lines spreads rows over a cache's sets. */
   private static final int SLICE = QUERIES > 16 ? 144 : 272;
 
-  /**
-   * A product of codes takes a multiplication and an addition. At 512 bits, Intel's processors have
-   * two ports for both, and so compute no more products than of floats.
-   */
-  private static final boolean CODES_PAY = SPECIES.vectorBitSize() < 512 || !Processor.isIntel();
-
   /** For each query its bit, as the bits of a float. */
   private static final float[] BITS = new float[QUERIES];
 
@@ -54,9 +48,13 @@ final class VectorTileKernels implements TileKernels {
     return codes;
   }
 
+  /**
+   * A product of codes takes a multiplication and an addition. At 512 bits, Intel's processors have
+   * two ports for both, and so compute no more products than of floats.
+   */
   @Override
   public boolean codesPay() {
-    return CODES_PAY;
+    return SPECIES.vectorBitSize() < 512 || !Processor.IS_INTEL;
   }
 
   @Override

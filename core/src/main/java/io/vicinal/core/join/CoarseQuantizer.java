@@ -10,6 +10,9 @@ import io.vicinal.core.kmeans.Ranking;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,15 +80,8 @@ public final class CoarseQuantizer implements Serializable {
     if (rule.isFixed()) {
       return forQueries().best(prepared(metric, queries), rule.most());
     }
-    List<float[]> prepared = prepared(metric, queries);
-    List<Ranking> rankings = byDistance().ranked(prepared, rule.most());
-    int[][] lists = new int[queries.size()][];
-    Arrays.setAll(
-        lists,
-        i ->
-            Arrays.copyOf(
-                rankings.get(i).centroids(), rule.probes(gaps(prepared.get(i), rankings.get(i)))));
-    return lists;
+    return withGaps(queries, rule.most(), (lists, gaps) -> Arrays.copyOf(lists, rule.probes(gaps)))
+        .toArray(int[][]::new);
   }
 
   /**
@@ -93,11 +89,19 @@ public final class CoarseQuantizer implements Serializable {
    * that of the nearest, less 1. As ratios, they do not grow with an outlier's distance.
    */
   public float[][] gaps(List<float[]> queries, int lists) {
+    return withGaps(queries, lists, (nearest, gaps) -> gaps).toArray(float[][]::new);
+  }
+
+  /** What a function makes of each query's so many nearest lists and their gaps. */
+  private <T> Stream<T> withGaps(
+      List<float[]> queries, int lists, BiFunction<int[], float[], T> function) {
     List<float[]> prepared = prepared(metric, queries);
     List<Ranking> rankings = byDistance().ranked(prepared, lists);
-    float[][] gaps = new float[queries.size()][];
-    Arrays.setAll(gaps, i -> gaps(prepared.get(i), rankings.get(i)));
-    return gaps;
+    return IntStream.range(0, queries.size())
+        .mapToObj(
+            i ->
+                function.apply(
+                    rankings.get(i).centroids(), gaps(prepared.get(i), rankings.get(i))));
   }
 
   private float[] gaps(float[] query, Ranking ranking) {

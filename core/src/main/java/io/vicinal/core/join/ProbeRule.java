@@ -54,7 +54,6 @@ public record ProbeRule(double unit, int least, int most, int budget) implements
             .sorted()
             .toArray();
     double median = rises[rises.length / 2];
-
     return median > 0 && Double.isFinite(median)
         ? new ProbeRule(
             2 * median, Math.max(LEAST_PROBES, most / SPREAD), mostByGaps(), HIGHEST_PRICE)
@@ -106,7 +105,6 @@ public record ProbeRule(double unit, int least, int most, int budget) implements
     if (place < least) {
       return 0;
     }
-
     // StrictMath, since a repeated task must probe the same lists on any executor.
     double price = (place + 1) * StrictMath.exp(gaps[place] / unit);
     // A gap that is no number has the highest price.

@@ -16,10 +16,7 @@ final class Selection {
   private final int size;
   private final int count;
   private final int groups;
-
-  /** Begins with the minimum of each group. */
   private final float[] minima;
-
   private final float[] next;
   private final long[] candidates;
 
@@ -28,8 +25,8 @@ final class Selection {
     this.size = size;
     this.count = Math.min(count, size);
     this.groups = Math.min(size, Math.max(LEAST_GROUPS, 2 * this.count));
-    this.minima = new float[size];
-    this.next = new float[size / 2];
+    this.minima = new float[groups];
+    this.next = new float[groups];
     this.candidates = new long[size];
   }
 
@@ -90,17 +87,14 @@ final class Selection {
     return minima[place(candidates[count - 1])];
   }
 
-  /** Folds the ranks in half again and again, since short loops are hardly vectorized. */
   private void findMinima(float[] ranks) {
-    System.arraycopy(ranks, 0, minima, 0, size);
-    for (int length = size; length > groups; ) {
-      int kept = (length + 2 * groups - 1) / (2 * groups) * groups;
-      int folded = length - kept;
-      System.arraycopy(minima, kept, next, 0, folded);
-      for (int i = 0; i < folded; i++) {
+    System.arraycopy(ranks, 0, minima, 0, groups);
+    for (int from = groups; from < size; from += groups) {
+      int length = Math.min(groups, size - from);
+      System.arraycopy(ranks, from, next, 0, length);
+      for (int i = 0; i < length; i++) {
         minima[i] = Math.min(minima[i], next[i]);
       }
-      length = kept;
     }
   }
 

@@ -201,7 +201,6 @@ final class Calibration {
             probes,
             pairs,
             oneWay.reduced().flatMap(chosen -> chosen.without(oneWay.pairs() - pairs, costs)));
-
     Candidate symmetric =
         new Candidate(
             "symmetric ivf",
