@@ -35,7 +35,10 @@ final class PeerChannel implements ClientInterceptor {
   private final String node;
   private final ManagedChannel channel;
 
-  /** Whether the last call was refused: to try again then costs a round trip, not a timeout. */
+  /**
+   * Whether the last call's connection was refused, so that another attempt is likely to end soon.
+   * After one that timed out, calls fail at once while gRPC tries in the background.
+   */
   private volatile boolean wasRefused;
 
   private PeerChannel(String node, NettyChannelBuilder builder) {

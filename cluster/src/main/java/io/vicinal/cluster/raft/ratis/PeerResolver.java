@@ -49,10 +49,10 @@ final class PeerResolver extends NameResolver {
   private final AtomicBoolean resolving = new AtomicBoolean();
   private volatile @Nullable Listener2 listener;
 
-  /** For the thread that has set {@link #resolving}. */
+  /** For {@link #start}, and then for the thread that has set {@link #resolving}. */
   private Set<EquivalentAddressGroup> reported = Set.of();
 
-  private PeerResolver(URI target, AtomicReference<List<EquivalentAddressGroup>> known) {
+  PeerResolver(URI target, AtomicReference<List<EquivalentAddressGroup>> known) {
     this.target = target;
     this.known = known;
   }
@@ -77,6 +77,11 @@ final class PeerResolver extends NameResolver {
   @Override
   public void start(Listener2 channel) {
     listener = channel;
+    List<EquivalentAddressGroup> last = Objects.requireNonNull(known.get());
+    if (!last.isEmpty()) {
+      // A name server that is gone may take long to fail.
+      report(last, channel);
+    }
     refresh();
   }
 
@@ -90,37 +95,30 @@ final class PeerResolver extends NameResolver {
 
   private void resolve(Listener2 channel) {
     try {
-      List<EquivalentAddressGroup> found = lookUp();
-      if (!reported.equals(Set.copyOf(found))) {
-        reported = Set.copyOf(found);
-        channel.onResult(
-            ResolutionResult.newBuilder().setAddressesOrError(StatusOr.fromValue(found)).build());
-      }
+      List<EquivalentAddressGroup> found =
+          Stream.of(InetAddress.getAllByName(target.getHost()))
+              .map(
+                  each -> new EquivalentAddressGroup(new InetSocketAddress(each, target.getPort())))
+              .toList();
+      known.set(found);
+      report(found, channel);
     } catch (UnknownHostException e) {
-      channel.onError(Status.UNAVAILABLE.withDescription(e.getMessage()).withCause(e));
+      if (reported.isEmpty()) {
+        channel.onError(Status.UNAVAILABLE.withDescription(e.getMessage()).withCause(e));
+      } else {
+        logger.debug("{} does not resolve; keeping {}", target.getHost(), reported, e);
+      }
     } finally {
       resolving.set(false);
     }
   }
 
-  private List<EquivalentAddressGroup> lookUp() throws UnknownHostException {
-    try {
-      known.set(
-          Stream.of(InetAddress.getAllByName(target.getHost()))
-              .map(
-                  each -> new EquivalentAddressGroup(new InetSocketAddress(each, target.getPort())))
-              .toList());
-    } catch (UnknownHostException e) {
-      if (last().isEmpty()) {
-        throw e;
-      }
-      logger.debug("{} does not resolve; keeping {}", target.getHost(), last(), e);
+  private void report(List<EquivalentAddressGroup> addresses, Listener2 channel) {
+    if (!reported.equals(Set.copyOf(addresses))) {
+      reported = Set.copyOf(addresses);
+      channel.onResult(
+          ResolutionResult.newBuilder().setAddressesOrError(StatusOr.fromValue(addresses)).build());
     }
-    return last();
-  }
-
-  private List<EquivalentAddressGroup> last() {
-    return Objects.requireNonNull(known.get());
   }
 
   @Override
