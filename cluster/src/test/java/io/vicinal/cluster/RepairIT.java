@@ -324,7 +324,11 @@ class RepairIT {
         .atMost(PATIENCE)
         .untilAsserted(
             () -> {
-              assertThat(status.damagedReplicas()).as("with the logs %s", status.logs()).isEmpty();
+              assertThat(status.damagedReplicas())
+                  .as(
+                      "after %d repairs, with %d bytes free and the logs %s",
+                      status.repairs(), folder.toFile().getUsableSpace(), status.logs())
+                  .isEmpty();
               assertThat(status.repairs()).isPositive();
             });
     assertHasAll(node);

@@ -38,7 +38,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.exceptions.AlreadyClosedException;
-import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
@@ -226,15 +225,10 @@ final class RatisReplicatedLog implements ReplicatedLog {
     CompletableFuture<?> unused =
         asked.whenCompleteAsync(
             (reply, cause) -> {
-              Throwable reason = cause == null ? reply.getException() : FutureValue.cause(cause);
-              if (reason instanceof AlreadyClosedException
-                  || reason instanceof GroupMismatchException) {
-                complete.completeExceptionally(
-                    new VicinalException(ErrorCode.UNAVAILABLE, name + " is closed", reason));
-              } else if (cause == null && reply.isSuccess() && isReadIndexValid()) {
+              if (cause == null && reply.isSuccess() && isReadIndexValid()) {
                 complete.complete(null);
               } else {
-                // No leader yet, or not all of it: the next try is in a moment.
+                // No leader yet, or not all of it; or the log is closed, which the next try finds.
                 LogThreads.AGAIN.execute(() -> catchUp(complete));
               }
             },
