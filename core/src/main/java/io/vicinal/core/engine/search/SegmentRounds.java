@@ -38,7 +38,7 @@ final class SegmentRounds {
   /**
    * The most that a minor segment has of its shard, as that of recent writes does. It takes this
    * share however small it is, since a narrower search would often miss a row that was just
-   * written.
+   * written. From {@link #LEAST_SHARING_ROWS} on, a segment takes the share of its rows.
    */
   private static final QueryShare MINOR = new QueryShare(1.0 / 16);
 

@@ -73,13 +73,10 @@ class SegmentRoundsTest {
     fill(0);
     add(SEGMENTS, 600, 10);
     String inFull = "of 600 rows, ef 40";
+    String ofASixteenth = "of 600 rows, ef 16";
 
     assertThat(assertFindsNeighbors(requests(0, 10)))
-        .allSatisfy(
-            each ->
-                assertThat(each.statistics().plan())
-                    .contains("of 600 rows, ef")
-                    .doesNotContain(inFull));
+        .allSatisfy(each -> assertThat(each.statistics().plan()).contains(ofASixteenth));
     List<SearchRequest> recent =
         IntStream.range(0, 30).mapToObj(i -> SearchRequest.nearest("v", near(10), 10)).toList();
     assertThat(assertFindsNeighbors(recent))
