@@ -102,6 +102,8 @@ def test_the_ratio_is_to_the_best_peer_of_each_round():
     speeds = {VICINAL: [100, 100, 100], QDRANT: [200, 50, 400], ZVEC: [10, 125, 10]}
     assert report.verdict(speeds) == "0.50 (0.25–0.80), **behind** Qdrant Edge"
     assert report.verdict({VICINAL: [30], QDRANT: [], ZVEC: [10]}).endswith(", ahead of zvec")
+    close = report.verdict({VICINAL: [9, 11, 12], ZVEC: [10, 10, 10]})
+    assert close == "1.10 (0.90–1.20), ahead of zvec in 2 of 3 rounds"
     assert report.verdict({VICINAL: [], ZVEC: [10]}) == "**behind** zvec"
 
 

@@ -42,7 +42,7 @@ def compare(settings: argparse.Namespace, command: str) -> None:
                 raw.writelines(json.dumps(dataclasses.asdict(turn)) + "\n" for turn in turns)
             lines += report.section(mode, rivals, turns, settings.out)
     words = (
-        f"Queries for a second of CPU, on {settings.rows:,} text embeddings of {wordnet.DIMENSION}"
+        f"Queries per CPU second, on {settings.rows:,} text embeddings of {wordnet.DIMENSION}"
         f" dimensions. Each returns {data.K} neighbors with their payloads."
         f" {tables.rounds(settings.rounds)}."
     )

@@ -87,8 +87,12 @@ def verdict(speeds: dict[System, list[float]]) -> str:
     if not own[0]:
         return f"**behind** {best}"
     rounds = zip(own[0], *peers.values(), strict=True)
-    ratio = Spread.of([ours / max(theirs) for ours, *theirs in rounds])
-    return f"{tables.spread(ratio)}, {'ahead of' if ratio.median > 1 else '**behind**'} {best}"
+    ratios = [ours / max(theirs) for ours, *theirs in rounds]
+    ratio = Spread.of(ratios)
+    is_ahead = ratio.median > 1
+    agreeing = sum((each > 1) == is_ahead for each in ratios)
+    doubt = f" in {agreeing} of {len(ratios)} rounds" if agreeing < len(ratios) else ""
+    return f"{tables.spread(ratio)}, {'ahead of' if is_ahead else '**behind**'} {best}{doubt}"
 
 
 def section(mode: str, systems: list[System], turns: list[Turn], out: pathlib.Path) -> list[str]:
