@@ -9,14 +9,29 @@ ROOT = Path(__file__).resolve().parents[4]
 PAGES = ROOT / "docs" / "benchmarks"
 NUMBER = r"\d+(?:[,.]\d+)*"
 FIGURES = re.compile(r"<!-- figures: (\S+) -->(.*?)<!-- (end of figures|figures:)", re.DOTALL)
+TO_PEERS = [
+    (f"{matches}, {load}", "Vicinal to the best peer")
+    for load in ("idle", "under writes")
+    for matches in ("no filter", "10 %", "0.1 %")
+]
 # For each row of the README's table, the cells that it quotes: a row's first cells, and a column.
 QUOTED = {
-    "REST latency": [("REST, open loop", "p50, µs"), ("REST, open loop", "p99, µs")],
+    "REST latency": [
+        (f"{system}, open loop", column)
+        for system in ("REST", "Redis 8.8.0")
+        for column in ("p50, µs", "p99, µs")
+    ],
     "CPU of a REST search": [(row, "CPU, µs") for row in ("REST", "Redis 8.8.0", "pgvector 0.8.1")],
-    "embedded search": [
-        (f"{matches}, {load}", "Vicinal to the best peer")
-        for load in ("idle", "under writes")
-        for matches in ("no filter", "10 %", "0.1 %")
+    "embedded search": TO_PEERS,
+    "served search": TO_PEERS,
+    "resident memory": [
+        (system, "resident, MiB")
+        for system in (
+            "Vicinal, embedded",
+            "Qdrant Edge, embedded",
+            "Vicinal, served",
+            "Redis, int8, served",
+        )
     ],
     "index alone": [("vicinal", "queries/s at 0.95"), ("vicinal", "to hnswlib")],
     "exact search": [("wordnet-cosine", "vicinal queries/s"), ("wordnet-cosine", "to faiss")],
@@ -25,6 +40,9 @@ QUOTED = {
         ("rectified | 1,000,000 | APPROX 0.95", "CPU, s"),
         ("rectified | 1,000,000 | APPROX 0.95", "recall"),
         ("rectified | 1,000,000 | hnswlib", "CPU, s"),
+    ],
+    "self-join of texts": [
+        (f"wordnet | 117,791 | {way}", "CPU, s") for way in ("APPROX 0.95", "hnswlib")
     ],
     "Flink sink": [("default | exactly once | * | the highest", "records/s")],
 }
