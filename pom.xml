@@ -6,7 +6,7 @@
 
   <groupId>io.vicinal</groupId>
   <artifactId>vicinal-parent</artifactId>
-  <version>0.3.0-SNAPSHOT</version>
+  <version>0.4.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Vicinal</name>
   <description>A vector database that lives inside the data platform.</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.vicinal</groupId>
     <artifactId>vicinal-parent</artifactId>
-    <version>0.3.0-SNAPSHOT</version>
+    <version>0.4.0-SNAPSHOT</version>
   </parent>
   <artifactId>vicinal-kafka</artifactId>
   <name>Vicinal for Kafka</name>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.vicinal</groupId>
     <artifactId>vicinal-flink-parent</artifactId>
-    <version>0.3.0-SNAPSHOT</version>
+    <version>0.4.0-SNAPSHOT</version>
     <relativePath>../parent</relativePath>
   </parent>
   <artifactId>vicinal-flink-2.2</artifactId>

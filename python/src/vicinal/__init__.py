@@ -28,7 +28,7 @@ from vicinal.errors import (
     VicinalError,
 )
 
-__version__ = "0.3.0.dev0"
+__version__ = "0.4.0.dev0"
 
 __all__ = [
     "AccessError",
