@@ -78,7 +78,7 @@
     <flink120.kafka.version>3.4.0-1.20</flink120.kafka.version>
     <flink22.version>2.2.1</flink22.version>
     <googlejavaformat.version>1.28.0</googlejavaformat.version>
-    <grpc.version>1.79.0</grpc.version>
+    <grpc.version>1.85.1</grpc.version>
     <hadoop.version>3.4.2</hadoop.version>
     <jackson.version>2.22.4</jackson.version>
     <japicmp.version>0.27.0</japicmp.version>
@@ -103,11 +103,12 @@
     <older.grpc.version>1.53.0</older.grpc.version>
     <older.perfmark.version>0.25.0</older.perfmark.version>
     <older.protobuf.version>3.21.12</older.protobuf.version>
-    <parquet.version>1.17.0</parquet.version>
+    <parquet.version>1.18.2</parquet.version>
+    <parquet.variant.version>1.17.0</parquet.variant.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
     <protobuf.version>4.33.5</protobuf.version>
-    <protobuf.common.version>2.63.2</protobuf.common.version>
+    <protobuf.common.version>2.64.1</protobuf.common.version>
     <ratis.version>3.3.0</ratis.version>
     <roaringbitmap.version>1.6.29</roaringbitmap.version>
     <snakeyaml.version>2.5</snakeyaml.version>
@@ -121,7 +122,7 @@
     <spark40.version>4.0.0</spark40.version>
     <spark40.hadoop.version>3.4.1</spark40.hadoop.version>
     <spark41.version>4.1.0</spark41.version>
-    <zstd.version>1.5.7-7</zstd.version>
+    <zstd.version>1.5.7-28</zstd.version>
 
     <!-- Flags that every JVM of ours runs with: Arrow reads java.nio's address field. -->
     <vicinal.jvm.flags>--add-opens=java.base/java.nio=ALL-UNNAMED --add-modules=jdk.incubator.vector</vicinal.jvm.flags>
@@ -148,6 +149,14 @@
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
         <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <!-- Replaces the older gRPC that Arrow Flight names. -->
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-bom</artifactId>
+        <version>${grpc.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -538,11 +547,11 @@
         <artifactId>dec</artifactId>
         <version>${brotli.version}</version>
       </dependency>
-      <!-- Its encoder and decoder need nothing else of Parquet. -->
+      <!-- Up to 1.17, its encoder and decoder need nothing else of Parquet, and no Jackson. -->
       <dependency>
         <groupId>org.apache.parquet</groupId>
         <artifactId>parquet-variant</artifactId>
-        <version>${parquet.version}</version>
+        <version>${parquet.variant.version}</version>
         <exclusions>
           <exclusion>
             <groupId>*</groupId>
@@ -673,11 +682,6 @@
         <groupId>org.jetbrains.lincheck</groupId>
         <artifactId>lincheck</artifactId>
         <version>${lincheck.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.grpc</groupId>
-        <artifactId>grpc-util</artifactId>
-        <version>${grpc.version}</version>
       </dependency>
       <dependency>
         <groupId>io.opentelemetry</groupId>

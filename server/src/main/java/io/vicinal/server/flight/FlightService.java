@@ -39,6 +39,12 @@ public final class FlightService implements AutoCloseable {
   /** How often clients may ping. gRPC's own limit of five minutes closes their connections. */
   private static final long LEAST_PING_MILLIS = 100;
 
+  /**
+   * The most calls that one connection has open. Each takes memory before any key is checked. A
+   * gRPC client holds further calls back until one ends.
+   */
+  static final int MOST_CALLS_PER_CONNECTION = 4096;
+
   private final FlightServer server;
   private final FlightOptions options;
   private final BufferAllocator allocator;
@@ -125,7 +131,8 @@ public final class FlightService implements AutoCloseable {
     grpc.keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
         .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .permitKeepAliveTime(LEAST_PING_MILLIS, TimeUnit.MILLISECONDS)
-        .permitKeepAliveWithoutCalls(true);
+        .permitKeepAliveWithoutCalls(true)
+        .maxConcurrentCallsPerConnection(MOST_CALLS_PER_CONNECTION);
     grpc.addStreamTracerFactory(CallMemory.factory(admission, options.maxMessageBytes()));
     grpc.intercept(new CallAdmission(admission, options.maxMessageBytes()));
     grpc.intercept(new ClientAddress());

@@ -2,6 +2,7 @@ package io.vicinal.server.flight;
 
 import static io.vicinal.server.flight.FlightFixture.POINTS;
 import static io.vicinal.server.flight.FlightFixture.point;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,8 +25,13 @@ import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.client.RetryPolicy;
 import io.vicinal.server.flight.collection.BatchDatabase;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +56,25 @@ public class FlightServiceTest {
     assertThat(node.database.collectionNames()).containsExactly("points");
     node.database.dropCollection("points");
     assertThat(node.stored.collectionNames()).isEmpty();
+  }
+
+  /** The first frame of an HTTP/2 server has its settings: RFC 9113, sections 3.4 and 6.5. */
+  @Test
+  void tellsEachConnectionItsLimitOfCalls() throws IOException {
+    short maxConcurrentStreams = 3;
+    Map<Short, Integer> settings = new HashMap<>();
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.service.port())) {
+      socket.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII));
+      DataInputStream frame = new DataInputStream(socket.getInputStream());
+      int length = frame.readInt() >>> 8;
+      frame.skipNBytes(5);
+      for (int read = 0; read < length; read += Short.BYTES + Integer.BYTES) {
+        settings.put(frame.readShort(), frame.readInt());
+      }
+    }
+
+    assertThat(settings)
+        .containsEntry(maxConcurrentStreams, FlightService.MOST_CALLS_PER_CONNECTION);
   }
 
   @Test
