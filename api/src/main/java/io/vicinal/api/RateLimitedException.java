@@ -5,8 +5,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An API key is over its rate limit, and the request had no effect. The code is {@link
- * ErrorCode#OVERLOADED}, which clients of every release retry.
+ * A rate limit asks for a pause, and the request had no effect. The limit is that of an API key, or
+ * of an embedding endpoint. The code is {@link ErrorCode#OVERLOADED}, which clients of every
+ * release retry.
  */
 public final class RateLimitedException extends VicinalException {
   private static final long serialVersionUID = 1L;

@@ -4,6 +4,7 @@ import io.vicinal.api.Chunking;
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VectorCollection;
+import io.vicinal.api.internal.TextVectors;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.document.TokenCounter;
 import java.util.List;
@@ -75,14 +76,15 @@ public final class FieldEmbedder {
    *
    * @param collection with a {@link Chunking} whose vector field is this embedder's
    * @param changes of whole documents, in the schema of {@link Chunking#documents}
-   * @throws io.vicinal.api.VicinalException if a change does not fit that schema, or is too large
+   * @throws io.vicinal.api.VicinalException if a change does not fit that schema, is too large, or
+   *     has a text that an endpoint refuses
    */
   public List<Mutation> chunk(VectorCollection collection, List<Mutation> changes) {
     DocumentBatch batch = new DocumentBatch(collection, counter);
     model.check(collection.schema(), Chunking.in(collection.schema()).orElseThrow().vector());
     changes.forEach(batch::add);
     List<String> texts = batch.missingTexts();
-    batch.supply(texts, embedDocuments(texts));
+    batch.supply(TextVectors.of(texts, this::embedDocuments));
     return List.copyOf(batch.replacements());
   }
 }

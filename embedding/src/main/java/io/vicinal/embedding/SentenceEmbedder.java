@@ -121,10 +121,11 @@ public final class SentenceEmbedder implements AutoCloseable {
    * faster than many calls with one. A text that is longer than the model reads is truncated, which
    * is counted and logged as a warning.
    *
-   * @throws VicinalException {@code INVALID_ARGUMENT} if a text is null or gives the model no
-   *     token; {@code UNAVAILABLE} if the embedder is closed. An endpoint is tried once: {@code
-   *     UNAVAILABLE} or {@code OVERLOADED} if it is down, refuses the key or asks for a pause, and
-   *     {@code INVALID_CONFIGURATION} if it refuses the request or its response is wrong
+   * @throws VicinalException {@code INVALID_ARGUMENT} if a text is null, gives the model no token,
+   *     or is refused by an endpoint that takes other texts; {@code UNAVAILABLE} if the embedder is
+   *     closed. An endpoint is tried once: {@code UNAVAILABLE} or {@code OVERLOADED} if it is down,
+   *     refuses the key or asks for a pause, and {@code INVALID_CONFIGURATION} if it refuses every
+   *     text or its response is wrong
    */
   public List<float[]> embedAll(List<String> texts) {
     return embedAll(texts, index -> {});

@@ -17,7 +17,9 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -47,6 +49,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
 
   private final Conversion<IN> conversion;
   private final DocumentBuffer documents;
+  private final BufferedElements<IN> buffered;
   private final Stall stall;
   private final InvalidRecordHandler<IN> invalidRecords;
   private final SinkOptions options;
@@ -76,6 +79,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     this.allocator = parts.allocator();
     this.mailbox = task.mailbox();
     this.timers = task.timers();
+    this.buffered = new BufferedElements<>(task.copier());
     this.stall = new Stall(options.patience());
     this.keys = new SubtaskKeys(options, task);
     this.delivery =
@@ -165,14 +169,17 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
       awaitAcknowledged();
     }
     try {
-      stall.run(() -> documents.add(change));
+      int number = stall.call(() -> documents.add(change));
+      if (documents.mayRefuse()) {
+        buffered.put(number, element);
+      }
     } catch (VicinalException e) {
       refuse(element, conversion.located(element, e));
     }
     writeDocumentsIfFull();
   }
 
-  private void writeDocumentsIfFull() throws InterruptedException {
+  private void writeDocumentsIfFull() throws IOException, InterruptedException {
     if (documents.isFull(options.batching())) {
       writeDocuments();
     } else if (!documentTimerSet) {
@@ -187,7 +194,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
   }
 
   /** It may wait, so it does not run inside of another wait. */
-  private void onDocumentTimer() throws InterruptedException {
+  private void onDocumentTimer() throws IOException, InterruptedException {
     documentTimerSet = false;
     if (closed || documents.isEmpty()) {
       return;
@@ -200,10 +207,21 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
   }
 
   /** Embeds the buffer's chunks, and sends them at once, as they have waited already. */
-  private void writeDocuments() throws InterruptedException {
+  private void writeDocuments() throws IOException, InterruptedException {
     if (documents.isEmpty()) {
       return;
     }
+    do {
+      embedChunks();
+    } while (leaveOutRefused());
+    buffered.clear();
+    for (Mutation.Replace replacement : documents.take()) {
+      add(replacement);
+    }
+    submitWhenRoom();
+  }
+
+  private void embedChunks() throws InterruptedException {
     int embedded;
     do {
       // Flink cancels a task by an interrupt, of which a local model takes no notice.
@@ -213,14 +231,24 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
       embedded = stall.call(documents::embedSome);
       metrics.embedded(embedded);
     } while (embedded > 0);
-    for (Mutation.Replace replacement : documents.take()) {
-      add(replacement);
+  }
+
+  /** Treats the elements whose texts an endpoint has refused as invalid; false if there is none. */
+  private boolean leaveOutRefused() throws IOException, InterruptedException {
+    SortedMap<Integer, VicinalException> refusals = documents.refusals();
+    if (refusals.isEmpty()) {
+      return false;
     }
-    submitWhenRoom();
+    for (Map.Entry<Integer, VicinalException> refusal : refusals.entrySet()) {
+      IN element = buffered.get(refusal.getKey());
+      refuse(element, conversion.located(element, refusal.getValue()));
+    }
+    stall.run(() -> documents.leaveOut(refusals.keySet()));
+    return true;
   }
 
   /** Until the next checkpoint; in a job that has none, for the retry timeout. */
-  private void hold(UndecidedTombstone tombstone) throws InterruptedException {
+  private void hold(UndecidedTombstone tombstone) throws IOException, InterruptedException {
     if (!held.has(tombstone.topic())) {
       LOG.warn(
           "waiting for a row of the topic: {}",
@@ -239,7 +267,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
   }
 
   /** It may wait, so it does not run inside of another wait. */
-  private void onHeldTooLong(String topic) throws InterruptedException {
+  private void onHeldTooLong(String topic) throws IOException, InterruptedException {
     if (closed || !held.has(topic)) {
       return;
     }
@@ -251,7 +279,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
   }
 
   /** Writes tombstones that were held. Taking them asks the node, which is waited for. */
-  private void release(Supplier<List<Mutation>> taking) throws InterruptedException {
+  private void release(Supplier<List<Mutation>> taking) throws IOException, InterruptedException {
     Retries retries = new Retries(options.patience().retryTimeout(), System::nanoTime);
     for (Mutation delete : retries.run(taking)) {
       if (conversion.isForBuffer(delete)) {

@@ -2,6 +2,7 @@ package io.vicinal.flink;
 
 import io.vicinal.protocol.WriterName;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import org.apache.flink.api.common.TaskInfo;
 import org.apache.flink.api.common.operators.MailboxExecutor;
 import org.apache.flink.api.common.operators.ProcessingTimeService;
@@ -16,13 +17,15 @@ import org.apache.flink.metrics.groups.SinkWriterMetricGroup;
  * @param writer the name of the subtask's writer: the same when the subtask is started again, and
  *     unique among all that run
  * @param restored whether the task continues a checkpoint or savepoint
+ * @param copier makes an element safe to keep, which takes a copy if the job reuses objects
  */
 record TaskServices(
     MailboxExecutor mailbox,
     ProcessingTimeService timers,
     SinkWriterMetricGroup metrics,
     WriterName writer,
-    boolean restored) {
+    boolean restored,
+    UnaryOperator<Object> copier) {
   /** What Flink's metrics call the id of the operator. */
   private static final String OPERATOR_ID = "<operator_id>";
 
@@ -32,7 +35,10 @@ record TaskServices(
         context.getProcessingTimeService(),
         context.metricGroup(),
         writer(context),
-        context.getRestoredCheckpointId().isPresent());
+        context.getRestoredCheckpointId().isPresent(),
+        context.isObjectReuseEnabled()
+            ? context.<Object>createInputSerializer()::copy
+            : UnaryOperator.identity());
   }
 
   /** One of the subtasks of the operator, whose id only the metrics tell. */

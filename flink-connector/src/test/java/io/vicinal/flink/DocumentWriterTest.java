@@ -214,11 +214,30 @@ final class DocumentWriterTest {
     assertThatThrownBy(() -> write(impatient, document("a", "t", "two")))
         .hasMessageContaining("503");
 
-    endpoint.thenResponds(400, "no", Map.of());
+    endpoint.refuses(any -> true, 400, "no");
     assertThatThrownBy(() -> write(open(sink().setBatchRows(1)), document("a", "t", "three")))
         .hasMessageContaining("400");
     assertThat(deadLetters).isEmpty();
     assertHas(node, NAME, chunk("a", 0, "t", "one"));
+  }
+
+  @Test
+  void anElementWhoseTextIsRefusedIsInvalidAndNoPatchBuildsOnIt() throws Exception {
+    endpoint.refusesTextsWith("taboo");
+    Mutation refused = document("a", "second", "taboo");
+    List<Mutation> handled = new ArrayList<>();
+    task.copier = element -> element.equals(refused) ? document("a", "copy", "taboo") : element;
+    MutationWriter<Mutation> writer =
+        open(sink().setInvalidRecordHandler((change, error) -> handled.add(change)));
+    write(writer, document("a", "first", "one"));
+
+    write(writer, document("b", "t", "two"), refused, patch("a", "title", "third"));
+
+    assertThat(handled).containsExactly(document("a", "copy", "taboo"));
+    assertHas(node, NAME, chunk("a", 0, "third", "one"), chunk("b", 0, "t", "two"));
+    MutationWriter<Mutation> strict =
+        open(sink().setInvalidRecordHandler(InvalidRecordHandler.fail()));
+    assertThatThrownBy(() -> write(strict, refused)).hasMessageContaining("document a: Cannot");
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.util.concurrent.Delayed;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.apache.flink.api.common.operators.MailboxExecutor;
 import org.apache.flink.api.common.operators.ProcessingTimeService;
 import org.apache.flink.metrics.Counter;
@@ -31,9 +32,10 @@ final class FakeTask {
   final Timers timers = new Timers();
   final Metrics metrics = new Metrics();
   boolean restored;
+  UnaryOperator<Object> copier = UnaryOperator.identity();
 
   TaskServices services() {
-    return new TaskServices(mailbox, timers, metrics, WriterName.alone("writer"), restored);
+    return new TaskServices(mailbox, timers, metrics, WriterName.alone("writer"), restored, copier);
   }
 
   /** Mail that any thread posts and the task's thread takes. */

@@ -1,20 +1,27 @@
 package io.vicinal.kafka;
 
 import io.vicinal.api.Mutation;
+import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.kafka.documents.ChunkCounts;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of a range of offsets of one partition, in their order. Once it is sealed it does
- * not change: a commit that is repeated must say what the first one may have said.
+ * What becomes of a range of offsets of one partition, in their order. Once it is sealed it takes
+ * no message, and once it is staged it does not change: a commit that is repeated must say what the
+ * first one may have said.
  */
-final class Batch {
+final class Batch<M> {
   private final long from;
   private long next;
   private int messages;
@@ -31,6 +38,9 @@ final class Batch {
   private @Nullable Supplier<Changes> kind;
 
   private @Nullable Changes changes;
+
+  /** The message of each change, by its number, if an endpoint may yet refuse its text. */
+  private final List<Arrival<M>> arrivals = new ArrayList<>();
 
   Batch(long from) {
     this.from = from;
@@ -53,12 +63,15 @@ final class Batch {
   }
 
   /** Fails as {@link Changes#add} does. */
-  void add(Arrival<?> arrival, SchemaChoice.Choice change, long now) {
+  void add(Arrival<M> arrival, SchemaChoice.Choice change, long now) {
     Changes grown = changes == null ? change.kind().get() : changes;
     grown.add(change.decoded());
     changes = grown;
     kind = change.kind();
     messages++;
+    if (grown.embeds()) {
+      arrivals.add(arrival);
+    }
     cover(arrival, now);
     if (!isDelete(change)) {
       schema = change.schema();
@@ -93,6 +106,32 @@ final class Batch {
   /** See {@link Changes#complete}. */
   boolean complete(Turn turn) {
     return changes == null || changes.complete(turn);
+  }
+
+  /** See {@link Changes#refusals}. */
+  SortedMap<Integer, VicinalException> refusals() {
+    return changes == null ? Collections.emptySortedMap() : changes.refusals();
+  }
+
+  /** The message of one of the {@link #refusals}. */
+  Arrival<M> arrival(int number) {
+    return arrivals.get(number);
+  }
+
+  /** Counts changes as dead letters and drops them, or else stays as it was. */
+  void setAside(Set<Integer> numbers) {
+    Objects.requireNonNull(changes).leaveOut(numbers::contains);
+    messages -= numbers.size();
+    deadLetters += numbers.size();
+  }
+
+  /** Drops a change and all that follows its offset, or else stays as it was. */
+  void endBefore(int number) {
+    Objects.requireNonNull(changes).leaveOut(each -> each >= number);
+    next = arrivals.get(number).offset();
+    messages = Math.max(0, messages - (arrivals.size() - number));
+    arrivals.subList(number, arrivals.size()).clear();
+    sealed = true;
   }
 
   void seal() {

@@ -4,6 +4,8 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
 import io.vicinal.kafka.documents.ChunkCounts;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.function.IntPredicate;
 
 /** Collects the changes of one batch, and makes of them what the collection is sent. */
 interface Changes {
@@ -23,6 +25,19 @@ interface Changes {
    * @return false if the turn ended first
    */
   boolean complete(Turn turn);
+
+  /** Whether {@link #complete} embeds texts, which an endpoint may refuse. */
+  boolean embeds();
+
+  /**
+   * The errors of the changes whose texts an endpoint has refused.
+   *
+   * @return by the number of each change: the first one that was added has 0
+   */
+  SortedMap<Integer, VicinalException> refusals();
+
+  /** Drops changes by their numbers, or else stays as it was. The others keep their numbers. */
+  void leaveOut(IntPredicate numbers);
 
   /** What is written, once it is complete. */
   List<Mutation> mutations();

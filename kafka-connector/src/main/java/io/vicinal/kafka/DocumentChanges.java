@@ -1,9 +1,14 @@
 package io.vicinal.kafka;
 
 import io.vicinal.api.Mutation;
+import io.vicinal.api.VicinalException;
 import io.vicinal.kafka.documents.ChunkCounts;
 import io.vicinal.kafka.documents.Documents;
+import io.vicinal.kafka.documents.EmbeddedDocuments;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.function.IntPredicate;
 
 /** Collects changes of whole documents, and embeds their texts beside the chunked one. */
 record DocumentChanges(Documents documents, Embedding embedding) implements Changes {
@@ -13,7 +18,7 @@ record DocumentChanges(Documents documents, Embedding embedding) implements Chan
   @Override
   public void add(Decoding.Decoded decoded) {
     // Vectors of other fields belong to the document, and each chunk gets a copy.
-    documents.add(embedding.complete(List.of(decoded.change())).get(0));
+    documents.add(embedding.complete(decoded.change()));
   }
 
   @Override
@@ -24,6 +29,23 @@ record DocumentChanges(Documents documents, Embedding embedding) implements Chan
   @Override
   public boolean complete(Turn turn) {
     return documents.complete(turn::hasTime);
+  }
+
+  @Override
+  public boolean embeds() {
+    return documents instanceof EmbeddedDocuments;
+  }
+
+  @Override
+  public SortedMap<Integer, VicinalException> refusals() {
+    return documents instanceof EmbeddedDocuments embedded
+        ? embedded.refusals()
+        : Collections.emptySortedMap();
+  }
+
+  @Override
+  public void leaveOut(IntPredicate numbers) {
+    ((EmbeddedDocuments) documents).leaveOut(numbers);
   }
 
   @Override

@@ -2,15 +2,17 @@ package io.vicinal.kafka;
 
 import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.api.DenseVector;
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Printable;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TextVectors;
 import io.vicinal.api.internal.document.TokenCounter;
 import io.vicinal.embedding.FieldEmbedder;
 import io.vicinal.embedding.SentenceEmbedder;
 import io.vicinal.embedding.SharedEmbedder;
 import io.vicinal.kafka.documents.ChunkModel;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +23,9 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiFunction;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -171,8 +175,23 @@ final class Embedding implements ChunkModel, AutoCloseable {
         : Math.min(changes, Math.max(1, texts.getAsInt() / byField.size()));
   }
 
-  /** The changes with their vectors, computed in batches. Equal texts are computed once. */
-  List<Mutation> complete(List<Unembedded> changes) {
+  /** One change with its vectors. It throws if an endpoint refuses a text. */
+  Mutation complete(Unembedded change) {
+    return complete(
+            List.of(change),
+            (index, error) -> {
+              throw error;
+            })
+        .get(0);
+  }
+
+  /**
+   * The changes with their vectors, computed in batches. Equal texts are computed once.
+   *
+   * @param refused gets the index and the error of each change with a text that an endpoint
+   *     refuses. Such a change is returned without vectors
+   */
+  List<Mutation> complete(List<Unembedded> changes, BiConsumer<Integer, VicinalException> refused) {
     Map<FieldEmbedder, List<String>> batches =
         changes.stream()
             .flatMap(change -> change.texts().entrySet().stream())
@@ -181,24 +200,26 @@ final class Embedding implements ChunkModel, AutoCloseable {
             .collect(
                 Collectors.groupingBy(
                     Input::embedder, Collectors.mapping(Input::text, Collectors.toList())));
-    Map<Input, DenseVector> vectors = new HashMap<>();
+    Map<FieldEmbedder, TextVectors> results = new HashMap<>();
     Set<Input> truncated = new HashSet<>();
     batches.forEach(
         (model, texts) -> {
-          List<float[]> computed =
-              model.embedDocuments(texts, i -> truncated.add(new Input(model, texts.get(i))));
-          for (int i = 0; i < texts.size(); i++) {
-            vectors.put(new Input(model, texts.get(i)), DenseVector.of(computed.get(i)));
-          }
+          IntConsumer cut = index -> truncated.add(new Input(model, texts.get(index)));
+          results.put(model, TextVectors.of(texts, all -> model.embedDocuments(all, cut)));
         });
     for (Unembedded change : changes) {
       change.texts().entrySet().stream()
           .filter(text -> truncated.contains(new Input(of(text.getKey()), text.getValue())))
           .forEach(text -> noteTruncation("record " + change.change().id()));
     }
-    BiFunction<String, String, DenseVector> vectorOf =
-        (field, text) -> Objects.requireNonNull(vectors.get(new Input(of(field), text)));
-    return changes.stream().map(change -> change.with(vectorOf)).toList();
+    Function<String, TextVectors> ofField = field -> Objects.requireNonNull(results.get(of(field)));
+    List<Mutation> complete = new ArrayList<>();
+    for (Unembedded change : changes) {
+      Optional<VicinalException> refusal = change.refusal(ofField);
+      refusal.ifPresent(error -> refused.accept(complete.size(), error));
+      complete.add(refusal.isPresent() ? change.change() : change.with(ofField));
+    }
+    return complete;
   }
 
   private FieldEmbedder of(String field) {

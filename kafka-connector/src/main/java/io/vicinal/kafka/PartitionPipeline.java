@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.SortedMap;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,7 +28,7 @@ final class PartitionPipeline<M> {
   private final BatchLimits limits;
   private final Queue<Arrival<M>> waiting = new ArrayDeque<>();
   private final DeadLetters<Arrival<M>> deadLetters;
-  private Batch batch;
+  private Batch<M> batch;
 
   /** All messages below this offset have come. */
   private long received;
@@ -51,7 +52,7 @@ final class PartitionPipeline<M> {
     this.feed = feed;
     this.limits = limits;
     this.deadLetters = new DeadLetters<>(feed, log::refused);
-    this.batch = new Batch(writer.stored());
+    this.batch = new Batch<>(writer.stored());
     this.received = writer.stored();
   }
 
@@ -120,7 +121,7 @@ final class PartitionPipeline<M> {
     }
     // Not left to the commit: an attempt that skipped the endpoint would pass for the end of its
     // outage.
-    if (!batch.complete(turn)) {
+    if (!complete(turn)) {
       batch.seal();
       return;
     }
@@ -133,7 +134,7 @@ final class PartitionPipeline<M> {
   /** Drops all that is not committed, and reads it again. The batch must not have been staged. */
   void rewind() {
     waiting.clear();
-    batch = new Batch(stored());
+    batch = new Batch<>(stored());
     seek(stored());
   }
 
@@ -231,15 +232,50 @@ final class PartitionPipeline<M> {
     batch.addDeadLetter(arrival, turn.now());
   }
 
+  /**
+   * Embeds the batch's texts, and sets refused ones aside. Returns false if the turn ends first.
+   */
+  private boolean complete(Turn turn) {
+    while (batch.complete(turn)) {
+      SortedMap<Integer, VicinalException> refusals = batch.refusals();
+      if (refusals.isEmpty()) {
+        return true;
+      }
+      // The letters go first: a failure in between repeats them, and loses none.
+      refusals.forEach((number, reason) -> setAsideFromBatch(number, reason, turn));
+      batch.setAside(refusals.keySet());
+    }
+    return false;
+  }
+
+  /** As {@link #setAside}, of a message that the batch has taken already. */
+  private void setAsideFromBatch(int number, VicinalException reason, Turn turn) {
+    Arrival<M> arrival = batch.arrival(number);
+    try {
+      deadLetters.send(arrival, arrival.place(), arrival.blamed(reason));
+    } catch (RuntimeException refusal) {
+      batch.endBefore(number);
+      // If the commit fails and is repeated, the dropped messages must come again.
+      waiting.clear();
+      seek(arrival.offset());
+      if (batch.isEmpty()) {
+        rewind();
+      } else {
+        commit(turn.unlimited());
+      }
+      throw refusal;
+    }
+  }
+
   /** Returns false if the turn ends before the batch has its vectors. It is sealed either way. */
   private boolean commit(Turn turn) {
     batch.seal();
-    if (!batch.complete(turn)) {
+    if (!complete(turn)) {
       return false;
     }
     writer.commit(destination.collection(), batch, deadLetters);
     feed.progress().committed(batch.summary(partition));
-    batch = new Batch(batch.next());
+    batch = new Batch<>(batch.next());
     return true;
   }
 }

@@ -63,7 +63,7 @@ final class PartitionWriter {
    * @throws VicinalException {@link ErrorCode#WRITER_REPLACED} if the partition has another owner;
    *     {@link ErrorCode#CONDITION_FAILED} if the commit would leave a gap
    */
-  void commit(RemoteCollection collection, Batch batch, DeadLetters<?> deadLetters) {
+  void commit(RemoteCollection collection, Batch<?> batch, DeadLetters<?> deadLetters) {
     continuity.requireSameTopic();
     batch.firstSkipped().ifPresent(continuity::requireKept);
     if (staged == null) {
@@ -93,7 +93,7 @@ final class PartitionWriter {
     }
   }
 
-  private StagedPart stage(Staging staging, Batch batch) {
+  private StagedPart stage(Staging staging, Batch<?> batch) {
     try {
       return staging.stage(batch.changes(), KEEP);
     } catch (VicinalException e) {

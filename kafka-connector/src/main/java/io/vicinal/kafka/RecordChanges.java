@@ -1,17 +1,26 @@
 package io.vicinal.kafka;
 
 import io.vicinal.api.Mutation;
+import io.vicinal.api.VicinalException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
 
 /** Collects changes of single records, and embeds their texts. */
 final class RecordChanges implements Changes {
   private final Embedding embedding;
-  private final List<Mutation> complete = new ArrayList<>();
+
+  /** By their numbers, as the refusals are. */
+  private final SortedMap<Integer, Mutation> complete = new TreeMap<>();
+
+  private final SortedMap<Integer, VicinalException> refusals = new TreeMap<>();
 
   /** The changes behind those. */
   private final List<Unembedded> unembedded = new ArrayList<>();
 
+  private int completed;
   private long bytes;
 
   RecordChanges(Embedding embedding) {
@@ -33,14 +42,34 @@ final class RecordChanges implements Changes {
   public boolean complete(Turn turn) {
     while (!unembedded.isEmpty() && (!embedding.isWanted() || turn.hasTime())) {
       List<Unembedded> some = unembedded.subList(0, embedding.changesPerCall(unembedded.size()));
-      complete.addAll(embedding.complete(some));
+      int first = completed;
+      for (Mutation change :
+          embedding.complete(some, (index, error) -> refusals.put(first + index, error))) {
+        complete.put(completed++, change);
+      }
       some.clear();
     }
     return unembedded.isEmpty();
   }
 
   @Override
+  public boolean embeds() {
+    return embedding.isWanted();
+  }
+
+  @Override
+  public SortedMap<Integer, VicinalException> refusals() {
+    return new TreeMap<>(refusals);
+  }
+
+  @Override
+  public void leaveOut(IntPredicate numbers) {
+    complete.keySet().removeIf(numbers::test);
+    refusals.keySet().removeIf(numbers::test);
+  }
+
+  @Override
   public List<Mutation> mutations() {
-    return complete;
+    return List.copyOf(complete.values());
   }
 }

@@ -3,9 +3,14 @@ package io.vicinal.kafka;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TextVectors;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.function.BiFunction;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * A change that may still lack vectors.
@@ -13,22 +18,37 @@ import java.util.function.BiFunction;
  * @param texts by the vector field that each is to fill
  */
 public record Unembedded(Mutation change, Map<String, String> texts) {
-  /** The whole change, given the vector for each field and text. */
-  Mutation with(BiFunction<String, String, DenseVector> vectorOfText) {
+  /** The error of the change, if the model of a field has refused its text. */
+  Optional<VicinalException> refusal(Function<String, TextVectors> ofField) {
+    return texts.entrySet().stream()
+        .flatMap(
+            text ->
+                ofField
+                    .apply(text.getKey())
+                    .refusal("record " + change.id(), List.of(text.getValue()))
+                    .stream())
+        .findFirst();
+  }
+
+  /** The whole change, given what the model of each field has made of the texts. */
+  Mutation with(Function<String, TextVectors> ofField) {
     if (texts.isEmpty()) {
       return change;
     }
     if (change instanceof Mutation.Partial patch) {
-      return patch.with(with(patch.changes(), vectorOfText), patch.removed());
+      return patch.with(with(patch.changes(), ofField), patch.removed());
     }
     Mutation.Upsert upsert = (Mutation.Upsert) change;
-    return new Mutation.Upsert(with(upsert.record(), vectorOfText), upsert.condition());
+    return new Mutation.Upsert(with(upsert.record(), ofField), upsert.condition());
   }
 
-  private VectorRecord with(
-      VectorRecord record, BiFunction<String, String, DenseVector> vectorOfText) {
+  private VectorRecord with(VectorRecord record, Function<String, TextVectors> ofField) {
     Map<String, DenseVector> vectors = new HashMap<>(record.vectors());
-    texts.forEach((field, text) -> vectors.put(field, vectorOfText.apply(field, text)));
+    texts.forEach(
+        (field, text) ->
+            vectors.put(
+                field,
+                DenseVector.of(Objects.requireNonNull(ofField.apply(field).vectors().get(text)))));
     return new VectorRecord(record.id(), vectors, record.sparseVectors(), record.attributes());
   }
 }

@@ -143,6 +143,24 @@ final class DocumentSyncTest {
     assertChunked(32);
   }
 
+  @Test
+  void namesOrSetsAsideADocumentWhoseTextIsRefused() {
+    endpoint.refusesTextsWith("taboo");
+    put("a", "Whales.");
+    put("b", "Storms, and a taboo.");
+    put("c", "Harbors.");
+    commit();
+    assertThatThrownBy(this::load).hasMessageContaining("document b: Cannot embed");
+
+    String letters = folder.resolve("letters").toString();
+    assertThat(load("on-error", "deadletter", "dead-letter-path", letters).skipped()).isOne();
+
+    assertThat(session.read().json(letters).select("key", "column").collectAsList())
+        .hasToString("[[b,body]]");
+    documents.remove("b");
+    assertChunked(32);
+  }
+
   /** A directory's readers have one manifest, so only those of a collection are watched. */
   private void readUntil(AtomicBoolean isDone) {
     while (target == Target.COLLECTION && !isDone.get()) {

@@ -307,6 +307,14 @@ final class SyncTest {
       endpoint.thenHangsUp();
       assertThatThrownBy(() -> spark.rows("SELECT vec.embed('a query', '" + folder + "')"))
           .hasMessageContaining("Cannot embed with model 'mock'");
+
+      endpoint.refusesTextsWith("taboo");
+      commit("id, body", "(1, 'text 1'), (2, 'a taboo'), (3, 'new')");
+      assertThatThrownBy(() -> sync(Map.of("embed-model", folder)))
+          .hasMessageContaining("record 2: Cannot embed");
+      sync(Map.of("embed-model", folder, "on-error", "skip"));
+      assertThat(spark.rows("SELECT id FROM vec." + name + " ORDER BY id"))
+          .hasToString("[[1], [3]]");
     }
   }
 

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -42,6 +43,8 @@ public final class MockEndpoint implements AutoCloseable {
   private final List<String> requests = new CopyOnWriteArrayList<>();
 
   private volatile boolean jitters;
+  private volatile Predicate<List<String>> isRefused = texts -> false;
+  private volatile Reaction refusal = this::embed;
 
   private MockEndpoint(HttpServer server) {
     this.server = server;
@@ -91,6 +94,21 @@ public final class MockEndpoint implements AutoCloseable {
     return this;
   }
 
+  /** From now on, it responds so to each request whose texts meet a condition. */
+  public MockEndpoint refuses(Predicate<List<String>> texts, int status, String body) {
+    refusal = (exchange, request) -> respond(exchange, status, body);
+    isRefused = texts;
+    return this;
+  }
+
+  /** From now on, it responds with 400 to each request that has a text with this word. */
+  public MockEndpoint refusesTextsWith(String word) {
+    return refuses(
+        texts -> texts.stream().anyMatch(text -> text.contains(word)),
+        400,
+        "{'error': {'message': 'not allowed'}}");
+  }
+
   /** From now on, the last bits of a text's vector differ from one request to the next. */
   public MockEndpoint jitters() {
     jitters = true;
@@ -130,10 +148,9 @@ public final class MockEndpoint implements AutoCloseable {
     requests.add(body);
     Reaction reaction = planned.poll();
     if (reaction == null) {
-      embed(exchange, body);
-    } else {
-      reaction.to(exchange, body);
+      reaction = isRefused.test(inputsOf(body)) ? refusal : this::embed;
     }
+    reaction.to(exchange, body);
   }
 
   private void embed(HttpExchange exchange, String request) throws IOException {

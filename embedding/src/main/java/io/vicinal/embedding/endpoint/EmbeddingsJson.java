@@ -66,18 +66,36 @@ final class EmbeddingsJson {
               .formatted(data.size(), inputs, EndpointFile.MAX_TEXTS, EndpointFile.NAME));
     }
     float[][] vectors = new float[inputs][];
-    for (JsonNode entry : data) {
-      JsonNode given = entry.path("index");
-      int index = given.isInt() ? given.intValue() : -1;
+    for (int position = 0; position < inputs; position++) {
+      JsonNode entry = data.get(position);
+      int index = index(data, position);
       if (index < 0 || index >= inputs || vectors[index] != null) {
         throw wrong(
-            "has a vector with %s; expected each index of 0 to %d once"
-                    .formatted(given.isNumber() ? "the index " + given : "no index", inputs - 1)
+            "has a vector with the index %s; expected each index of 0 to %d once"
+                    .formatted(
+                        entry.path("index").isNumber() ? entry.get("index") : index, inputs - 1)
                 + CHECK_URL);
       }
       vectors[index] = checked(vector(entry.path("embedding"), index), index);
     }
     return Arrays.asList(vectors);
+  }
+
+  /**
+   * Some servers leave out every index, and Gemini leaves out an index of 0. So an entry without
+   * one belongs to the input at its position, or to the first if another entry names that position.
+   */
+  private static int index(JsonNode data, int position) {
+    JsonNode given = data.get(position).path("index");
+    if (!given.isMissingNode() && !given.isNull()) {
+      return given.isInt() ? given.intValue() : -1;
+    }
+    for (JsonNode other : data) {
+      if (other.path("index").isInt() && other.get("index").intValue() == position) {
+        return 0;
+      }
+    }
+    return position;
   }
 
   /** What the body of an error says, in the shapes that servers use. It may have the key. */

@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.OptionalInt;
 
 /**
  * Describes a model behind an endpoint, as an {@link EndpointFile} does. Holds no secret.
@@ -26,20 +27,32 @@ public record Endpoint(
   /**
    * The bounds of a request.
    *
-   * @param textBytes of UTF-8, with the prompt
+   * @param statedTextBytes empty if the file does not say how much of a text the model reads
    * @param timeout for the whole response to a request with documents
    */
-  public record Limits(int texts, int textBytes, Duration timeout, Duration queryTimeout) {
+  public record Limits(
+      int texts, OptionalInt statedTextBytes, Duration timeout, Duration queryTimeout) {
+    /** Within the 8192 tokens that OpenAI's models read. */
+    private static final int DEFAULT_TEXT_BYTES = 8000;
+
+    /** The most bytes of UTF-8 of a text with its prompt. */
+    public int textBytes() {
+      return statedTextBytes.orElse(DEFAULT_TEXT_BYTES);
+    }
 
     /** How many texts fit one request, however long they are. */
     public int textsOfAnyLength() {
-      return Math.min(texts, Inputs.MOST_TOKENS / textBytes);
+      return Math.min(texts, Inputs.MOST_TOKENS / textBytes());
     }
   }
 
   /** An error that begins with the model and its address. */
   VicinalException failure(ErrorCode code, String problem) {
-    return new VicinalException(
-        code, "Cannot embed with model '%s' at %s: %s".formatted(model, url, problem));
+    return new VicinalException(code, message(problem));
+  }
+
+  /** The message of such an error. */
+  String message(String problem) {
+    return "Cannot embed with model '%s' at %s: %s".formatted(model, url, problem);
   }
 }

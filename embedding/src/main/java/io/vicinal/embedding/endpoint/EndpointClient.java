@@ -2,13 +2,13 @@ package io.vicinal.embedding.endpoint;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TextVectors;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,23 +16,27 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sends texts to an endpoint. Thread-safe.
  *
- * <p>It never retries or sleeps: a search must fail soon, and a Kafka consumer must go on polling.
- * What may pass, such as an outage or a refused key, is {@code UNAVAILABLE} or {@code OVERLOADED},
- * and callers retry it at their own pace. Until a {@code Retry-After} is over, their attempts fail
- * without a request. All else is {@code INVALID_CONFIGURATION}, so no error blames a record.
+ * <p>It never waits for a later attempt: a search must fail soon, and a Kafka consumer must go on
+ * polling. What may pass, such as an outage or a refused key, is {@code UNAVAILABLE} or {@code
+ * OVERLOADED}, and callers retry it at their own pace. Until a {@code Retry-After} is over, their
+ * attempts fail without a request.
+ *
+ * <p>A status such as 400 does not say whether a text, their number or the settings are wrong, so
+ * the request is halved until the endpoint takes it or one text is left. That text is blamed only
+ * if the endpoint takes a harmless text, and then refuses the first one again. All else is {@code
+ * INVALID_CONFIGURATION}, which blames no record.
  */
 public final class EndpointClient {
-  /** The response that asked for a pause, and the end of that. */
-  private record Pause(int status, Instant end) {}
+  private static final List<String> HARMLESS = List.of("test");
 
   private final Endpoint endpoint;
   private final EmbeddingsJson json;
-  private final Clock clock;
+  private final Pauses pauses;
+  private final UnknownLimit unknownLimit;
 
   // Over plain HTTP the default offers an upgrade to HTTP/2, which not every server survives.
   private final HttpClient http =
@@ -41,13 +45,12 @@ public final class EndpointClient {
           .followRedirects(HttpClient.Redirect.NEVER)
           .build();
 
-  private volatile @Nullable Pause pause;
-
   /** Connects at the first call. */
   public EndpointClient(Endpoint endpoint, Clock clock) {
     this.endpoint = endpoint;
     this.json = new EmbeddingsJson(endpoint);
-    this.clock = clock;
+    this.pauses = new Pauses(endpoint, clock);
+    this.unknownLimit = new UnknownLimit(endpoint);
   }
 
   /**
@@ -55,43 +58,59 @@ public final class EndpointClient {
    *
    * @param timeout of each request
    * @param truncated gets the index of each text that was too long
+   * @throws VicinalException as {@link TextVectors#inOrder} does, if the endpoint refuses a text
    */
   public List<float[]> embed(
       List<String> texts, String prompt, Duration timeout, IntConsumer truncated) {
     List<Integer> cut = new ArrayList<>();
-    List<float[]> vectors = new ArrayList<>();
+    TextVectors result = new TextVectors();
+    int first = 0;
     for (List<String> inputs : Inputs.ofRequests(texts, prompt, endpoint.limits(), cut::add)) {
-      vectors.addAll(request(inputs, timeout));
+      unknownLimit.check(inputs);
+      embedOrSplit(texts.subList(first, first + inputs.size()), inputs, timeout, result);
+      first += inputs.size();
     }
     // Only now, or each failed attempt would count them again.
     cut.forEach(truncated::accept);
-    return vectors;
+    return result.inOrder(texts);
   }
 
-  private List<float[]> request(List<String> inputs, Duration timeout) {
-    requireNoPause();
+  /** Adds a vector or a refusal for each text. The inputs are what is sent of the texts. */
+  private void embedOrSplit(
+      List<String> texts, List<String> inputs, Duration timeout, TextVectors result) {
+    int count = inputs.size();
+    Reply reply = request(inputs, timeout);
+    if (reply instanceof Refusal && count == 1) {
+      if (request(HARMLESS, timeout) instanceof Refusal ofAll) {
+        throw endpoint.failure(ofAll.code(), ofAll.explain());
+      }
+      reply = request(inputs, timeout);
+    }
+    if (reply instanceof Reply.Vectors vectors) {
+      result.addAll(TextVectors.of(texts, same -> vectors.all()));
+    } else if (count == 1) {
+      result.refuse(texts.get(0), endpoint.message(((Refusal) reply).explainFor(inputs.get(0))));
+    } else {
+      int half = count / 2;
+      embedOrSplit(texts.subList(0, half), inputs.subList(0, half), timeout, result);
+      embedOrSplit(texts.subList(half, count), inputs.subList(half, count), timeout, result);
+    }
+  }
+
+  /** Throws every refusal that cannot be the fault of the texts. */
+  private Reply request(List<String> inputs, Duration timeout) {
+    pauses.requireOver();
     EndpointKey key = readKey();
     HttpResponse<byte[]> response = send(inputs, key, timeout);
-    int status = response.statusCode();
-    if (status == 200) {
-      return json.vectors(response.body(), inputs.size());
+    if (response.statusCode() == 200) {
+      pauses.noteSuccess();
+      return new Reply.Vectors(json.vectors(response.body(), inputs.size()));
     }
-    if (Refusals.code(status) != ErrorCode.INVALID_CONFIGURATION) {
-      Instant now = clock.instant();
-      RetryAfter.in(response.headers(), now)
-          .ifPresent(wait -> pause = new Pause(status, now.plus(wait)));
+    Refusal refusal = Refusal.of(response.statusCode(), response.body(), key);
+    if (!refusal.mayConcernTexts()) {
+      throw pauses.noteFailure(refusal, response.headers());
     }
-    throw endpoint.failure(Refusals.code(status), Refusals.explain(status, response.body(), key));
-  }
-
-  private void requireNoPause() {
-    Pause asked = pause;
-    if (asked != null && clock.instant().isBefore(asked.end())) {
-      throw endpoint.failure(
-          Refusals.code(asked.status()),
-          "the endpoint responded with %d, and asked for no request until %s. Try again then"
-              .formatted(asked.status(), asked.end()));
-    }
+    return refusal;
   }
 
   /** The key was there at the start, so its file may just be in the middle of a rotation. */

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Reads the file that makes a folder stand for a model behind an endpoint. Its errors quote no
@@ -52,6 +53,9 @@ public final class EndpointFile {
           MAX_TEXT_BYTES,
           TIMEOUT,
           QUERY_TIMEOUT);
+
+  /** As many as Text Embeddings Inference takes by default. */
+  private static final int DEFAULT_TEXTS = 32;
 
   private static final int LONGEST_TIMEOUT_MILLIS = 600_000;
   private static final int LEAST_TEXT_BYTES = 64;
@@ -150,8 +154,10 @@ public final class EndpointFile {
 
   private Endpoint.Limits limits() {
     return new Endpoint.Limits(
-        number(MAX_TEXTS, 1, Inputs.MOST_TEXTS).orElse(128),
-        number(MAX_TEXT_BYTES, LEAST_TEXT_BYTES, Inputs.MOST_TOKENS).orElse(8000),
+        number(MAX_TEXTS, 1, Inputs.MOST_TEXTS).orElse(DEFAULT_TEXTS),
+        number(MAX_TEXT_BYTES, LEAST_TEXT_BYTES, Inputs.MOST_TOKENS)
+            .map(OptionalInt::of)
+            .orElse(OptionalInt.empty()),
         Duration.ofMillis(number(TIMEOUT, 1, LONGEST_TIMEOUT_MILLIS).orElse(30_000)),
         Duration.ofMillis(number(QUERY_TIMEOUT, 1, LONGEST_TIMEOUT_MILLIS).orElse(5_000)));
   }

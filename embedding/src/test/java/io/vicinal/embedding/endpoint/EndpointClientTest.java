@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.RateLimitedException;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TextVectors;
 import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +21,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.StreamHandler;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,11 +78,141 @@ class EndpointClientTest {
     assertThat(mock.requests().get(0)).doesNotContain("dimensions");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          {'embedding': [1, 0, 0]}, {'index': 1, 'embedding': [0, 1, 0]}
+          {'index': 1, 'embedding': [0, 1, 0]}, {'embedding': [1, 0, 0]}
+          {'embedding': [1, 0, 0]}, {'embedding': [0, 1, 0]}
+          {'index': null, 'embedding': [1, 0, 0]}, {'index': null, 'embedding': [0, 1, 0]}
+          """)
+  void placesVectorsThatLackAnIndex(String entries) throws IOException {
+    respondsWith(entries);
+
+    assertThat(embed(client(), "a", "b"))
+        .containsExactly(new float[] {1, 0, 0}, new float[] {0, 1, 0});
+  }
+
+  @Test
+  void sendsNoMoreTextsThanTheEndpointTakes() throws IOException {
+    String[] texts = IntStream.range(0, 100).mapToObj(i -> "text " + i).toArray(String[]::new);
+    float[][] vectors = List.of(texts).stream().map(MockEndpoint::vector).toArray(float[][]::new);
+    mock.refuses(inputs -> inputs.size() > 32, 413, "{'message': 'batch size too large'}");
+    assertThat(embed(client(), texts)).containsExactly(vectors);
+    assertThat(mock.inputs()).map(List::size).containsExactly(32, 32, 32, 4);
+
+    mock.refuses(inputs -> inputs.size() > 10, 400, "{'message': 'at most 10 inputs'}");
+    assertThat(embed(client(), texts)).containsExactly(vectors);
+  }
+
+  @Test
+  void findsTheTextsThatAreRefusedAndKeepsTheOtherVectors() throws IOException {
+    EndpointClient client = client("'max_texts': 4");
+    mock.refusesTextsWith("bad");
+    List<String> texts = List.of("a", "bad\none", "b", "c", "d", "too bad");
+
+    TextVectors result =
+        TextVectors.of(texts, all -> client.embed(all, "", TIMEOUT, truncated::add));
+
+    assertThat(result.vectors()).containsOnlyKeys("a", "b", "c", "d");
+    assertThat(result.vectors().get("c")).isEqualTo(vector("c"));
+    assertThat(result.refusals()).containsOnlyKeys("bad\none", "too bad");
+    VicinalException error = failure(client, "a", "bad\none");
+    assertThat(error.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    assertThat(error).hasMessageContainingAll("7 bytes that begins \"bad\\none\"", "not allowed");
+  }
+
+  @Test
+  void blamesNoTextForWrongSettingsOrAPassingRefusal() throws IOException {
+    EndpointClient client = client();
+    mock.thenResponds(400, "{'error': 'the model is loading'}", Map.of());
+    assertThat(embed(client, "a")).containsExactly(vector("a"));
+
+    mock.refuses(any -> true, 400, "{'error': 'no such model for %s'}".formatted(KEY));
+    VicinalException error = failure(client, "a", "b", "c");
+
+    assertThat(error.code()).isEqualTo(ErrorCode.INVALID_CONFIGURATION);
+    assertThat(error).hasMessageContainingAll("no such model for [key]", "check 'model'");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "input is too large to process. increase the physical batch size",
+    "input (992 tokens) is too large to process. increase the physical batch size"
+  })
+  void takesALongTextUnderStatus500ForNoOutage(String message) throws IOException {
+    mock.refuses(
+        inputs -> inputs.stream().anyMatch(input -> input.length() > 512),
+        500,
+        "{'error': {'code': 500, 'message': '%s', 'type': 'server_error'}}".formatted(message));
+    String text = "x".repeat(992);
+
+    VicinalException error = failure(client(), text);
+
+    assertThat(error.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    assertThat(error).hasMessageContainingAll(message, "lower 'max_text_bytes'");
+    assertThat(embed(client("'max_text_bytes': 500"), text)).hasSize(1);
+  }
+
+  @Test
+  void warnsOnceOfALongTextUnlessTheFileSaysHowMuchTheModelReads() throws IOException {
+    List<String> warnings = new ArrayList<>();
+    Logger log = Logger.getLogger(UnknownLimit.class.getName());
+    Handler handler =
+        new StreamHandler() {
+          @Override
+          public synchronized void publish(LogRecord record) {
+            warnings.add(record.getMessage());
+          }
+        };
+    log.addHandler(handler);
+    try {
+      EndpointClient client = client();
+      embed(client, "x".repeat(256));
+      embed(client("'max_text_bytes': 500"), "x".repeat(400));
+      assertThat(warnings).isEmpty();
+
+      embed(client, "€".repeat(100));
+      embed(client, "x".repeat(400));
+    } finally {
+      log.removeHandler(handler);
+    }
+
+    assertThat(warnings).singleElement().asString().contains("Ollama", "Set 'max_text_bytes'");
+  }
+
+  @Test
+  void passesPausesOnUntilTheyHaveLastedTenMinutesWithoutASuccess() throws IOException {
+    EndpointClient client = client();
+    for (int minute = 0; minute <= 10; minute++) {
+      assertThat(pauseAfter429(client)).contains(Duration.ofMinutes(1));
+      now = now.plusSeconds(60);
+    }
+    assertThat(pauseAfter429(client)).isEmpty();
+
+    now = now.plusSeconds(60);
+    embed(client, "a");
+    assertThat(pauseAfter429(client)).contains(Duration.ofMinutes(1));
+    now = now.plusSeconds(45);
+    assertThat(RateLimitedException.retryAfter(failure(client, "a")))
+        .contains(Duration.ofSeconds(15));
+  }
+
+  private Optional<Duration> pauseAfter429(EndpointClient client) {
+    mock.thenResponds(429, "{}", Map.of("Retry-After", "60"));
+    VicinalException error = failure(client, "a");
+    assertThat(error.code()).isEqualTo(ErrorCode.OVERLOADED);
+    return RateLimitedException.retryAfter(error);
+  }
+
   @Test
   void cutsTextsBetweenCharactersAndKeepsARequestWithinItsTokens() throws IOException {
     String[] texts = Collections.nCopies(40, "€".repeat(2667)).toArray(String[]::new);
     texts[0] = "x".repeat(8000);
-    EndpointClient client = client();
+    EndpointClient client = client("'max_texts': 128");
     mock.thenEmbeds().thenHangsUp();
     assertThat(failure(client, texts).code()).isEqualTo(ErrorCode.UNAVAILABLE);
 
@@ -92,7 +231,7 @@ class EndpointClientTest {
           ""                                            | has 1 vectors; expected 2. If the
           , {'index': 0, 'embedding': [1, 2, 3]}        | the index 0; expected each index
           , {'index': 2, 'embedding': [1, 2, 3]}        | the index 2; expected each index
-          , {'embedding': [1, 2, 3]}                    | with no index
+          , {'index': '1', 'embedding': [1, 2, 3]}      | expected each index
           , {'index': 1}                                | no 'embedding' at index 1
           , {'index': 1, 'embedding': [1, 2]}           | dimension 2; expected 3. Correct
           , {'index': 1, 'embedding': [1, NaN, 3]}      | NaN as component 1 at index 1
@@ -123,10 +262,12 @@ class EndpointClientTest {
   @ParameterizedTest
   @CsvSource({
     "307, INVALID_CONFIGURATION, redirects (307). Set 'url'",
-    "400, INVALID_CONFIGURATION, no [key] [key] here\". Check 'model'",
+    "404, INVALID_CONFIGURATION, no [key] [key] here\". Check",
     "404, INVALID_CONFIGURATION, Check 'url' and 'model'",
     "401, UNAVAILABLE, refuses the key (401)",
-    "403, UNAVAILABLE, refuses the key (403)",
+    "403, UNAVAILABLE, project may use this model",
+    "403, UNAVAILABLE, firewall",
+    "500, UNAVAILABLE, Try again later",
     "408, UNAVAILABLE, Try again later",
     "429, OVERLOADED, Try again later",
     "503, UNAVAILABLE, no [key] [key] here"
@@ -228,7 +369,7 @@ class EndpointClientTest {
   @Test
   void theTextsThatARetryingCallerSendsFitOneRequestAtAnyLength() {
     Duration timeout = Duration.ofSeconds(1);
-    Endpoint.Limits limits = new Endpoint.Limits(128, 8000, timeout, timeout);
+    Endpoint.Limits limits = new Endpoint.Limits(128, OptionalInt.of(8000), timeout, timeout);
     List<String> texts = Collections.nCopies(limits.textsOfAnyLength(), "x".repeat(9000));
 
     assertThat(Inputs.ofRequests(texts, "", limits, cut -> {}))

@@ -48,6 +48,10 @@ final class ChunkEmbedder implements AutoCloseable {
     return field.tokenCounter();
   }
 
+  boolean isEndpoint() {
+    return share.textsPerRequest().isPresent();
+  }
+
   /** How many texts to embed at once. */
   int batchSize() {
     return share.textsPerRequest().orElse(TEXTS_PER_RUN);

@@ -6,6 +6,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TextVectors;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.flink.batch.Batching;
 import io.vicinal.flink.connection.Retries;
@@ -14,13 +15,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Gathers the changes whose chunks need vectors, so that they share reads and requests to the
- * model: {@link #add} them, {@link #embedSome} until none is left, and {@link #take} the
- * replacements. The model is loaded with the first change. For the task's thread.
+ * model: {@link #add} them, {@link #embedSome} until none is left, {@link #leaveOut} the {@link
+ * #refusals}, and {@link #take} the replacements. The model is loaded with the first change. For
+ * the task's thread.
  *
  * <p>No method waits or retries, and each may be repeated. An error is the fault of a change unless
  * it is {@linkplain Retries#isRetryable retryable} or {@link ErrorCode#INVALID_CONFIGURATION}.
@@ -76,8 +80,10 @@ public final class DocumentBuffer implements AutoCloseable {
   /**
    * Adds a change of a document, or a replacement that the sink {@link #embeds}. Before a patch or
    * a merge, all replacements that were taken must be acknowledged.
+   *
+   * @return the number of the change among those since the last {@link #take}
    */
-  public void add(Mutation change) {
+  public int add(Mutation change) {
     DocumentBatch open = blameless(this::batch);
     if (change instanceof Mutation.Replace chunks) {
       open.addChunks(chunks);
@@ -86,7 +92,7 @@ public final class DocumentBuffer implements AutoCloseable {
     } else {
       open.add(change);
     }
-    changes++;
+    return changes++;
   }
 
   private DocumentBatch batch() {
@@ -142,7 +148,7 @@ public final class DocumentBuffer implements AutoCloseable {
   /**
    * Runs the model once, unless all chunks have their vectors.
    *
-   * @return the number of texts that it embedded
+   * @return the number of texts that it gave the model
    */
   public int embedSome() {
     DocumentBatch open = Objects.requireNonNull(batch);
@@ -157,11 +163,27 @@ public final class DocumentBuffer implements AutoCloseable {
     ChunkEmbedder embedder = opened().embedder();
     List<String> texts = unembedded.stream().limit(embedder.batchSize()).toList();
     if (!texts.isEmpty()) {
-      List<float[]> vectors = embedder.embed(texts);
-      open.supply(texts, vectors);
-      vectors.forEach(vector -> recent.add(unembedded.remove(), vector));
+      TextVectors result = TextVectors.of(texts, embedder::embed);
+      open.supply(result);
+      result.vectors().forEach(recent::add);
+      texts.forEach(text -> unembedded.remove());
     }
     return texts.size();
+  }
+
+  /** Whether the model is an endpoint's, which may refuse a text that was added. */
+  public boolean mayRefuse() {
+    return opened().embedder().isEndpoint();
+  }
+
+  /** The errors of the changes whose texts the endpoint has refused, by their numbers. */
+  public SortedMap<Integer, VicinalException> refusals() {
+    return Objects.requireNonNull(batch).refusals();
+  }
+
+  /** Drops changes by their numbers. Patches that built on them may need more vectors. */
+  public void leaveOut(Set<Integer> numbers) {
+    batch = Objects.requireNonNull(batch).without(numbers::contains);
   }
 
   /** The replacements in the order of their changes. It leaves the buffer empty. */

@@ -3,16 +3,20 @@ package io.vicinal.kafka.documents;
 import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TextVectors;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.document.DocumentBatch.StoredChunks;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 
 /** Collects changes of documents whose chunks get their vectors here. */
 public final class EmbeddedDocuments implements Documents {
-  private final DocumentBatch batch;
   private final ChunkModel model;
   private final String vector;
+  private DocumentBatch batch;
   private int embedded;
 
   /** For a schema with a {@link Chunking}, against which the model was checked. */
@@ -47,11 +51,22 @@ public final class EmbeddedDocuments implements Documents {
     List<String> missing = batch.missingTexts();
     while (!missing.isEmpty() && hasTime.getAsBoolean()) {
       List<String> some = missing.subList(0, Math.min(missing.size(), model.chunksPerCall()));
-      batch.supply(some, model.embedChunks(vector, some));
-      embedded += some.size();
+      TextVectors result = TextVectors.of(some, texts -> model.embedChunks(vector, texts));
+      batch.supply(result);
+      embedded += result.vectors().size();
       missing = missing.subList(some.size(), missing.size());
     }
     return missing.isEmpty();
+  }
+
+  /** See {@link DocumentBatch#refusals}. */
+  public SortedMap<Integer, VicinalException> refusals() {
+    return batch.refusals();
+  }
+
+  /** Drops changes by their numbers, or else stays as it was. */
+  public void leaveOut(IntPredicate numbers) {
+    batch = batch.without(numbers);
   }
 
   @Override
@@ -66,6 +81,6 @@ public final class EmbeddedDocuments implements Documents {
             .flatMap(document -> document.chunks().stream())
             .filter(chunk -> chunk.vectors().containsKey(vector))
             .count();
-    return new ChunkCounts(embedded, (int) all - embedded);
+    return new ChunkCounts(embedded, Math.max(0, (int) all - embedded));
   }
 }

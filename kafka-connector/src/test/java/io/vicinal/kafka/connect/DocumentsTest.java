@@ -4,6 +4,7 @@ import static io.vicinal.kafka.Manuals.paragraph;
 import static io.vicinal.kafka.Manuals.text;
 import static io.vicinal.kafka.Manuals.values;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.DenseVector;
@@ -214,6 +215,40 @@ class DocumentsTest {
     }
     assertThat(values(books, "body")).hasSize(15).contains("stop0=the of and");
     assertThat(embedded()).containsOnlyOnce("the of and");
+  }
+
+  @Test
+  void setsAsideOnlyTheVersionWhoseTextTheEndpointRefuses() {
+    endpoint.refusesTextsWith("taboo");
+    try (FakeWorker worker = worker()) {
+      worker.reads("a", Map.of("title", "first", "body", text(1, 2))).puts();
+      worker.reads("a", Map.of("title", "second", "body", text(3, "taboo")));
+      worker.reads("b", Map.of("title", "other", "body", text(4)));
+      worker.reads("a", Map.of("title", "third", "body", "__debezium_unavailable_value"));
+      worker.reads("c", Map.of("body", text("taboo"))).reads("c", Map.of("body", text(5))).puts();
+
+      assertThat(worker.reported).containsOnlyKeys(1L, 4L);
+      assertThat(worker.reported.get(1L)).contains("offset 1: document a", "not allowed");
+      assertThat(worker.metric("dead-letters-total")).isEqualTo(2);
+    }
+    assertThat(values(books, "body"))
+        .containsExactly("a0=" + text(1), "a1=" + text(2), "b0=" + text(4), "c0=" + text(5));
+    assertThat(values(books, "title")).contains("a0=third", "a1=third");
+    assertThat(books.stored(FakeWorker.GROUP, 0)).isEqualTo(6);
+  }
+
+  @Test
+  void stopsAtARefusedTextWithAllBeforeItStored() {
+    endpoint.refusesTextsWith("taboo");
+    try (FakeWorker worker = worker()) {
+      worker.hasReporter = false;
+      worker.reads("a", Map.of("body", text(1))).reads("b", Map.of("body", text("taboo")));
+      worker.reads("c", Map.of("body", text(2)));
+
+      assertThatThrownBy(worker::puts).hasMessageContaining("offset 1: document b");
+    }
+    assertThat(values(books, "body")).containsExactly("a0=" + text(1));
+    assertThat(books.stored(FakeWorker.GROUP, 0)).isEqualTo(1);
   }
 
   @Test

@@ -87,6 +87,25 @@ class EmbedSettingsTest {
     platform.dropCollections();
   }
 
+  @Test
+  void reportsTheRecordWhoseTextTheEndpointRefuses(Platform platform, @TempDir Path folder)
+      throws IOException {
+    Books books = Texts.books(platform, VectorField.of("v", MockEndpoint.DIMENSION, Metric.COSINE));
+    try (MockEndpoint endpoint = MockEndpoint.start().refusesTextsWith("taboo");
+        FakeWorker worker = worker(books, endpoint.folder(folder, "'max_texts': 2"))) {
+      worker.puts();
+      List.of("a", "b", "c", "taboo", "d").forEach(id -> worker.reads(id, Map.of("title", id)));
+      worker.puts();
+
+      assertThat(worker.reported).containsOnlyKeys(3L);
+      assertThat(worker.reported.get(3L)).contains("offset 3: record taboo", "not allowed");
+    }
+    assertThat(books.records()).containsOnlyKeys("a", "b", "c", "d");
+    assertThat(Texts.vectors(books.records().get("c")))
+        .containsEntry("v", DenseVector.of(MockEndpoint.vector("c")));
+    platform.dropCollections();
+  }
+
   private static FakeWorker worker(Books books, Path model) {
     return new FakeWorker(
         books, Map.of("vicinal.embed", "title=v", "vicinal.embed.model", model.toString()), 0);

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The headers by which clients wait for the rate limit of their API key. */
+/** The headers by which clients wait for the rate limit of their API key, or of an endpoint. */
 public final class RateLimitHeaders {
-  /** Of a refusal for the rate limit, and of no other: the milliseconds to wait. */
+  /** Of a refusal for a rate limit, and of no other: the milliseconds to wait. */
   public static final String RETRY_AFTER_MILLIS = "x-vicinal-retry-after-ms";
 
   /**

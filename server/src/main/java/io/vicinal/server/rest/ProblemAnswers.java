@@ -6,6 +6,8 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.transport.Problem;
 import io.vicinal.protocol.transport.RateLimitHeaders;
+import java.time.Duration;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,12 +25,14 @@ final class ProblemAnswers {
     if (status == 500) {
       LOG.error("request {} failed", call.id(), error);
     }
-    if (status == 429 || status == 503) {
+    Optional<Duration> pause = RateLimitedException.retryAfter(error);
+    if (pause.isPresent()) {
+      long millis = pause.get().toMillis();
+      call.answerHeader(RETRY_AFTER, Long.toString(Math.max(1, (millis + 999) / 1000)));
+      call.answerHeader(RateLimitHeaders.RETRY_AFTER_MILLIS, Long.toString(millis));
+    } else if (status == 429 || status == 503) {
       call.answerHeader(RETRY_AFTER, RETRY_SECONDS);
     }
-    RateLimitedException.retryAfter(error)
-        .ifPresent(
-            pause -> call.answerHeader(RateLimitHeaders.RETRY_AFTER_MILLIS, "" + pause.toMillis()));
     if (status == 401) {
       call.answerHeader("WWW-Authenticate", "Bearer");
     }

@@ -3,15 +3,14 @@ package io.vicinal.server.text;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RateLimitedException;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TextVectors;
 import io.vicinal.api.internal.document.TokenCounter;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -35,37 +34,41 @@ final class EmbeddingCalls {
     return model.counter();
   }
 
-  /** The vector of each text. */
-  Map<String, float[]> embed(Collection<String> texts) {
+  /**
+   * The vector of each text. It ends early, after the first call of which a text is refused.
+   *
+   * @param earlier the number of other vectors that a failure would lose
+   */
+  TextVectors embed(Collection<String> texts, int earlier) {
     // A model pads the texts of a call to the longest.
     List<String> sorted =
         texts.stream().distinct().sorted(Comparator.comparingInt(String::length)).toList();
-    Map<String, float[]> vectors = new HashMap<>();
-    for (int first = 0; first < sorted.size(); first += model.textsPerCall()) {
+    TextVectors result = new TextVectors();
+    for (int first = 0;
+        first < sorted.size() && result.refusals().isEmpty();
+        first += model.textsPerCall()) {
       List<String> some =
           sorted.subList(first, Math.min(sorted.size(), first + model.textsPerCall()));
-      Iterator<float[]> embedded = call(some, first).iterator();
-      some.forEach(text -> vectors.put(text, embedded.next()));
+      result.addAll(call(some, earlier + first));
     }
-    return vectors;
+    return result;
   }
 
-  private List<float[]> call(List<String> texts, int embedded) {
+  private TextVectors call(List<String> texts, int embedded) {
     Duration waited = Duration.ZERO;
     while (true) {
       patience.proceed();
       try {
-        return model.calls().apply(texts);
+        return TextVectors.of(texts, model.calls());
       } catch (VicinalException e) {
         Duration backoff = Collections.min(List.of(waited.plus(FIRST_PAUSE), LONGEST_PAUSE));
-        Duration pause =
-            Collections.max(List.of(backoff, RateLimitedException.retryAfter(e).orElse(backoff)));
-        waited = waited.plus(pause);
+        Optional<Duration> told = RateLimitedException.retryAfter(e);
+        waited = told.isPresent() ? waited : waited.plus(backoff);
         boolean isOutage = e.code() == ErrorCode.UNAVAILABLE || e.code() == ErrorCode.OVERLOADED;
         if (!isOutage || !patience.bears(e, waited, embedded)) {
           throw e;
         }
-        pause(pause);
+        pause(told.orElse(backoff));
       }
     }
   }

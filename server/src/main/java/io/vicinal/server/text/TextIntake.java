@@ -7,11 +7,13 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.TextVectors;
 import io.vicinal.api.internal.document.DocumentBatch;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -29,6 +31,9 @@ public final class TextIntake {
   private final Function<String, DocumentModel> models;
   private final Patience patience;
   private final Map<String, EmbeddingCalls> calls = new HashMap<>();
+
+  /** The number of vectors that the present call of {@link #complete} has got so far. */
+  private int embedded;
 
   /**
    * The intake of one writer.
@@ -96,13 +101,15 @@ public final class TextIntake {
    *
    * @param mostBytes of the chunks of all documents
    * @throws VicinalException before anything is embedded, if a change does not fit or is too large;
-   *     {@link ErrorCode#UNAVAILABLE} or {@link ErrorCode#OVERLOADED} if an endpoint fails
+   *     {@link ErrorCode#UNAVAILABLE} or {@link ErrorCode#OVERLOADED} if an endpoint fails; {@link
+   *     ErrorCode#INVALID_RECORD}, which names the record, if an endpoint refuses a text
    */
   public List<Mutation> complete(List<Mutation> changes, long mostBytes) {
     if (isIdle()) {
       return changes;
     }
     changes.forEach(this::checkColumns);
+    embedded = 0;
     List<Mutation> filled = changes;
     for (EmbeddedColumn column : columns) {
       filled = embed(column, filled);
@@ -124,8 +131,21 @@ public final class TextIntake {
     List<String> texts = changes.stream().flatMap(column::texts).toList();
     long vectorBytes = (long) Float.BYTES * schema.vectorField(column.vector()).dimension();
     RequestMeter.current().take(2 * vectorBytes * texts.size());
-    Map<String, float[]> vectors = texts.isEmpty() ? Map.of() : calls(column.vector()).embed(texts);
-    return changes.stream().map(change -> column.fill(change, vectors)).toList();
+    TextVectors result = texts.isEmpty() ? new TextVectors() : embed(calls(column.vector()), texts);
+    for (Mutation change : changes) {
+      Optional<VicinalException> refusal =
+          result.refusal("record " + change.id(), column.texts(change).toList());
+      if (refusal.isPresent()) {
+        throw refusal.get();
+      }
+    }
+    return changes.stream().map(change -> column.fill(change, result.vectors())).toList();
+  }
+
+  private TextVectors embed(EmbeddingCalls model, List<String> texts) {
+    TextVectors result = model.embed(texts, embedded);
+    embedded += result.vectors().size();
+    return result;
   }
 
   private List<Mutation> chunk(List<Mutation> documents, long mostBytes) {
@@ -144,8 +164,7 @@ public final class TextIntake {
       }
       List<String> texts = batch.missingTexts();
       meter.take(CHUNK_OVERHEAD * texts.size());
-      Map<String, float[]> vectors = model.embed(texts);
-      batch.supply(texts, texts.stream().map(vectors::get).toList());
+      batch.supply(embed(model, texts));
       return List.copyOf(batch.replacements());
     }
   }

@@ -1,6 +1,7 @@
 package io.vicinal.server.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vicinal.embedding.SentenceEmbedder;
@@ -8,6 +9,7 @@ import io.vicinal.server.TestNode;
 import io.vicinal.server.TestNode.Answer;
 import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
+import java.net.http.HttpHeaders;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +84,54 @@ class DocumentRoutesTest {
     int chunks = scan(path).size();
     assertThat(chunks).isGreaterThan(2);
     assertThat(endpoint.requests()).hasSize(before + (chunks + 1) / 2 + 1);
+  }
+
+  @Test
+  void tellsItsClientThePauseOfTheEndpointUnlessItHasVectorsToLose() {
+    String path =
+        create(
+            "quota",
+            "'chunking.text': 'body', 'chunking.tokens': '16', 'embedding.v.model': '%s'"
+                .formatted(model));
+    String text = IntStream.range(0, 40).mapToObj(i -> "term" + i).collect(Collectors.joining(" "));
+    String write =
+        "{'changes': [{'upsert': {'id': 'a', 'attributes': {'body': '%s'}}}]}".formatted(text);
+    int before = endpoint.requests().size();
+
+    endpoint.thenResponds(429, "{}", Map.of("retry-after-ms", "1100"));
+    HttpHeaders told = node.post(path + "/documents", write).response().headers();
+    assertThat(told.firstValue("Retry-After")).contains("2");
+    assertThat(told.firstValue("x-vicinal-retry-after-ms")).contains("1100");
+
+    endpoint.thenEmbeds().thenResponds(429, "{}", Map.of("retry-after-ms", "50"));
+    await().until(() -> node.post(path + "/documents", write).status() == 200);
+    assertThat(endpoint.requests()).hasSize(before + (scan(path).size() + 1) / 2 + 2);
+  }
+
+  @Test
+  void namesTheRecordOrDocumentWhoseTextIsRefused() {
+    String named = "'embedding.v.model': '" + model + "'";
+    String records = create("refused-records", named);
+    String documents = create("refused-documents", "'chunking.text': 'body', " + named);
+    String both =
+        "{'id': %s, 'attributes': {'body': 'fine'}}%s{'id': %s, 'attributes': {'body': 'taboo'}}";
+    endpoint.refusesTextsWith("taboo");
+
+    Answer ofRecords =
+        node.post(
+            records + "/records",
+            "{'embed': {'v': 'body'}, 'records': [%s]}"
+                .formatted(both.formatted("['a', 0]", ", ", "['b', 7]")));
+    Answer ofDocuments =
+        node.post(
+            documents + "/documents",
+            "{'changes': [{'upsert': %s}]}"
+                .formatted(both.formatted("'a'", "}, {'upsert': ", "'manual-7'")));
+
+    assertThat(ofRecords.json().get("detail").asText()).startsWith("record [\"b\",7]: Cannot");
+    assertThat(ofDocuments.body()).contains("INVALID_RECORD", "document manual-7: Cannot embed");
+    assertThat(scan(records)).isEmpty();
+    assertThat(scan(documents)).isEmpty();
   }
 
   @Test

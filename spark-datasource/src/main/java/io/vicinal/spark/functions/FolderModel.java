@@ -4,11 +4,11 @@ import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.ModelLoader;
+import io.vicinal.api.internal.TextVectors;
 import io.vicinal.api.internal.document.TokenCounter;
 import io.vicinal.client.RetryPolicy;
 import java.io.Serializable;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
@@ -53,15 +53,16 @@ public record FolderModel(String folder) implements Serializable {
     return retried(() -> loaded().embed(text));
   }
 
-  /** The vectors to store, in the order of the texts. */
-  public List<float[]> embedDocuments(List<String> texts) {
-    List<float[]> vectors = new ArrayList<>();
-    while (vectors.size() < texts.size()) {
-      List<String> rest = texts.subList(vectors.size(), texts.size());
+  /** The vectors to store, and the reasons for the texts that an endpoint refuses. */
+  public TextVectors embedDocuments(List<String> texts) {
+    TextVectors result = new TextVectors();
+    List<String> rest = texts;
+    while (!rest.isEmpty()) {
       List<String> batch = rest.subList(0, Math.min(rest.size(), loaded().batchSize()));
-      vectors.addAll(retried(() -> loaded().embedDocuments(batch)));
+      result.addAll(retried(() -> TextVectors.of(batch, loaded()::embedDocuments)));
+      rest = texts.subList(texts.size() - rest.size() + batch.size(), texts.size());
     }
-    return vectors;
+    return result;
   }
 
   /** The driver embeds constants while it plans a search, whose user is waiting: it tries once. */

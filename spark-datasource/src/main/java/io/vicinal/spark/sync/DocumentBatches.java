@@ -10,6 +10,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TextVectors;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.document.DocumentBatch.StoredChunks;
 import io.vicinal.spark.write.NumberedJob;
@@ -167,10 +168,18 @@ final class DocumentBatches implements SyncTask {
         throw new ReloadException(document.id());
       }
     }
-    embed();
+    Map<Integer, VicinalException> refusals = embed();
     Iterator<Mutation.Replace> replacements = batch.replacements().iterator();
-    for (Pending document : pending) {
-      write(document, replacements.next(), present.getOrDefault(document.id(), Set.of()));
+    for (int i = 0; i < pending.size(); i++) {
+      Pending document = pending.get(i);
+      List<VectorRecord> chunks = List.of();
+      VicinalException refusal = refusals.get(i);
+      if (refusal != null) {
+        refuse(document.row(), refusal);
+      } else {
+        chunks = checkedChunks(document, replacements.next());
+      }
+      write(document, chunks, present.getOrDefault(document.id(), Set.of()));
     }
     pending.clear();
     rowBytes = 0;
@@ -196,22 +205,31 @@ final class DocumentBatches implements SyncTask {
     return present;
   }
 
-  private void embed() {
-    List<String> texts = batch.missingTexts();
-    batch.supply(texts, settings.model().embedDocuments(texts, settings.mapping().model()));
-    settings.embedded().add(texts.size());
+  /** Returns the errors of the documents whose texts an endpoint refuses, which leave the batch. */
+  private Map<Integer, VicinalException> embed() {
+    TextVectors result = settings.model().embed(batch.missingTexts(), settings.mapping().model());
+    batch.supply(result);
+    settings.embedded().add(result.vectors().size());
+    Map<Integer, VicinalException> refusals = batch.refusals();
+    if (!refusals.isEmpty()) {
+      batch = batch.without(refusals::containsKey);
+    }
+    return refusals;
   }
 
-  private void write(Pending document, Mutation.Replace replacement, Set<RecordId> present)
-      throws IOException {
-    List<VectorRecord> chunks = replacement.chunks();
+  /** A document is left out whole, also if the model has given one chunk an invalid vector. */
+  private List<VectorRecord> checkedChunks(Pending document, Mutation.Replace replacement) {
     try {
-      // A document is left out whole, also if the model has given one chunk an invalid vector.
       replacement.check(schema);
+      return replacement.chunks();
     } catch (VicinalException e) {
       refuse(document.row(), e);
-      chunks = List.of();
+      return List.of();
     }
+  }
+
+  private void write(Pending document, List<VectorRecord> chunks, Set<RecordId> present)
+      throws IOException {
     Set<RecordId> leftOver = new HashSet<>(present);
     for (VectorRecord chunk : chunks) {
       output.upsert(rowOf(chunk, document.row()));

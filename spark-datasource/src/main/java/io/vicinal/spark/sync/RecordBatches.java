@@ -3,19 +3,22 @@ package io.vicinal.spark.sync;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TextVectors;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.connection.Connections;
 import io.vicinal.spark.write.NumberedJob;
+import io.vicinal.spark.write.RefusedRowException;
 import java.io.IOException;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
@@ -144,13 +147,12 @@ final class RecordBatches implements SyncTask {
         throw new ReloadException(record.get().id());
       }
     }
-    Map<Integer, ArrayData> vectors = settings.mapping().embeds() ? embeddings(stored) : Map.of();
-    for (int i = 0; i < batch.size(); i++) {
-      InternalRow row = copiedColumns(batch.get(i).row());
-      if (settings.mapping().embeds()) {
-        row = new JoinedRow(row, new GenericInternalRow(new Object[] {vectors.get(i)}));
+    if (settings.mapping().embeds()) {
+      embedAndWrite(stored);
+    } else {
+      for (Pending pending : batch) {
+        output.upsert(copiedColumns(pending.row()));
       }
-      output.upsert(row);
     }
     batch.clear();
   }
@@ -176,29 +178,53 @@ final class RecordBatches implements SyncTask {
     return found;
   }
 
-  /** By the index in the batch of each row that has a text. New texts are embedded together. */
-  private Map<Integer, ArrayData> embeddings(Map<RecordId, VectorRecord> stored) {
+  /** New texts are embedded together. A row whose text an endpoint refuses is invalid. */
+  private void embedAndWrite(Map<RecordId, VectorRecord> stored) throws IOException {
     int ordinal = settings.copied().fieldIndex(textColumn());
-    Map<Integer, ArrayData> vectors = new HashMap<>();
-    Map<Integer, UTF8String> texts = new LinkedHashMap<>();
+    Map<Integer, ArrayData> kept = new HashMap<>();
+    Map<Integer, String> texts = new LinkedHashMap<>();
     for (int i = 0; i < batch.size(); i++) {
       Pending pending = batch.get(i);
       if (pending.row().isNullAt(ordinal)) {
         continue;
       }
       UTF8String text = pending.row().getUTF8String(ordinal);
-      Optional<ArrayData> kept = keptEmbedding(pending.row(), text, pending.id().map(stored::get));
-      if (kept.isPresent()) {
-        vectors.put(i, kept.get());
+      Optional<ArrayData> vector =
+          keptEmbedding(pending.row(), text, pending.id().map(stored::get));
+      if (vector.isPresent()) {
+        kept.put(i, vector.get());
       } else {
-        texts.put(i, text);
+        texts.put(i, text.toString());
       }
     }
-    Iterator<ArrayData> computed =
-        settings.model().embed(List.copyOf(texts.values()), settings.mapping().model()).iterator();
-    texts.keySet().forEach(index -> vectors.put(index, computed.next()));
-    settings.embedded().add(texts.size());
-    return vectors;
+    TextVectors result =
+        settings.model().embed(List.copyOf(texts.values()), settings.mapping().model());
+    for (int i = 0; i < batch.size(); i++) {
+      String text = texts.get(i);
+      if (text == null) {
+        output.upsert(withVector(batch.get(i), kept.get(i)));
+      } else {
+        writeEmbedded(batch.get(i), text, result);
+      }
+    }
+  }
+
+  private void writeEmbedded(Pending pending, String text, TextVectors result) throws IOException {
+    String id = pending.id().map(RecordId::toString).orElse(null);
+    Optional<VicinalException> refusal = result.refusal("record " + id, List.of(text));
+    if (refusal.isPresent()) {
+      output.leaveOut(
+          withVector(pending, null), new RefusedRowException(id, textColumn(), refusal.get()));
+    } else {
+      float[] vector = Objects.requireNonNull(result.vectors().get(text));
+      output.upsert(withVector(pending, UnsafeArrayData.fromPrimitiveArray(vector)));
+      settings.embedded().add(1);
+    }
+  }
+
+  private InternalRow withVector(Pending pending, @Nullable ArrayData vector) {
+    return new JoinedRow(
+        copiedColumns(pending.row()), new GenericInternalRow(new Object[] {vector}));
   }
 
   private Optional<ArrayData> keptEmbedding(

@@ -3,14 +3,13 @@ package io.vicinal.spark.sync;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TextVectors;
 import io.vicinal.api.internal.document.TokenCounter;
 import io.vicinal.spark.functions.Embed;
 import io.vicinal.spark.functions.FolderModel;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Objects;
-import org.apache.spark.sql.catalyst.expressions.UnsafeArrayData;
-import org.apache.spark.sql.catalyst.util.ArrayData;
 import org.apache.spark.unsafe.types.UTF8String;
 import org.jspecify.annotations.Nullable;
 
@@ -65,18 +64,11 @@ record SyncModel(@Nullable FolderModel folder) implements Serializable {
   }
 
   /** Embeds in a task, with the model of the {@link #identity} that the driver has found. */
-  List<ArrayData> embed(List<UTF8String> texts, String identity) {
+  TextVectors embed(List<String> texts, String identity) {
     if (folder == null) {
-      return texts.stream().map(text -> Objects.requireNonNull(Embed.invoke(text))).toList();
+      return TextVectors.of(texts, all -> all.stream().map(SyncModel::embedByDefault).toList());
     }
-    return embedDocuments(texts.stream().map(UTF8String::toString).toList(), identity).stream()
-        .<ArrayData>map(UnsafeArrayData::fromPrimitiveArray)
-        .toList();
-  }
-
-  /** The same with the model of a folder, or of {@link #forChunks}. */
-  List<float[]> embedDocuments(List<String> texts, String identity) {
-    if (!Objects.requireNonNull(folder).model().isNamed(identity)) {
+    if (!folder.model().isNamed(identity)) {
       throw new VicinalException(
           ErrorCode.INVALID_CONFIGURATION,
           ("an executor finds model '%s' in %s; expected '%s', as the driver does. Give all"
@@ -84,5 +76,9 @@ record SyncModel(@Nullable FolderModel folder) implements Serializable {
               .formatted(folder.model().name(), folder.folder(), identity));
     }
     return folder.embedDocuments(texts);
+  }
+
+  private static float[] embedByDefault(String text) {
+    return Objects.requireNonNull(Embed.invoke(UTF8String.fromString(text))).toFloatArray();
   }
 }

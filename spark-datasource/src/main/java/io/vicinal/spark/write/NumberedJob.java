@@ -81,7 +81,19 @@ public record NumberedJob(
     public void upsert(InternalRow row) throws IOException {
       long refused = writer.refused();
       writer.insert(row);
-      if (writer.refused() > refused && mode == CommitMode.APPEND && idOf(row).isPresent()) {
+      if (writer.refused() > refused) {
+        deleteOutdated(row);
+      }
+    }
+
+    /** Does what {@link #upsert} does with an invalid row. */
+    public void leaveOut(InternalRow row, RefusedRowException refusal) throws IOException {
+      refuse(row, refusal);
+      deleteOutdated(row);
+    }
+
+    private void deleteOutdated(InternalRow row) throws IOException {
+      if (mode == CommitMode.APPEND && idOf(row).isPresent()) {
         delete(check.id(row));
       }
     }

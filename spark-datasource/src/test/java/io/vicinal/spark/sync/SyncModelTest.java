@@ -8,7 +8,6 @@ import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.apache.spark.unsafe.types.UTF8String;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,13 +24,13 @@ final class SyncModelTest {
       SyncModel driver = model(endpoint.folder(machines.resolve("a/m"), "'max_texts': 2"));
       SyncModel executor =
           model(endpoint.folder(machines.resolve("b/m"), "'document_prompt': 'passage: '"));
-      List<UTF8String> texts = List.of(UTF8String.fromString("a text"));
+      List<String> texts = List.of("a text");
       String identity = driver.identity("");
 
       assertThatThrownBy(() -> executor.embed(texts, identity))
           .hasMessageContainingAll(identity, executor.identity(""), "the same folder");
       assertThat(endpoint.inputs()).isEmpty();
-      assertThat(driver.embed(texts, identity)).hasSize(1);
+      assertThat(driver.embed(texts, identity).vectors()).hasSize(1);
     }
   }
 }

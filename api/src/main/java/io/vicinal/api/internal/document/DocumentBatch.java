@@ -4,6 +4,7 @@ import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.DocumentKey;
+import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
@@ -17,6 +18,7 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.ChunkingProperties;
 import io.vicinal.api.internal.ReplaceRules;
+import io.vicinal.api.internal.TextVectors;
 import io.vicinal.api.internal.document.ChunkRecords.Draft;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,7 +27,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 
 /**
  * Turns changes of documents into {@linkplain Mutation.Replace replacements} of their chunks. For
@@ -34,6 +39,8 @@ import java.util.function.Consumer;
  * <ol>
  *   <li>{@link #add} each change.
  *   <li>Embed the {@link #missingTexts}, and pass their vectors to {@link #supply}.
+ *   <li>If there are {@link #refusals}, set those changes aside, and repeat from step 2 with the
+ *       batch {@link #without} them.
  *   <li>Write the {@link #replacements}.
  * </ol>
  *
@@ -68,7 +75,11 @@ public final class DocumentBatch {
     }
   }
 
+  /** A change as it was added, and the texts that it brings for the model. */
+  private record Added(Mutation change, List<String> texts) {}
+
   private final String collection;
+  private final TokenCounter counter;
   private final StoredChunks stored;
   private final CollectionSchema schema;
   private final Chunking chunking;
@@ -81,6 +92,15 @@ public final class DocumentBatch {
   private final Map<String, DenseVector> vectors = new HashMap<>();
   private final Set<RecordId> unread = new LinkedHashSet<>();
   private long bytes;
+
+  /** By their numbers, which count the calls that added them, from 0. */
+  private final SortedMap<Integer, Added> added = new TreeMap<>();
+
+  /** Patches that were valid only after a change that has been left out, by their numbers. */
+  private final SortedMap<Integer, VicinalException> orphans = new TreeMap<>();
+
+  private final TextVectors refused = new TextVectors();
+  private int nextNumber;
 
   /**
    * A batch for a collection that has a {@link Chunking}.
@@ -96,6 +116,7 @@ public final class DocumentBatch {
       String collection, CollectionSchema schema, StoredChunks stored, TokenCounter counter) {
     this.collection = collection;
     this.stored = stored;
+    this.counter = counter;
     this.schema = schema;
     this.chunking =
         Chunking.in(schema)
@@ -127,7 +148,10 @@ public final class DocumentBatch {
     } else {
       draft = Optional.of(records.removal(first, ((Mutation.Delete) change).version()));
     }
-    draft.ifPresent(this::add);
+    List<String> texts = draft.map(this::add).orElse(List.of());
+    boolean keepsText =
+        change instanceof Mutation.Partial patch && !patch.fields().contains(chunking.text());
+    added.put(nextNumber++, new Added(change, keepsText ? List.of() : texts));
     return draft.isPresent();
   }
 
@@ -137,21 +161,27 @@ public final class DocumentBatch {
    * @throws VicinalException as {@link #add} does
    */
   public void addChunks(Mutation.Replace chunks) {
-    add(records.checkedDraft(chunks));
+    List<String> texts = add(records.checkedDraft(chunks));
+    added.put(nextNumber++, new Added(chunks, texts));
   }
 
-  private void add(Draft measured) {
+  /** Returns the texts of the draft that have no vector yet. */
+  private List<String> add(Draft measured) {
     Mutation.Replace draft = measured.replacement();
     drafts.add(draft);
     bytes += measured.bytes();
-    for (VectorRecord chunk : draft.chunks()) {
-      Optional<String> text =
-          records.unembeddedText(chunk).filter(each -> !vectors.containsKey(each));
-      if (text.isPresent()) {
-        missing.add(text.get());
+    List<String> texts =
+        draft.chunks().stream()
+            .flatMap(chunk -> records.unembeddedText(chunk).stream())
+            .filter(text -> !vectors.containsKey(text))
+            .toList();
+    for (String text : texts) {
+      if (!refused.refusals().containsKey(text)) {
+        missing.add(text);
         unread.add(draft.id());
       }
     }
+    return texts;
   }
 
   /** A removal without a version is never outdated. */
@@ -228,14 +258,84 @@ public final class DocumentBatch {
 
   /** Takes the vectors of some of the {@link #missingTexts}, in their order. */
   public void supply(List<String> texts, List<float[]> embedded) {
-    for (int i = 0; i < texts.size(); i++) {
-      vectors.put(texts.get(i), DenseVector.of(embedded.get(i)));
-      missing.remove(texts.get(i));
+    supply(TextVectors.of(texts, same -> embedded));
+  }
+
+  /** Takes what a model has made of some of the {@link #missingTexts}. */
+  public void supply(TextVectors result) {
+    result.vectors().forEach((text, vector) -> vectors.put(text, DenseVector.of(vector)));
+    result.refusals().forEach(refused::refuse);
+    result.vectors().keySet().forEach(missing::remove);
+    result.refusals().keySet().forEach(missing::remove);
+  }
+
+  /**
+   * The errors of the changes that cannot be written because an endpoint refuses a text.
+   *
+   * @return by the number of each change: the first one that was added has 0
+   */
+  public SortedMap<Integer, VicinalException> refusals() {
+    SortedMap<Integer, VicinalException> errors = new TreeMap<>(orphans);
+    if (!refused.refusals().isEmpty()) {
+      added.forEach(
+          (number, each) ->
+              refused
+                  .refusal("document " + documentOf(each.change()), each.texts())
+                  .ifPresent(error -> errors.put(number, error)));
+    }
+    return errors;
+  }
+
+  private RecordId documentOf(Mutation change) {
+    return change instanceof Mutation.Replace ? records.key().document(change.id()) : change.id();
+  }
+
+  /**
+   * The batch as if some changes had never been added. The others keep their numbers and vectors,
+   * and patches are built anew. This batch stays as it is.
+   */
+  public DocumentBatch without(IntPredicate numbers) {
+    DocumentBatch rest = new DocumentBatch(collection, schema, stored, counter);
+    rest.vectors.putAll(vectors);
+    rest.refused.addAll(refused);
+    rest.orphans.putAll(orphans);
+    rest.orphans.keySet().removeIf(numbers::test);
+    added.forEach(
+        (number, each) -> {
+          if (!numbers.test(number)) {
+            rest.addAgain(number, each.change());
+          }
+        });
+    rest.nextNumber = nextNumber;
+    return rest;
+  }
+
+  private void addAgain(int number, Mutation change) {
+    nextNumber = number;
+    try {
+      if (change instanceof Mutation.Replace chunks) {
+        addChunks(chunks);
+      } else {
+        add(change);
+      }
+    } catch (VicinalException e) {
+      if (e.category() != ErrorCategory.USER || e.code() == ErrorCode.INVALID_CONFIGURATION) {
+        throw e;
+      }
+      orphans.put(number, e);
     }
   }
 
-  /** One for each change that was added, in their order. No text may be missing. */
+  /**
+   * One for each change that was added, in their order. No text may be missing.
+   *
+   * @throws VicinalException the first of the {@link #refusals}
+   */
   public List<Mutation.Replace> replacements() {
+    SortedMap<Integer, VicinalException> errors = refusals();
+    if (!errors.isEmpty()) {
+      throw errors.values().iterator().next();
+    }
     if (!missing.isEmpty()) {
       throw new IllegalStateException(missing.size() + " texts have no vector yet");
     }
