@@ -30,6 +30,8 @@ _DECORATION = re.compile(
 )
 # gRPC says only in words that a request has not left the client.
 _NOT_SENT = re.compile("failed to connect to all addresses|DNS resolution failed|errors resolving")
+# Tells a node that this client ignores the keys and values of responses that it does not know.
+_PROTOCOL_VERSION = (b"x-vicinal-protocol", b"3")
 FLIGHT_ERRORS = (flight.FlightError, pa.ArrowException, OSError)
 
 
@@ -96,7 +98,9 @@ class Connection:
         self.read = {"consistency": settings.consistency} if settings.consistency else None
         self.unknown_actions: set[str] = set()
         """Those that the node has turned out to lack, and that have a substitute."""
-        self._headers = [(b"authorization", address.authorization(api_key))] if api_key else []
+        self._headers = [_PROTOCOL_VERSION]
+        if api_key:
+            self._headers.append((b"authorization", address.authorization(api_key)))
         self._trailers = _TrailersFactory()
         # Pings tell a dead node from a long call, which a deadline cannot.
         half_timeout = int(settings.timeout * 500)

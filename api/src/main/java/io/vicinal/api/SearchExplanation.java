@@ -63,7 +63,9 @@ public record SearchExplanation(int rounds, List<Segment> segments) {
     /** Walk from match to match, over at most one other record: some may not be reached. */
     TWO_HOP_WALK,
     /** Scan inverted lists: those of a sparse query's indices, or the nearest of an IVF index. */
-    POSTINGS
+    POSTINGS,
+    /** A way that a node of a later release has, and that this client does not know. */
+    OTHER
   }
 
   /**

@@ -14,6 +14,7 @@ import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.protocol.collection.ReadColumns;
 import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.protocol.transport.LayoutHeader;
+import io.vicinal.protocol.transport.ProtocolVersion;
 import io.vicinal.protocol.transport.RateLimitHeaders;
 import io.vicinal.protocol.transport.SchemaHeader;
 import java.io.ByteArrayInputStream;
@@ -251,6 +252,7 @@ final class Connection implements AutoCloseable {
   }
 
   private CallOption[] optionsWith(FlightCallHeaders headers) {
+    headers.insert(ProtocolVersion.HEADER, ProtocolVersion.CURRENT.headerValue());
     headers.insert(LayoutHeader.NAME, LayoutHeader.STORAGE);
     headers.insert(SchemaHeader.NAME, schemaHeader);
     options.apiKey().ifPresent(key -> headers.insert("authorization", "Bearer " + key.strip()));

@@ -55,7 +55,7 @@ public final class RemoteChanges {
     byte[] body = Json.write(ChangeRangeDocument.of(collection.name(), range));
     byte[] answer =
         connection.attempt(Effect.NONE, () -> connection.longAction(Actions.COUNT_CHANGES, body));
-    return Json.read(answer, ChangeCounts.class, "answer");
+    return Json.readResponse(answer, ChangeCounts.class);
   }
 
   /**

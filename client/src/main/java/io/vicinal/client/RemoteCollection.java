@@ -282,7 +282,7 @@ public final class RemoteCollection implements VectorCollection {
   private CollectionDefinition definition(Connection via) {
     byte[] body = Json.write(new CollectionReference(name));
     byte[] answer = via.attempt(Effect.NONE, () -> via.action(Actions.COLLECTION_DEFINITION, body));
-    return Json.read(answer, CollectionDefinition.class, "answer");
+    return Json.readResponse(answer, CollectionDefinition.class);
   }
 
   @Override
@@ -323,7 +323,7 @@ public final class RemoteCollection implements VectorCollection {
   public long lastCommitted(String writer) {
     byte[] answer =
         action(Effect.NONE, Actions.LAST_COMMITTED, new WriterReference(name(), writer));
-    return Json.read(answer, TransactionDocument.class, "answer").number();
+    return Json.readResponse(answer, TransactionDocument.class).number();
   }
 
   @Override
@@ -342,7 +342,7 @@ public final class RemoteCollection implements VectorCollection {
   private Optional<LastCommitDocument> describeCommit(String writer) {
     return connection
         .readIfKnown(Actions.LAST_COMMIT, Json.write(new WriterReference(name(), writer)))
-        .map(answer -> Json.read(answer, LastCommitDocument.class, "answer"));
+        .map(answer -> Json.readResponse(answer, LastCommitDocument.class));
   }
 
   @Override
@@ -497,7 +497,7 @@ public final class RemoteCollection implements VectorCollection {
 
   private CollectionDescription describeNow() {
     byte[] answer = action(Effect.NONE, Actions.DESCRIBE_COLLECTION);
-    return Json.read(answer, CollectionDescription.class, "answer");
+    return Json.readResponse(answer, CollectionDescription.class);
   }
 
   @Override
@@ -509,13 +509,13 @@ public final class RemoteCollection implements VectorCollection {
   public Snapshot createSnapshot(String snapshot, Optional<Duration> keepFor) {
     SnapshotCreation wanted = new SnapshotCreation(name(), NewSnapshot.of(snapshot, keepFor));
     byte[] answer = action(Effect.WRITE, Actions.CREATE_SNAPSHOT, wanted);
-    return Json.read(answer, SnapshotDocument.class, "answer").toSnapshot();
+    return Json.readResponse(answer, SnapshotDocument.class).toSnapshot();
   }
 
   @Override
   public List<Snapshot> snapshots() {
     byte[] answer = action(Effect.NONE, Actions.LIST_SNAPSHOTS);
-    return Json.read(answer, SnapshotList.class, "answer").snapshots().stream()
+    return Json.readResponse(answer, SnapshotList.class).snapshots().stream()
         .map(SnapshotDocument::toSnapshot)
         .toList();
   }
@@ -538,7 +538,7 @@ public final class RemoteCollection implements VectorCollection {
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} of a federation
    */
   public List<ShardDescription> shards() {
-    return Json.read(action(Effect.NONE, Actions.LIST_SHARDS), ShardList.class, "answer").shards();
+    return Json.readResponse(action(Effect.NONE, Actions.LIST_SHARDS), ShardList.class).shards();
   }
 
   /**
@@ -553,7 +553,7 @@ public final class RemoteCollection implements VectorCollection {
     byte[] body = Json.write(new CollectionReference(name()));
     byte[] answer =
         connection.attempt(Effect.NONE, () -> connection.longAction(Actions.COMPACT, body));
-    return Json.read(answer, CompactionDocument.class, "answer").merges();
+    return Json.readResponse(answer, CompactionDocument.class).merges();
   }
 
   /**
@@ -567,7 +567,7 @@ public final class RemoteCollection implements VectorCollection {
     byte[] body = Json.write(new CollectionReference(name()));
     byte[] answer =
         connection.attempt(Effect.NONE, () -> connection.longAction(Actions.PURGE, body));
-    return Json.read(answer, PurgeDocument.class, "answer");
+    return Json.readResponse(answer, PurgeDocument.class);
   }
 
   /** As {@link RemoteDatabase#addAttributes}; this handle keeps its schema. */
@@ -579,7 +579,7 @@ public final class RemoteCollection implements VectorCollection {
     byte[] body =
         Json.write(new AttributeAddition(name, NewAttributes.of(attributes).attributes()));
     byte[] answer = to.attempt(Effect.WRITE, () -> to.longAction(Actions.ADD_ATTRIBUTES, body));
-    return of(to, name, Json.read(answer, CollectionDescription.class, "answer"));
+    return of(to, name, Json.readResponse(answer, CollectionDescription.class));
   }
 
   /**
@@ -591,7 +591,7 @@ public final class RemoteCollection implements VectorCollection {
    */
   public Optional<UUID> uuid() {
     return ifKnown(Actions.COLLECTION_UUID, () -> action(Effect.NONE, Actions.COLLECTION_UUID))
-        .map(answer -> Json.read(answer, CollectionUuid.class, "answer").uuid());
+        .map(answer -> Json.readResponse(answer, CollectionUuid.class).uuid());
   }
 
   /**
@@ -772,13 +772,13 @@ public final class RemoteCollection implements VectorCollection {
   private WriteResult writeWhere(String type, Record document) {
     byte[] body = new CollectionCall<>(name(), null, document).encode();
     byte[] answer = connection.attempt(Effect.WRITE, () -> writing.longAction(type, body));
-    return Json.read(answer, WriteResult.class, "answer");
+    return Json.readResponse(answer, WriteResult.class);
   }
 
   private <T> T read(String type, Record document, Class<T> answer) {
     byte[] body = new CollectionCall<>(name(), read, document).encode();
-    return Json.read(
-        connection.attempt(Effect.NONE, () -> reading.action(type, body)), answer, "answer");
+    return Json.readResponse(
+        connection.attempt(Effect.NONE, () -> reading.action(type, body)), answer);
   }
 
   private <T> Optional<T> readIfKnown(String type, Record document, Class<T> answer) {

@@ -116,7 +116,7 @@ public final class RemoteDatabase implements VectorDatabase {
         new FederationDocument(name, members.stream().map(FederationMemberDocument::of).toList());
     byte[] answer = action(Effect.WRITE, Actions.CREATE_FEDERATION, wanted);
     return RemoteCollection.of(
-        connection, name, Json.read(answer, CollectionDefinition.class, "answer"));
+        connection, name, Json.readResponse(answer, CollectionDefinition.class));
   }
 
   @Override
@@ -146,7 +146,7 @@ public final class RemoteDatabase implements VectorDatabase {
     byte[] answer =
         action(Effect.NONE, Actions.COLLECTION_DEFINITION, new CollectionReference(name));
     return RemoteCollection.of(
-            connection, name, Json.read(answer, CollectionDefinition.class, "answer"))
+            connection, name, Json.readResponse(answer, CollectionDefinition.class))
         .reading(options);
   }
 
@@ -160,7 +160,7 @@ public final class RemoteDatabase implements VectorDatabase {
     }
     return connection
         .readIfKnown(Actions.RESOLVE_ADDRESS, Json.write(new CollectionReference(name)))
-        .map(answer -> Json.read(answer, CollectionReference.class, "answer").collection())
+        .map(answer -> Json.readResponse(answer, CollectionReference.class).collection())
         .orElse(name);
   }
 
@@ -178,7 +178,7 @@ public final class RemoteDatabase implements VectorDatabase {
     byte[] answer =
         connection.attempt(
             Effect.NONE, () -> connection.action(Actions.LIST_COLLECTIONS, new byte[0]));
-    return Json.read(answer, CollectionList.class, "answer").collections();
+    return Json.readResponse(answer, CollectionList.class).collections();
   }
 
   @Override
@@ -345,7 +345,7 @@ public final class RemoteDatabase implements VectorDatabase {
   public List<DroppedCollection> droppedCollections() {
     return connection
         .readIfKnown(Actions.LIST_DROPPED, new byte[0])
-        .map(answer -> Json.read(answer, DroppedDocument.Listing.class, "answer").dropped())
+        .map(answer -> Json.readResponse(answer, DroppedDocument.Listing.class).dropped())
         .orElse(List.of())
         .stream()
         .map(DroppedDocument::toDropped)
@@ -417,6 +417,6 @@ public final class RemoteDatabase implements VectorDatabase {
   }
 
   private static CollectionDescription description(byte[] answer) {
-    return Json.read(answer, CollectionDescription.class, "answer");
+    return Json.readResponse(answer, CollectionDescription.class);
   }
 }

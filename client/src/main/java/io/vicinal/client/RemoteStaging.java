@@ -171,7 +171,7 @@ public final class RemoteStaging implements Staging {
   }
 
   private static Optional<StageAcknowledgement> answer(byte[] json) {
-    return Optional.of(Json.read(json, StageAcknowledgement.class, "acknowledgement"))
+    return Optional.of(Json.readResponse(json, StageAcknowledgement.class))
         .filter(answer -> answer.batch() != null);
   }
 
@@ -215,7 +215,7 @@ public final class RemoteStaging implements Staging {
     byte[] body = Json.write(new OwnerReference(collection, asked.name()));
     byte[] answer =
         connection.attempt(Effect.NONE, () -> connection.action(Actions.LIST_PARTS, body));
-    return Json.read(answer, PartsReference.class, "answer").toParts();
+    return Json.readResponse(answer, PartsReference.class).toParts();
   }
 
   private static List<UUID> ids(List<StagedPart> parts) {
@@ -225,9 +225,7 @@ public final class RemoteStaging implements Staging {
   private <T> T action(String type, Object document, Class<T> answer) {
     byte[] body = Json.write(document);
     RetryPolicy policy = connection.options().retry().on(RetryPolicy.UnknownOutcome.RETRY);
-    return Json.read(
-        connection.attempt(Effect.WRITE, policy, () -> connection.action(type, body)),
-        answer,
-        "answer");
+    return Json.readResponse(
+        connection.attempt(Effect.WRITE, policy, () -> connection.action(type, body)), answer);
   }
 }

@@ -7,6 +7,7 @@ import io.vicinal.protocol.FlightCommand.NearestDocument;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.search.ExplanationDocument;
 import io.vicinal.protocol.search.ReportDocument;
+import io.vicinal.protocol.transport.ProtocolVersion;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,13 +29,6 @@ public record NearestProgress(
     @Nullable String plan,
     @Nullable ExplanationDocument explanation,
     @Nullable ReportDocument read) {
-  /** The keys of an explanation that a client knows; it refuses others. */
-  public enum Keys {
-    /** Those of release 0.2.0, which lack the observed recall. */
-    EARLIER,
-    /** Those of this release. */
-    ALL
-  }
 
   /** The metadata of a batch of searches that are not explained. */
   public NearestProgress(long answered, long distanceComputations, @Nullable String plan) {
@@ -45,10 +39,10 @@ public record NearestProgress(
    * The metadata of some results.
    *
    * @param command of the client; one that sends no read options would refuse a report
-   * @param keys those of an explanation that the client knows
+   * @param version of the client's protocol
    */
   public static NearestProgress of(
-      long answered, List<SearchResult> results, NearestDocument command, Keys keys) {
+      long answered, List<SearchResult> results, NearestDocument command, ProtocolVersion version) {
     long computations = 0;
     for (SearchResult result : results) {
       computations += result.statistics().distanceComputations();
@@ -71,13 +65,17 @@ public record NearestProgress(
         one.plan(),
         one.explanation()
             .map(ExplanationDocument::of)
-            .map(all -> keys == Keys.ALL ? all : all.withoutObservedRecall())
+            .map(
+                all ->
+                    version.isAtLeast(ProtocolVersion.SCHEMA_IDS)
+                        ? all
+                        : all.withoutObservedRecall())
             .orElse(null),
         read);
   }
 
   /** The metadata of a batch. */
   public static NearestProgress parse(byte[] json) {
-    return Json.read(json, NearestProgress.class, "metadata of neighbours");
+    return Json.readResponse(json, NearestProgress.class);
   }
 }

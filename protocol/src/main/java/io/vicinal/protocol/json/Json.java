@@ -18,6 +18,7 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.cfg.CoercionAction;
 import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
@@ -46,7 +47,8 @@ import java.util.stream.Collectors;
 /**
  * The one Jackson configuration: strict where a typing mistake could hide. Unknown and repeated
  * keys, trailing text, numbers in quotes, strings without them and nulls for numbers are refused;
- * whole numbers are read exactly. Thread safe.
+ * whole numbers are read exactly. Only {@linkplain #readResponse responses} may have unknown keys.
+ * Thread safe.
  */
 public final class Json {
   /** The deepest nesting of a document. */
@@ -65,7 +67,15 @@ public final class Json {
   /** What there is to say of a number that even a BigDecimal cannot hold. */
   private static final String OUT_OF_RANGE = "a number whose exponent is out of range";
 
+  private static final String RESPONSE = "the node's response";
+
   private static final ObjectMapper MAPPER = mapper();
+
+  private static final ObjectReader RESPONSE_READER =
+      MAPPER
+          .reader()
+          .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .with(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE);
 
   private static final ObjectWriter STREAM_WRITER =
       MAPPER
@@ -102,6 +112,31 @@ public final class Json {
     } catch (IOException e) {
       throw refusal(what, e, () -> json, type);
     }
+  }
+
+  /**
+   * Reads what a node sent, which may be of a later release. Unknown keys are ignored, and an
+   * unknown constant becomes its {@linkplain UnknownConstants substitute}.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if the response has a value that a
+   *     client must understand and this one does not, such as a new metric
+   */
+  public static <T> T readResponse(byte[] json, Class<T> type) {
+    try {
+      return present(RESPONSE_READER.readValue(json, type), RESPONSE);
+    } catch (IOException e) {
+      VicinalException refusal =
+          refusal(RESPONSE, e, () -> parse(json, JsonNode.class), JsonNode.class);
+      throw new VicinalException(
+          refusal.code(),
+          refusal.getMessage() + ". If the node is of a later release, upgrade this client",
+          e);
+    }
+  }
+
+  /** Reads what a node sent, from a tree; see {@link #readResponse(byte[], Class)}. */
+  public static <T> T readResponse(JsonNode json, Class<T> type) {
+    return readResponse(write(json), type);
   }
 
   /**

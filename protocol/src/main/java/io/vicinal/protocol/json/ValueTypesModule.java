@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -73,8 +74,7 @@ final class ValueTypesModule extends SimpleModule {
     constants(ChangeType.class);
     constants(ElementType.class);
     addSerializer(AttributeType.class, new NameSerializer<>(TypeNames::of));
-    addDeserializer(
-        AttributeType.class, new NameDeserializer<>(ValueTypesModule::attributeType, ""));
+    addDeserializer(AttributeType.class, new AttributeTypeDeserializer());
     addSerializer(ScalarType.class, new NameSerializer<>(TypeNames::of));
     addSerializer(ListType.class, new NameSerializer<>(TypeNames::of));
     addSerializer(RecordId.class, new IdSerializer());
@@ -84,14 +84,9 @@ final class ValueTypesModule extends SimpleModule {
     addDeserializer(Projection.class, new ProjectionDeserializer());
   }
 
-  private static AttributeType attributeType(String text) {
-    SchemaCost.chargeType(text);
-    return TypeNames.attributeType(text);
-  }
-
   private <E extends Enum<E>> void constants(Class<E> type) {
     addSerializer(type, new NameSerializer<>(TypeNames::ofConstant));
-    addDeserializer(type, NameDeserializer.ofConstants(type));
+    addDeserializer(type, new ConstantDeserializer<>(type));
   }
 
   private static VicinalException refused(
@@ -110,7 +105,7 @@ final class ValueTypesModule extends SimpleModule {
         Class<?> type, DeserializationConfig config, BeanDescription description)
         throws JsonMappingException {
       return NamedConstant.class.isAssignableFrom(type)
-          ? NameDeserializer.ofConstants((Class) type)
+          ? new ConstantDeserializer((Class) type)
           : super.findEnumDeserializer(type, config, description);
     }
   }
@@ -129,28 +124,38 @@ final class ValueTypesModule extends SimpleModule {
     }
   }
 
-  private static final class NameDeserializer<T> extends JsonDeserializer<T> {
-    private final Function<String, T> parse;
-
-    /** The end of a refusal. */
-    private final String choices;
-
-    NameDeserializer(Function<String, T> parse, String choices) {
-      this.parse = parse;
-      this.choices = choices;
+  private static final class AttributeTypeDeserializer extends JsonDeserializer<AttributeType> {
+    @Override
+    public AttributeType deserialize(JsonParser parser, DeserializationContext context)
+        throws IOException {
+      if (parser.currentToken() != JsonToken.VALUE_STRING) {
+        throw refused(parser, context, "a name in quotes");
+      }
+      SchemaCost.chargeType(parser.getText());
+      return TypeNames.attributeType(parser.getText());
     }
+  }
 
-    static <E extends Enum<E>> NameDeserializer<E> ofConstants(Class<E> type) {
-      List<String> names = Stream.of(type.getEnumConstants()).map(TypeNames::ofConstant).toList();
-      return new NameDeserializer<>(name -> TypeNames.parse(type, name), ", one of " + names);
+  private static final class ConstantDeserializer<E extends Enum<E>> extends JsonDeserializer<E> {
+    private final Class<E> type;
+    private final List<String> names;
+
+    ConstantDeserializer(Class<E> type) {
+      this.type = type;
+      this.names = Stream.of(type.getEnumConstants()).map(TypeNames::ofConstant).toList();
     }
 
     @Override
-    public T deserialize(JsonParser parser, DeserializationContext context) throws IOException {
+    public E deserialize(JsonParser parser, DeserializationContext context) throws IOException {
       if (parser.currentToken() != JsonToken.VALUE_STRING) {
-        throw refused(parser, context, "a name in quotes" + choices);
+        throw refused(parser, context, "a name in quotes, one of " + names);
       }
-      return parse.apply(parser.getText());
+      String name = parser.getText();
+      if (context.isEnabled(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
+          && !names.contains(name)) {
+        return UnknownConstants.substitute(type).orElseGet(() -> TypeNames.parse(type, name));
+      }
+      return TypeNames.parse(type, name);
     }
   }
 

@@ -28,7 +28,7 @@ public record PutAcknowledgement(
 
   /** The metadata of a result. */
   public static PutAcknowledgement parse(byte[] json) {
-    return Json.read(json, PutAcknowledgement.class, "acknowledgement");
+    return Json.readResponse(json, PutAcknowledgement.class);
   }
 
   /** What the write did. */

@@ -1,5 +1,7 @@
 package io.vicinal.protocol.search;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.vicinal.api.BranchRank;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.FusedBranch;
@@ -109,7 +111,7 @@ public final class FusedBatches {
         metadata.getOrDefault(PLAN, ""),
         Optional.empty(),
         Optional.ofNullable(metadata.get(READ))
-            .map(json -> Json.read(json, ReportDocument.class, READ).toReport()));
+            .map(json -> Json.readResponse(json.getBytes(UTF_8), ReportDocument.class).toReport()));
   }
 
   /**

@@ -34,7 +34,9 @@ public record ReportDocument(ReadLevel consistency, List<Integer> missing, List<
 
   /** The report. */
   public ReadReport toReport() {
-    return new ReadReport(consistency, shards.stream().map(ShardPart::toReport).toList());
+    return new ReadReport(
+        consistency,
+        shards.stream().map(part -> part.toReport(missing.contains(part.shard()))).toList());
   }
 
   /** A {@link ShardReport}; what is empty there is absent here. */
@@ -60,10 +62,11 @@ public record ReportDocument(ReadLevel consistency, List<Integer> missing, List<
           report.failure().orElse(null));
     }
 
-    ShardReport toReport() {
+    /** A shard can be missing with an outcome that this release does not know. */
+    private ShardReport toReport(boolean isMissing) {
       return new ShardReport(
           shard,
-          outcome,
+          isMissing ? ShardOutcome.MISSING : outcome,
           Optional.ofNullable(replica),
           lag == null ? OptionalLong.empty() : OptionalLong.of(lag),
           Optional.ofNullable(leaderSilenceMillis).map(Duration::ofMillis),

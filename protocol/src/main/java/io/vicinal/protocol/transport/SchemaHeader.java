@@ -4,9 +4,8 @@ import io.vicinal.protocol.collection.ReadColumns;
 import io.vicinal.protocol.collection.SchemaKey;
 
 /**
- * Defines the header by which a Flight call says that its client knows schema ids, and names one.
- * Only such calls get the ids in responses: Java clients before 0.3.0 refuse unknown keys. Nodes
- * before 0.3.0 ignore the header.
+ * Defines the header by which a Flight call names the schema that it reads or writes in. Nodes of
+ * release 0.3.0 tell schema ids only to calls that have the header, and earlier nodes ignore it.
  */
 public final class SchemaHeader {
   /**

@@ -8,6 +8,7 @@ import io.vicinal.client.TlsFiles;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.transport.ErrorHeader;
 import io.vicinal.protocol.transport.Problem;
+import io.vicinal.protocol.transport.ProtocolVersion;
 import io.vicinal.protocol.transport.RateLimitHeaders;
 import io.vicinal.protocol.transport.WarningHeader;
 import java.io.IOException;
@@ -122,6 +123,7 @@ final class NodeClient {
 
   private HttpRequest.Builder request(String path) {
     HttpRequest.Builder request = HttpRequest.newBuilder(node.resolve(path)).timeout(timeout);
+    request.header(ProtocolVersion.HEADER, ProtocolVersion.CURRENT.headerValue());
     apiKey.ifPresent(key -> request.header("Authorization", "Bearer " + key));
     return request;
   }
@@ -130,7 +132,7 @@ final class NodeClient {
     HttpResponse<byte[]> response = sendWithinRateLimit(request);
     if (response.statusCode() < 300) {
       response.headers().allValues(WarningHeader.NAME).forEach(warnings);
-      return Json.read(response.body(), answer, "answer");
+      return Json.readResponse(response.body(), answer);
     }
     String type = response.headers().firstValue("content-type").orElse("");
     if (!type.startsWith(Problem.MEDIA_TYPE)) {
@@ -138,7 +140,7 @@ final class NodeClient {
           ErrorCode.INVALID_ARGUMENT,
           "what answers at " + node + " is no Vicinal node (status " + response.statusCode() + ")");
     }
-    Problem problem = Json.read(response.body(), Problem.class, "problem");
+    Problem problem = Json.readResponse(response.body(), Problem.class);
     throw new VicinalException(
         ErrorHeader.parse(problem.code()).orElse(ErrorCode.INTERNAL), problem.detail());
   }

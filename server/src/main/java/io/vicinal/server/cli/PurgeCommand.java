@@ -39,7 +39,7 @@ final class PurgeCommand implements Runnable {
     }
     JobDocument ended =
         JobWatch.awaitEnd(client, job, NodeTarget.isTerminal() ? target::warn : line -> {});
-    PurgeDocument result = Json.read(ended.resultOrThrow(), PurgeDocument.class, "answer");
+    PurgeDocument result = Json.readResponse(ended.resultOrThrow(), PurgeDocument.class);
     target.print(List.of("purged " + result.collection()));
     target.print(
         result.holders().stream()

@@ -48,7 +48,7 @@ final class StoreOption {
   /** Runs a job to its end. */
   <T> T post(NodeTarget target, String path, Object body, Class<T> answer) {
     JsonNode result = run(target, path, (client, uri) -> client.post(uri, body, JsonNode.class));
-    return Json.read(result, answer, "answer");
+    return Json.readResponse(result, answer);
   }
 
   /** Deletes a backup, and says so. */
@@ -62,7 +62,7 @@ final class StoreOption {
     NodeClient client = target.client();
     JobDocument job;
     try {
-      job = Json.read(request.apply(client, detached(path)), JobDocument.class, "answer");
+      job = Json.readResponse(request.apply(client, detached(path)), JobDocument.class);
     } catch (VicinalException e) {
       if (String.valueOf(e.getMessage()).startsWith("unknown query parameter 'wait'")) {
         // A node of release 0.1, which has no jobs.

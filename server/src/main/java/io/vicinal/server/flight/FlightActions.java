@@ -18,7 +18,6 @@ import io.vicinal.protocol.CollectionCall;
 import io.vicinal.protocol.CountDocument;
 import io.vicinal.protocol.EmbedDocument;
 import io.vicinal.protocol.FacetsDocument;
-import io.vicinal.protocol.NearestProgress;
 import io.vicinal.protocol.collection.AlterationDocument;
 import io.vicinal.protocol.collection.AttachDocument;
 import io.vicinal.protocol.collection.AttributeAddition;
@@ -53,6 +52,7 @@ import io.vicinal.protocol.transaction.OwnerReference;
 import io.vicinal.protocol.transaction.PartsReference;
 import io.vicinal.protocol.transaction.TransactionDocument;
 import io.vicinal.protocol.transaction.WriterReference;
+import io.vicinal.protocol.transport.ProtocolVersion;
 import io.vicinal.server.flight.call.CallMemory;
 import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
@@ -114,11 +114,13 @@ final class FlightActions {
 
   private final BatchDatabase batches;
   private final VectorDatabase database;
+  private final ProtocolVersion version;
   private final boolean tellsSchemaIds;
   private final BufferAllocator allocator;
 
-  FlightActions(BatchDatabase batches, boolean tellsSchemaIds, BufferAllocator allocator) {
-    this.tellsSchemaIds = tellsSchemaIds;
+  FlightActions(BatchDatabase batches, ProtocolVersion version, BufferAllocator allocator) {
+    this.version = version;
+    this.tellsSchemaIds = version.isAtLeast(ProtocolVersion.SCHEMA_IDS);
     this.batches = batches;
     this.database = batches.database();
     this.allocator = allocator;
@@ -128,15 +130,10 @@ final class FlightActions {
     return TYPES;
   }
 
-  /** A client that knows the ids of schemas is newer than 0.2.0. */
-  static NearestProgress.Keys knownKeys(boolean knowsSchemaIds) {
-    return knowsSchemaIds ? NearestProgress.Keys.ALL : NearestProgress.Keys.EARLIER;
-  }
-
   /** The result of an action. */
   byte[] run(String type, byte[] body) {
     return switch (type) {
-      case Actions.SEARCH -> SearchAction.run(batches, body, knownKeys(tellsSchemaIds), allocator);
+      case Actions.SEARCH -> SearchAction.run(batches, body, version, allocator);
       case Actions.EMBED -> call(body, Remedy.ANY, EmbedDocument.class, EmbedDocument::applyTo);
       case Actions.COUNT -> call(body, Remedy.COUNT, CountDocument.class, CountDocument::applyTo);
       case Actions.FACETS ->

@@ -21,7 +21,6 @@ import io.vicinal.cluster.admission.RequestAccount;
 import io.vicinal.protocol.Actions;
 import io.vicinal.protocol.FlightCommand;
 import io.vicinal.protocol.FlightCommand.NearestDocument;
-import io.vicinal.protocol.NearestProgress;
 import io.vicinal.protocol.PageDocument;
 import io.vicinal.protocol.ScanDocument;
 import io.vicinal.protocol.TicketDocument;
@@ -33,6 +32,7 @@ import io.vicinal.protocol.search.FusedBatches;
 import io.vicinal.protocol.search.FusedCall;
 import io.vicinal.protocol.search.ReadDocument;
 import io.vicinal.protocol.snapshot.ChangeScanDocument;
+import io.vicinal.protocol.transport.ProtocolVersion;
 import io.vicinal.server.flight.call.BatchPacing;
 import io.vicinal.server.flight.call.CallMemory;
 import io.vicinal.server.flight.call.CallOrigin;
@@ -229,8 +229,8 @@ final class VicinalFlightProducer implements FlightProducer {
             }
             VectorCollection collection =
                 reading(batches.records(nearest.collection()), nearest.read());
-            NearestProgress.Keys keys = FlightActions.knownKeys(CallOrigin.knowsSchemaIds(context));
-            NearestStream.answer(collection, nearest, call, queries, writer, limits, keys);
+            ProtocolVersion version = CallOrigin.version(context);
+            NearestStream.answer(collection, nearest, call, queries, writer, limits, version);
           }
           return true;
         });
@@ -249,14 +249,14 @@ final class VicinalFlightProducer implements FlightProducer {
 
   private byte[] run(CallContext context, String action, byte[] body) {
     BatchDatabase batches = batches(context, action);
-    boolean knowsSchemaIds = CallOrigin.knowsSchemaIds(context);
+    ProtocolVersion version = CallOrigin.version(context);
     if (!action.equals(Actions.SEARCH_TABLE)) {
-      return new FlightActions(batches, knowsSchemaIds, limits.allocator()).run(action, body);
+      return new FlightActions(batches, version, limits.allocator()).run(action, body);
     }
     return new TableSearchAction(
             batches,
             CallOrigin.readsStorage(context),
-            FlightActions.knownKeys(knowsSchemaIds),
+            version,
             () ->
                 pacing.awaitTurn(
                     batches.permit(), body.length, BatchPacing.FIRST_WAIT, this::requireWanted),

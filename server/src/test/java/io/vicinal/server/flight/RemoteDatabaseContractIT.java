@@ -24,7 +24,7 @@ import org.apache.arrow.memory.RootAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
 /** The contract of a database, over Flight. Fails if a batch leaks, on either side. */
-class RemoteDatabaseContractIT extends VectorDatabaseContract {
+public class RemoteDatabaseContractIT extends VectorDatabaseContract {
   /** Unlike a node, an embedded database closes a collection under its calls to alter it. */
   private static final RetryPolicy PATIENT =
       new RetryPolicy(
@@ -38,7 +38,7 @@ class RemoteDatabaseContractIT extends VectorDatabaseContract {
     EmbeddedDatabase stored = opened(EmbeddedDatabase.open(directory, DatabaseOptions.DEFAULT));
     FlightService service =
         opened(FlightService.start(new Identified(stored), FlightOptions.loopback(0), memory));
-    ConnectionOptions options = ConnectionOptions.of(service.uri()).withRetry(PATIENT);
+    ConnectionOptions options = ConnectionOptions.of(addressOf(service.uri())).withRetry(PATIENT);
     return RemoteDatabase.connect(options, opened(new RootAllocator()));
   }
 
@@ -53,7 +53,12 @@ class RemoteDatabaseContractIT extends VectorDatabaseContract {
     }
   }
 
-  private <T extends AutoCloseable> T opened(T resource) {
+  /** The address at which the client reaches a service. */
+  protected String addressOf(String service) {
+    return service;
+  }
+
+  protected final <T extends AutoCloseable> T opened(T resource) {
     resources.push(resource);
     return resource;
   }

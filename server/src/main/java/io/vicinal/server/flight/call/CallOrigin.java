@@ -7,6 +7,7 @@ import io.vicinal.protocol.Actions;
 import io.vicinal.protocol.collection.ReadColumns;
 import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.protocol.transport.LayoutHeader;
+import io.vicinal.protocol.transport.ProtocolVersion;
 import io.vicinal.protocol.transport.RateLimitHeaders;
 import io.vicinal.protocol.transport.SchemaHeader;
 import io.vicinal.server.audit.ClientRequest;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the headers that identify a call: its request id, which is generated if absent and sent
- * back, its trace, its caller, its schema, and whether it reads the storage layout.
+ * back, its trace, its caller, its protocol, its schema, and whether it reads the storage layout.
  */
 public final class CallOrigin implements FlightServerMiddleware {
   private static final Key<CallOrigin> KEY = Key.of(RequestIds.HEADER);
@@ -33,6 +34,7 @@ public final class CallOrigin implements FlightServerMiddleware {
   private final TraceContext trace;
   private final @Nullable String authorization;
   private final @Nullable String schema;
+  private final ProtocolVersion version;
   private final boolean readsStorage;
   private final boolean takesHeartbeats;
 
@@ -43,6 +45,7 @@ public final class CallOrigin implements FlightServerMiddleware {
             .withRequestId(RequestIds.accept(incoming.get(RequestIds.HEADER)));
     this.authorization = incoming.get(AUTHORIZATION);
     this.schema = incoming.get(SchemaHeader.NAME);
+    this.version = ProtocolVersion.of(incoming.get(ProtocolVersion.HEADER), schema);
     this.readsStorage = LayoutHeader.STORAGE.equals(incoming.get(LayoutHeader.NAME));
     this.takesHeartbeats =
         method == FlightMethod.DO_PUT && incoming.containsKey(RateLimitHeaders.HEARTBEATS);
@@ -80,9 +83,9 @@ public final class CallOrigin implements FlightServerMiddleware {
     return context.getMiddleware(KEY).takesHeartbeats;
   }
 
-  /** Whether the caller takes the ids of schemas in responses; see {@link SchemaHeader}. */
-  public static boolean knowsSchemaIds(CallContext context) {
-    return context.getMiddleware(KEY).schema != null;
+  /** The version of the protocol in which to answer the caller. */
+  public static ProtocolVersion version(CallContext context) {
+    return context.getMiddleware(KEY).version;
   }
 
   /** The schema that the caller names; none for the present one. */

@@ -21,6 +21,7 @@ import io.vicinal.protocol.NearestQuery;
 import io.vicinal.protocol.NeighborBatch;
 import io.vicinal.protocol.SearchOptions;
 import io.vicinal.protocol.search.HighlightColumn;
+import io.vicinal.protocol.transport.ProtocolVersion;
 import io.vicinal.server.flight.call.BatchPacing;
 import io.vicinal.server.flight.call.CallMemory;
 import io.vicinal.server.flight.call.ClientBatches;
@@ -61,7 +62,7 @@ public final class NearestStream {
   private final SearchOptions options;
   private final @Nullable KeywordOptions keywords;
   private final NearestDocument command;
-  private final NearestProgress.Keys keys;
+  private final ProtocolVersion version;
   private final ClientBatches queries;
   private final RunningCalls.Call call;
   private final ServerStreamListener client;
@@ -85,12 +86,12 @@ public final class NearestStream {
       ClientBatches queries,
       ServerStreamListener client,
       FlightLimits limits,
-      NearestProgress.Keys keys) {
+      ProtocolVersion version) {
     this.collection = collection;
     this.options = command.search();
     this.keywords = command.keywords();
     this.command = command;
-    this.keys = keys;
+    this.version = version;
     this.call = call;
     this.queries = queries;
     this.client = client;
@@ -114,8 +115,8 @@ public final class NearestStream {
       ClientBatches queries,
       ServerStreamListener client,
       FlightLimits limits,
-      NearestProgress.Keys keys) {
-    new NearestStream(collection, command, call, queries, client, limits, keys).run();
+      ProtocolVersion version) {
+    new NearestStream(collection, command, call, queries, client, limits, version).run();
   }
 
   private void run() {
@@ -275,7 +276,7 @@ public final class NearestStream {
   private void send(List<SearchResult> results, NeighborBatch neighbors) {
     neighbors.load(Math.toIntExact(answered), results);
     answered += results.size();
-    client.putNext(Metadata.of(NearestProgress.of(answered, results, command, keys), allocator));
+    client.putNext(Metadata.of(NearestProgress.of(answered, results, command, version), allocator));
   }
 
   /** The next queries, or null after the last and when nobody wants answers any more. */

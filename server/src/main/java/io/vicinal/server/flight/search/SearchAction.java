@@ -16,6 +16,7 @@ import io.vicinal.protocol.json.RecurringDocuments;
 import io.vicinal.protocol.search.PackedNeighbors;
 import io.vicinal.protocol.search.PackedVectors;
 import io.vicinal.protocol.search.SearchMessage;
+import io.vicinal.protocol.transport.ProtocolVersion;
 import io.vicinal.server.flight.call.CallMemory;
 import io.vicinal.server.flight.collection.BatchDatabase;
 import java.nio.ByteBuffer;
@@ -32,7 +33,7 @@ public final class SearchAction {
 
   /** The result for a body; both are {@link SearchMessage}s. */
   public static byte[] run(
-      BatchDatabase database, byte[] body, NearestProgress.Keys keys, BufferAllocator allocator) {
+      BatchDatabase database, byte[] body, ProtocolVersion version, BufferAllocator allocator) {
     CallMemory.current().account().advise(Remedy.SEARCH);
     SearchMessage message = SearchMessage.of(body);
     NearestDocument command = COMMANDS.parse(message.document());
@@ -51,7 +52,7 @@ public final class SearchAction {
         command.search().toRequest(schema, query(command.search(), message.data(), schema));
     SearchResult result = collection.search(request);
     return SearchMessage.encode(
-        NearestProgress.of(1, List.of(result), command, keys),
+        NearestProgress.of(1, List.of(result), command, version),
         PackedNeighbors.encode(result.neighbors(), schema, request.projection(), allocator));
   }
 

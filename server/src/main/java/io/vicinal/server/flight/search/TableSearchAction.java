@@ -17,6 +17,7 @@ import io.vicinal.protocol.SearchOptions;
 import io.vicinal.protocol.json.RecurringDocuments;
 import io.vicinal.protocol.search.PackedVectors;
 import io.vicinal.protocol.search.SearchMessage;
+import io.vicinal.protocol.transport.ProtocolVersion;
 import io.vicinal.server.flight.call.CallMemory;
 import io.vicinal.server.flight.collection.BatchDatabase;
 import java.nio.ByteBuffer;
@@ -29,13 +30,13 @@ import org.apache.arrow.memory.BufferAllocator;
  * is for clients whose results are Arrow tables.
  *
  * @param readsStorage whether the caller wants the stored columns, not those of the table
- * @param keys those of an explanation that the caller knows
+ * @param version of the caller's protocol
  * @param awaitTurn returns when the key's rate limit lets the query pass
  */
 public record TableSearchAction(
     BatchDatabase database,
     boolean readsStorage,
-    NearestProgress.Keys keys,
+    ProtocolVersion version,
     Runnable awaitTurn,
     BufferAllocator allocator) {
   private static final RecurringDocuments<FlightCommand> COMMANDS =
@@ -60,7 +61,7 @@ public record TableSearchAction(
     awaitTurn.run();
     SearchResult result = collection.search(request);
     return SearchMessage.encode(
-        NearestProgress.of(1, List.of(result), command, keys), table.encode(result));
+        NearestProgress.of(1, List.of(result), command, version), table.encode(result));
   }
 
   /** Refuses a vector in the words of a stream. */
