@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.vicinal.api.Existing;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.cluster.node.ShardedOptions;
@@ -315,6 +316,28 @@ class RepairIT {
       assertThatThrownBy(() -> cluster.node("a").clusterBackups(store).create("monday"))
           .hasMessageContaining("lacks the damaged collections [points], and has [sound]")
           .hasMessageContaining("2 of its 3 replicas are damaged");
+    }
+  }
+
+  /** No repair withdraws the replica at once, since only the snapshot needs the damaged file. */
+  @Test
+  void aBackupPassesOverAReplicaWhoseSnapshotIsDamaged() throws IOException {
+    points("a").createSnapshot("before", Optional.empty());
+    Map<RecordId, VectorRecord> before = Map.copyOf(expected);
+    assertHasAll("b");
+    Path rows = file("b", ROWS);
+    points("a").delete(List.copyOf(expected.keySet()));
+    flush("b");
+    flip(rows);
+
+    try (BackupStore store =
+        BackupStore.open(folder.resolve("backups"), Compression.NONE, Encryption.NONE)) {
+      cluster.node("b").backUp("points@before", store);
+
+      assertThat(
+              Points.all(
+                  cluster.node("a").restoreBackup(store, "points@before", "copy", Existing.KEPT)))
+          .isEqualTo(before);
     }
   }
 

@@ -305,7 +305,21 @@ public final class BackupRestore {
         source.schemas(),
         chosen,
         new SnapshotSource(
-            source, () -> entry(source), chosen, backups, preparedFiles, self, peers));
+            source,
+            shard -> otherNodes(source, shard),
+            chosen,
+            backups,
+            preparedFiles,
+            self,
+            peers));
+  }
+
+  private List<String> otherNodes(CollectionLayout source, int shard) {
+    UUID layout = entry(source).uuid();
+    return collections.all().stream()
+        .filter(open -> open.entry().uuid().equals(layout))
+        .flatMap(open -> open.home(shard).others().stream())
+        .toList();
   }
 
   /** Other nodes know nothing of the restoration before it is done. */

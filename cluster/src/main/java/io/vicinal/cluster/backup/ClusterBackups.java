@@ -129,7 +129,7 @@ public final class ClusterBackups {
     return collection;
   }
 
-  /** A replica that proves damaged is withdrawn, and the next attempt reads another. */
+  /** A replica that is damaged during the copy is withdrawn, and the next attempt reads another. */
   private void copy(CollectionLayout collection, Snapshot snapshot) {
     for (int attempt = 0; ; attempt++) {
       List<ShardAccess> read = List.copyOf(collection.shards());

@@ -1,5 +1,6 @@
 package io.vicinal.cluster.backup;
 
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.collection.CollectionLayout;
@@ -9,24 +10,24 @@ import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.placement.Placement;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.replica.PreparedFiles;
-import io.vicinal.cluster.replica.RemoteShard;
 import io.vicinal.cluster.replica.SnapshotCopy;
 import io.vicinal.cluster.replica.StateDownload;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.backup.ReplicaHints;
-import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.manifest.StateVerifier;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,14 +35,15 @@ import org.slf4j.LoggerFactory;
  * The files of a snapshot for a backup, each shard from the replica that was backed up last.
  *
  * <p>Local shards are linked at once, which takes no space. The others are downloaded one at a
- * time, so the disk needs room for one shard.
+ * time, so the disk needs room for one shard. A replica that is damaged, or is closed for its
+ * repair, is passed over for another.
  *
- * @param entry says where the shards are; asked only if some are read from other nodes
+ * @param otherNodes names the other nodes with a replica of a shard; not asked for a linked shard
  * @param self the name of this node
  */
 record SnapshotSource(
     CollectionLayout collection,
-    Supplier<CatalogEntry> entry,
+    IntFunction<List<String>> otherNodes,
     Snapshot snapshot,
     BackupStore store,
     PreparedFiles files,
@@ -58,19 +60,10 @@ record SnapshotSource(
         all.stream()
             .filter(shard -> isHere(shard) && hints.node(shard).orElse(self).equals(self))
             .toList();
-    withPart(
-        copy,
-        local,
-        part -> {
-          local.forEach(shard -> fetch(self, shard, part));
-          hints.set(local, self);
-        });
+    List<Integer> linked = withPart(copy, part -> link(local, part, hints));
     for (int shard : all) {
-      if (!local.contains(shard)) {
-        withPart(
-            copy,
-            List.of(shard),
-            part -> hints.set(List.of(shard), fetchFromAny(hints.node(shard), shard, part)));
+      if (!linked.contains(shard)) {
+        withPart(copy, part -> fetchFromAny(shard, part, hints));
       }
     }
   }
@@ -79,50 +72,80 @@ record SnapshotSource(
     return collection.shards().get(shard) instanceof LocalShard;
   }
 
-  private void withPart(
-      Consumer<StorageDirectory> copy, List<Integer> shards, Consumer<UUID> preparation) {
+  /**
+   * Copies the shards that a preparation puts into a part.
+   *
+   * @param preparation returns the numbers of those shards, which this returns too
+   */
+  private List<Integer> withPart(
+      Consumer<StorageDirectory> copy, Function<UUID, List<Integer>> preparation) {
     UUID part = UUID.randomUUID();
     try {
-      preparation.accept(part);
+      List<Integer> shards = preparation.apply(part);
       copy.accept(files.directory(part));
       for (int shard : shards) {
         StateVerifier.verifyAfterBackup(
             files.shard(part, shard),
             () -> collection.shards().get(shard).snapshots().verify(snapshot));
       }
+      return shards;
     } finally {
       files.release(part);
     }
   }
 
-  /** Returns the node that had the shard. */
-  private String fetchFromAny(Optional<String> preferred, int shard, UUID part) {
-    List<String> others =
-        collection.shards().get(shard) instanceof RemoteShard remote
-            ? remote.nodes()
-            : List.of(self);
+  /** Links all of some local shards, or none if one is damaged or closed and has other replicas. */
+  private List<Integer> link(List<Integer> shards, UUID part, ReplicaHints hints) {
+    for (int shard : shards) {
+      try {
+        fetch(self, shard, part);
+      } catch (VicinalException e) {
+        boolean isOfReplica =
+            e.code() == ErrorCode.DAMAGED_FILE || e.code() == ErrorCode.UNAVAILABLE;
+        if (!isOfReplica || otherNodes.apply(shard).isEmpty()) {
+          throw e;
+        }
+        passOver(self, shard, part, e);
+        return List.of();
+      }
+    }
+    hints.set(shards, self);
+    return shards;
+  }
+
+  /** Asks the node of the last backup first, then this node, then the others. */
+  private List<Integer> fetchFromAny(int shard, UUID part, ReplicaHints hints) {
+    Set<String> candidates = new LinkedHashSet<>();
+    hints.node(shard).filter(node -> !node.equals(self)).ifPresent(candidates::add);
+    if (isHere(shard)) {
+      candidates.add(self);
+    }
+    candidates.addAll(otherNodes.apply(shard));
     Iterator<String> nodes =
-        Stream.concat(preferred.filter(node -> !node.equals(self)).stream(), others.stream())
-            .distinct()
-            .iterator();
+        candidates.isEmpty() ? List.of(self).iterator() : candidates.iterator();
     while (true) {
       String node = nodes.next();
       try {
         fetch(node, shard, part);
-        return node;
+        hints.set(List.of(shard), node);
+        return List.of(shard);
       } catch (VicinalException e) {
         if (!nodes.hasNext()) {
           throw e;
         }
-        logger.info(
-            "shard {} of '{}' does not come from node '{}', so it may be uploaded in full: {}",
-            shard,
-            collection.spec().name(),
-            node,
-            e.getMessage());
-        files.delete(part);
+        passOver(node, shard, part, e);
       }
     }
+  }
+
+  private void passOver(String node, int shard, UUID part, VicinalException why) {
+    logger.info(
+        "shard {} of '{}' does not come from node '{}', so it may be uploaded in full: {}",
+        shard,
+        collection.spec().name(),
+        node,
+        why.getMessage());
+    files.delete(part);
   }
 
   private void fetch(String node, int shard, UUID part) {
@@ -130,7 +153,7 @@ record SnapshotSource(
     if (node.equals(self)) {
       files.prepare(part, shard, collection.shards().get(shard), snapshot, List.of());
     } else {
-      new StateDownload(this::askUnlessCancelled, node, Placement.group(entry.get().uuid(), shard))
+      new StateDownload(this::askUnlessCancelled, node, Placement.group(collection.uuid(), shard))
           .fetch(
               SnapshotCopy.encode(SnapshotCopy.of(snapshot, List.of())),
               files.shard(part, shard),

@@ -218,15 +218,26 @@ public final class OpenCollection {
     return Optional.empty();
   }
 
-  /** Withdraws the replicas that were found damaged, if there are others. */
+  /**
+   * Withdraws the replicas that were found damaged, if there are others. When this returns, the
+   * shards of the layout lead to those others, also if another thread began the withdrawal.
+   */
   void withdrawDamaged() {
     here.forEach(
         (number, replica) -> {
           Optional<DamagedFileException> found = replica.shard().engine().damage().first();
-          if (found.isPresent() && !isWithdrawn(number) && !home(number).others().isEmpty()) {
-            withdraw(number, found.get());
+          if (found.isPresent() && !home(number).others().isEmpty()) {
+            withdrawOnce(number, replica, found.get());
           }
         });
+  }
+
+  /** Leaves the shard alone if its repair has replaced the damaged replica meanwhile. */
+  @SuppressWarnings("ReferenceEquality")
+  private synchronized void withdrawOnce(int number, Replica damaged, RuntimeException damage) {
+    if (here.get(number) == damaged && !isWithdrawn(number)) {
+      withdraw(number, damage);
+    }
   }
 
   /** Sends the requests for a shard to other nodes, until it is {@linkplain #readmit repaired}. */
