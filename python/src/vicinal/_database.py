@@ -10,7 +10,7 @@ from typing import Any, Literal
 import numpy as np
 import pyarrow as pa
 
-from vicinal import _changes, _frames, _json
+from vicinal import _changes, _frames, _json, _warnings
 from vicinal._address import DEFAULT_URI, Address
 from vicinal._collection import Collection
 from vicinal._compat import Self, iso_text
@@ -226,10 +226,25 @@ class Database:
         self._connection.action("rename-collection", Effect.UNREPEATABLE, **body)
         return Collection(self._connection, new_name)
 
-    def restore(self, snapshot: str, name: str, *, replace: bool = False) -> Collection:
-        """Makes a collection of a snapshot such as ``films@monday``, or rolls one back to it."""
+    def restore(
+        self, snapshot: str, name: str, *, replace: bool = False, expiry: bool = True
+    ) -> Collection:
+        """Makes a collection of a snapshot such as ``films@monday``, or rolls one back to it.
+
+        Args:
+            expiry: Whether the expiry of the snapshot is restored too, with a warning. It deletes
+                at once the records that have expired since.
+        """
         body = {"snapshot": snapshot, "collection": name, "replace": replace}
-        self._connection.action("restore-collection", Effect.UNREPEATABLE, **body)
+        if not expiry:  # Nodes before 0.4.0 refuse the key.
+            body["expiry"] = False
+        restored = self._connection.action("restore-collection", Effect.UNREPEATABLE, **body)
+        if "expiry.column" in restored["collection"].get("properties", {}):
+            _warnings.warn(
+                f"The restore brings back the expiry of {name!r}, so the records that have expired"
+                " since are deleted at once. The snapshot still has them. To keep them, restore it"
+                " with expiry=False"
+            )
         return Collection(self._connection, name)
 
     def close(self) -> None:

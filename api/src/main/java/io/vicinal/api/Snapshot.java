@@ -2,9 +2,12 @@ package io.vicinal.api;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The records of a collection as they were at a moment, kept under a name; see {@link
@@ -16,6 +19,8 @@ import java.util.Optional;
  * @param records how many there are
  * @param sequenceNumber the last write that it contains; see {@link WriteResult}
  * @param schemaId the {@linkplain VectorCollection#schemaId schema} that its collection had
+ * @param properties the {@linkplain TableLayout#properties properties} that its collection had.
+ *     Releases before 0.4.0 kept none: such a snapshot has the last properties of its schema
  */
 public record Snapshot(
     String name,
@@ -23,7 +28,8 @@ public record Snapshot(
     Optional<Instant> expiresAt,
     long records,
     long sequenceNumber,
-    int schemaId) {
+    int schemaId,
+    Optional<Map<String, String>> properties) {
   /** The longest time that a snapshot can be kept for, unless it is kept until it is deleted. */
   public static final int MOST_DAYS = 36_500;
 
@@ -37,9 +43,21 @@ public record Snapshot(
   public static final Comparator<Snapshot> OLDEST_FIRST =
       Comparator.comparing(Snapshot::createdAt).thenComparing(Snapshot::name);
 
-  /** Refuses illegal names. */
+  /** Refuses illegal names, and sorts the properties by name. */
   public Snapshot {
     Names.checkSnapshot(name);
+    properties = properties.map(kept -> Collections.unmodifiableMap(new TreeMap<>(kept)));
+  }
+
+  /** A snapshot that has kept no properties. */
+  public Snapshot(
+      String name,
+      Instant createdAt,
+      Optional<Instant> expiresAt,
+      long records,
+      long sequenceNumber,
+      int schemaId) {
+    this(name, createdAt, expiresAt, records, sequenceNumber, schemaId, Optional.empty());
   }
 
   /** A snapshot of a collection that has the columns it was created with. */
@@ -54,7 +72,13 @@ public record Snapshot(
 
   /** The same snapshot with other counts, such as those of one shard. */
   public Snapshot withCounts(long otherRecords, long otherSequenceNumber) {
-    return new Snapshot(name, createdAt, expiresAt, otherRecords, otherSequenceNumber, schemaId);
+    return new Snapshot(
+        name, createdAt, expiresAt, otherRecords, otherSequenceNumber, schemaId, properties);
+  }
+
+  /** The same snapshot with the properties that it keeps. */
+  public Snapshot withProperties(Optional<Map<String, String>> kept) {
+    return new Snapshot(name, createdAt, expiresAt, records, sequenceNumber, schemaId, kept);
   }
 
   /**

@@ -239,7 +239,8 @@ public interface VectorDatabase extends AutoCloseable {
   }
 
   /**
-   * Creates a collection with the records of a snapshot.
+   * Creates a collection with the records and the properties of a snapshot. If those have an {@link
+   * Expiry}, the records that have expired since are deleted at once, and a warning is logged.
    *
    * @param snapshot as in {@code books@monday}; see {@link SnapshotAddress}
    * @param name of the new collection
@@ -250,6 +251,20 @@ public interface VectorDatabase extends AutoCloseable {
    *     ErrorCode#UNKNOWN_SNAPSHOT} or {@link ErrorCode#COLLECTION_EXISTS}
    */
   VectorCollection restoreCollection(String snapshot, String name, Existing existing);
+
+  /**
+   * Creates a collection with the records of a snapshot, and perhaps without its expiry. Errors are
+   * those of {@link #restoreCollection(String, String, Existing)}.
+   */
+  default VectorCollection restoreCollection(String snapshot, String name, RestoreOptions options) {
+    if (!options.keepsExpiry()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "Cannot restore '%s' without its expiry in this database; read the snapshot instead"
+              .formatted(snapshot));
+    }
+    return restoreCollection(snapshot, name, options.existing());
+  }
 
   /** Finishes what is running and releases files and connections; idempotent. */
   @Override

@@ -8,11 +8,13 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.FederationMember;
 import io.vicinal.api.ReadOptions;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.PresentAddress;
+import io.vicinal.api.internal.schema.RestoredExpiry;
 import io.vicinal.arrow.ArrowMemory;
 import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.protocol.Actions;
@@ -128,9 +130,16 @@ public final class RemoteDatabase implements VectorDatabase {
 
   @Override
   public RemoteCollection restoreCollection(String snapshot, String name, Existing existing) {
-    RestoreDocument wanted = RestoreDocument.of(snapshot, name, existing);
+    return restoreCollection(snapshot, name, RestoreOptions.of(existing));
+  }
+
+  @Override
+  public RemoteCollection restoreCollection(String snapshot, String name, RestoreOptions options) {
+    RestoreDocument wanted = RestoreDocument.of(snapshot, name, options);
     byte[] answer = action(Effect.WRITE, Actions.RESTORE_COLLECTION, wanted);
-    return RemoteCollection.of(connection, name, description(answer));
+    RemoteCollection restored = RemoteCollection.of(connection, name, description(answer));
+    RestoredExpiry.warning(List.of(restored.spec())).ifPresent(logger::warn);
+    return restored;
   }
 
   @Override

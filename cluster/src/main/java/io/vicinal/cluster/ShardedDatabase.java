@@ -6,11 +6,13 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DroppedCollection;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.ChunkDigest;
+import io.vicinal.api.internal.schema.RestoredExpiry;
 import io.vicinal.cluster.alter.Alterations;
 import io.vicinal.cluster.assembly.NodeAssembly;
 import io.vicinal.cluster.assembly.NodeParts;
@@ -46,6 +48,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The database of a node: collections in shards, each behind a replicated log of its own, and one
@@ -70,6 +74,8 @@ import org.apache.arrow.memory.BufferAllocator;
  * <p>Thread safe.
  */
 public final class ShardedDatabase implements VectorDatabase {
+  private static final Logger logger = LoggerFactory.getLogger(ShardedDatabase.class);
+
   private final NodeParts parts;
   private final CollectionLifecycle lifecycle;
   private final Alterations alterations;
@@ -184,8 +190,15 @@ public final class ShardedDatabase implements VectorDatabase {
 
   @Override
   public ShardedCollection restoreCollection(String snapshot, String name, Existing existing) {
+    return restoreCollection(snapshot, name, RestoreOptions.of(existing));
+  }
+
+  @Override
+  public ShardedCollection restoreCollection(String snapshot, String name, RestoreOptions options) {
     lifecycle.requireOpen();
-    return handle(parts.backups().restoreSnapshot(snapshot, name, existing));
+    CollectionLayout restored = parts.backups().restoreSnapshot(snapshot, name, options);
+    RestoredExpiry.warning(List.of(restored.spec())).ifPresent(logger::warn);
+    return handle(restored);
   }
 
   /**
@@ -206,14 +219,14 @@ public final class ShardedDatabase implements VectorDatabase {
    *
    * @param backup as in {@code books@monday}
    * @param name of the new collection
-   * @param existing what becomes of a collection of that name, and of its snapshots
+   * @param options say what becomes of a collection of that name, and of the expiry
    * @throws VicinalException {@link ErrorCode#UNKNOWN_SNAPSHOT}, {@link
    *     ErrorCode#COLLECTION_EXISTS}, or {@link ErrorCode#DAMAGED_FILE} naming a file of the backup
    */
   public ShardedCollection restoreBackup(
-      BackupStore backups, String backup, String name, Existing existing) {
+      BackupStore backups, String backup, String name, RestoreOptions options) {
     lifecycle.requireOpen();
-    CollectionLayout restored = parts.backups().restoreBackup(backups, backup, name, existing);
+    CollectionLayout restored = parts.backups().restoreBackup(backups, backup, name, options);
     keepDrained();
     return handle(restored);
   }

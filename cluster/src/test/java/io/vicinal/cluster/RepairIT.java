@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.Existing;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.raft.entry.EntryHeader;
@@ -336,7 +337,10 @@ class RepairIT {
 
       assertThat(
               Points.all(
-                  cluster.node("a").restoreBackup(store, "points@before", "copy", Existing.KEPT)))
+                  cluster
+                      .node("a")
+                      .restoreBackup(
+                          store, "points@before", "copy", RestoreOptions.of(Existing.KEPT))))
           .isEqualTo(before);
     }
   }

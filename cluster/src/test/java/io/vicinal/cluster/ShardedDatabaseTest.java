@@ -14,6 +14,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.Metric;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorField;
@@ -88,11 +89,13 @@ class ShardedDatabaseTest {
       Backup made = database.backUp("points@s", backups);
       database.dropCollection("points");
 
-      database.restoreBackup(backups, "points@s", "points", Existing.KEPT);
+      database.restoreBackup(backups, "points@s", "points", RestoreOptions.of(Existing.KEPT));
       assertThat(made.snapshot().records()).isEqualTo(100);
       assertRefused(
           ErrorCode.COLLECTION_EXISTS,
-          () -> database.restoreBackup(backups, "points@s", "points", Existing.KEPT),
+          () ->
+              database.restoreBackup(
+                  backups, "points@s", "points", RestoreOptions.of(Existing.KEPT)),
           "'points' exists");
     }
     try (ShardedDatabase database = ShardedDatabase.open(path, OPTIONS)) {

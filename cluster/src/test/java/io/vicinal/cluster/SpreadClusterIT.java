@@ -19,6 +19,7 @@ import io.vicinal.api.Projection;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.RecordPatch;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
@@ -235,7 +236,9 @@ class SpreadClusterIT {
     try (BackupStore backups =
         BackupStore.open(folder.resolve("backups"), Compression.NONE, Encryption.NONE)) {
       cluster.node("a").backUp("points@first", backups);
-      cluster.node("b").restoreBackup(backups, "points@first", "again", Existing.KEPT);
+      cluster
+          .node("b")
+          .restoreBackup(backups, "points@first", "again", RestoreOptions.of(Existing.KEPT));
     }
     cluster.node("a").restoreCollection("points@first", "points", Existing.REPLACED);
     for (String node : NODES) {

@@ -290,6 +290,7 @@ public final class EmbeddedCollection implements VectorCollection {
     return whileSnapshotsStay(
         others -> {
           Instant now = engine.snapshots().now();
+          SchemaVersion current = engine.schemas().history().current();
           return engine
               .snapshots()
               .create(
@@ -299,7 +300,8 @@ public final class EmbeddedCollection implements VectorCollection {
                       Snapshot.expiry(now, keepFor),
                       0,
                       0,
-                      engine.schemas().history().current().id()));
+                      current.id(),
+                      Optional.of(current.schema().layout().properties())));
         });
   }
 

@@ -9,12 +9,14 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.ChunkDigest;
+import io.vicinal.api.internal.schema.RestoredExpiry;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.backup.Backup;
@@ -238,17 +240,23 @@ public final class EmbeddedDatabase implements VectorDatabase {
   }
 
   @Override
+  public EmbeddedCollection restoreCollection(String snapshot, String name, Existing existing) {
+    return restoreCollection(snapshot, name, RestoreOptions.of(existing));
+  }
+
+  @Override
   public synchronized EmbeddedCollection restoreCollection(
-      String snapshot, String name, Existing existing) {
+      String snapshot, String name, RestoreOptions options) {
     requireOpen();
     SnapshotAddress address = SnapshotAddress.of(snapshot);
     EmbeddedCollection source = find(address.collection()).collection();
     Snapshot chosen = source.choose(address);
-    if (existing == Existing.KEPT) {
+    if (options.existing() == Existing.KEPT) {
       requireNew(name);
     }
     CollectionSpec spec = source.spec().named(name);
-    SchemaHistory schemas = source.engine().schemas().history().restoredTo(chosen);
+    SchemaHistory schemas =
+        source.engine().schemas().history().restoredTo(chosen).restoredWith(options);
     if (!name.equals(source.name())) {
       return addWith(
           spec, schemas, home -> source.engine().snapshots().copy(chosen, home.data(), List.of()));
@@ -281,6 +289,7 @@ public final class EmbeddedDatabase implements VectorDatabase {
       throw e;
     }
     home(entry).markWritten();
+    RestoredExpiry.warning(List.of(restored.spec())).ifPresent(logger::warn);
     return restored;
   }
 
@@ -307,18 +316,27 @@ public final class EmbeddedDatabase implements VectorDatabase {
    * @throws VicinalException {@link ErrorCode#UNKNOWN_SNAPSHOT}, {@link
    *     ErrorCode#COLLECTION_EXISTS}, or {@link ErrorCode#DAMAGED_FILE} naming a file of the backup
    */
-  public synchronized EmbeddedCollection restoreBackup(
+  public EmbeddedCollection restoreBackup(
       BackupStore backups, String backup, String name, Existing existing) {
+    return restoreBackup(backups, backup, name, RestoreOptions.of(existing));
+  }
+
+  /**
+   * Creates a collection with the records of a backup, and perhaps without its expiry. Errors are
+   * those of {@link #restoreBackup(BackupStore, String, String, Existing)}.
+   */
+  public synchronized EmbeddedCollection restoreBackup(
+      BackupStore backups, String backup, String name, RestoreOptions options) {
     requireOpen();
     Backup chosen = backups.find(SnapshotAddress.of(backup));
-    if (existing == Existing.KEPT) {
+    if (options.existing() == Existing.KEPT) {
       requireNew(name);
     }
     CollectionSpec spec = chosen.spec().named(name);
     requireOneShard(spec);
     return addWith(
         spec,
-        chosen.schemas(),
+        chosen.schemas().restoredWith(options),
         home -> {
           backups.restore(chosen, home.directory());
           home.adoptData(BackupStore.FIRST_SHARD);

@@ -7,6 +7,7 @@ import io.vicinal.api.DroppedCollection;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.FederationMember;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
@@ -193,7 +194,13 @@ final class ExternalDatabase implements BatchDatabase {
 
     @Override
     public VectorCollection restoreCollection(String snapshot, String name, Existing existing) {
-      return inner.database().restoreCollection(snapshot, name, existing);
+      return restoreCollection(snapshot, name, RestoreOptions.of(existing));
+    }
+
+    @Override
+    public VectorCollection restoreCollection(
+        String snapshot, String name, RestoreOptions options) {
+      return inner.database().restoreCollection(snapshot, name, options);
     }
 
     @Override

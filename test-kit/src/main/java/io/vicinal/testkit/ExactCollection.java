@@ -9,6 +9,7 @@ import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Example;
 import io.vicinal.api.Examples;
+import io.vicinal.api.Existing;
 import io.vicinal.api.FieldStatistics;
 import io.vicinal.api.FusedNeighbor;
 import io.vicinal.api.FusedRequest;
@@ -22,6 +23,7 @@ import io.vicinal.api.NeighborGroup;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SearchExplanation;
@@ -390,7 +392,13 @@ public final class ExactCollection implements VectorCollection {
     Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
     Snapshot created =
         new Snapshot(
-            snapshot, now, Snapshot.expiry(now, keepFor), records.size(), sequence, schemaId());
+            snapshot,
+            now,
+            Snapshot.expiry(now, keepFor),
+            records.size(),
+            sequence,
+            schemaId(),
+            Optional.of(spec.schema().layout().properties()));
     snapshots().stream()
         .filter(each -> each.name().equals(snapshot))
         .forEach(
@@ -444,17 +452,21 @@ public final class ExactCollection implements VectorCollection {
       return copy;
     }
     String chosen = wanted.choose(snapshots()).name();
-    ExactCollection frozen = restored(wanted, spec.name());
+    ExactCollection frozen = restored(wanted, spec.name(), RestoreOptions.of(Existing.KEPT));
     frozen.snapshots.clear();
     frozen.address = Optional.of(new SnapshotAddress(spec.name(), chosen));
     return frozen;
   }
 
   /** A collection with the records of a snapshot; with all snapshots, if it has the same name. */
-  synchronized ExactCollection restored(SnapshotAddress wanted, String name) {
+  synchronized ExactCollection restored(
+      SnapshotAddress wanted, String name, RestoreOptions options) {
     ExactSnapshot chosen = Objects.requireNonNull(snapshots.get(wanted.choose(snapshots()).name()));
     ExactCollection copy =
-        new ExactCollection(spec.named(name), schemas.restoredTo(chosen.description()), openScans);
+        new ExactCollection(
+            spec.named(name),
+            schemas.restoredTo(chosen.description()).restoredWith(options),
+            openScans);
     copy.records.putAll(chosen.records());
     copy.writers.putAll(chosen.writers());
     copy.tombstones.putAll(chosen.tombstones());

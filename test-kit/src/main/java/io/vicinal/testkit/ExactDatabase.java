@@ -5,6 +5,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorDatabase;
@@ -123,14 +124,19 @@ public final class ExactDatabase implements VectorDatabase {
   }
 
   @Override
+  public ExactCollection restoreCollection(String snapshot, String name, Existing existing) {
+    return restoreCollection(snapshot, name, RestoreOptions.of(existing));
+  }
+
+  @Override
   public synchronized ExactCollection restoreCollection(
-      String snapshot, String name, Existing existing) {
+      String snapshot, String name, RestoreOptions options) {
     requireOpen();
     SnapshotAddress address = SnapshotAddress.of(snapshot);
     ExactCollection source = collection(address.collection());
-    ExactCollection restored = source.restored(address, name);
+    ExactCollection restored = source.restored(address, name, options);
     ExactCollection former = collections.get(name);
-    if (former != null && existing == Existing.KEPT) {
+    if (former != null && options.existing() == Existing.KEPT) {
       throw new VicinalException(
           ErrorCode.COLLECTION_EXISTS, "collection '" + name + "' exists already");
     }

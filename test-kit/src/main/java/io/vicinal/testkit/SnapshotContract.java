@@ -7,18 +7,29 @@ import static io.vicinal.testkit.DatabaseUnderTest.records;
 import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.Expiry;
+import io.vicinal.api.Metric;
 import io.vicinal.api.Projection;
+import io.vicinal.api.RestoreOptions;
+import io.vicinal.api.ScalarType;
 import io.vicinal.api.ScanRequest;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.TextAnalyzer;
+import io.vicinal.api.TextField;
 import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorField;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -232,5 +243,79 @@ interface SnapshotContract extends DatabaseUnderTest {
       Thread.onSpinWait();
     }
     return points.createSnapshot(name, Optional.empty());
+  }
+
+  @Test
+  default void keepsThePropertiesOfItsMomentThroughReadsCopiesAndRollbacks() {
+    points().upsert(List.of(point(1, 0, 0)));
+    Map<String, String> before = Map.of("owner", "Ö \"a\"", EmbeddingModel.property("v"), "a");
+    Map<String, String> after = Map.of("team", "b", EmbeddingModel.property("v"), "b");
+    withProperties(Map.of()).createSnapshot("none", Optional.empty());
+    withProperties(before).createSnapshot("before", Optional.empty());
+    withProperties(after).createSnapshot("after", Optional.empty());
+
+    assertThat(properties("points@none")).isEmpty();
+    assertThat(properties("points@before")).isEqualTo(before);
+    assertThat(database().collection("points").snapshots())
+        .extracting(each -> each.properties().orElseThrow())
+        .containsExactlyInAnyOrder(Map.of(), before, after);
+
+    database().addAttributes("points", List.of(new Attribute("later", ScalarType.STRING)));
+    database().restoreCollection("points@none", "copy", Existing.KEPT);
+    assertThat(properties("points@before")).isEqualTo(before);
+    assertThat(properties("copy")).isEmpty();
+
+    database().restoreCollection("points@before", "points", Existing.REPLACED);
+    assertThat(properties("points")).isEqualTo(before);
+    assertThat(properties("points@after")).isEqualTo(after);
+  }
+
+  @Test
+  default void givesALaterColumnOfASnapshotNeitherModelNorTextIndex() {
+    points().upsert(List.of(point(1, 0, 0)));
+    database().collection("points").createSnapshot("before", Optional.empty());
+    VectorField later = VectorField.of("w", 2, Metric.DOT).asNullable();
+    database()
+        .alterCollection(
+            "points",
+            schema ->
+                schema
+                    .withColumns(List.of(later, new Attribute("note", ScalarType.STRING)))
+                    .withTextField(TextField.of("note", TextAnalyzer.ENGLISH)));
+    database()
+        .updateSchema(
+            "points",
+            List.of(new SchemaChange.SetProperty(EmbeddingModel.property("w"), Optional.of("b"))));
+
+    VectorCollection restored =
+        database().restoreCollection("points@before", "points", Existing.REPLACED);
+
+    assertThat(restored.schema().fieldNames()).contains("w", "note");
+    assertThat(restored.schema().layout().properties()).isEmpty();
+    assertThat(records(restored)).containsOnlyKeys(ids(1));
+  }
+
+  @Test
+  default void restoresASnapshotWithOrWithoutItsExpiry() {
+    points().upsert(List.of(point(1, 0, 0)));
+    Expiry expiry = new Expiry("seen", Duration.ofDays(30));
+    database().addAttributes("points", List.of(new Attribute("seen", ScalarType.TIMESTAMP)));
+    database().alterCollection("points", expiry::applyTo).createSnapshot("s", Optional.empty());
+
+    RestoreOptions copy = RestoreOptions.of(Existing.KEPT);
+    assertThat(Expiry.in(database().restoreCollection("points@s", "with", copy).schema()))
+        .contains(expiry);
+    database().restoreCollection("points@s", "without", copy.withoutExpiry());
+    assertThat(properties("without")).isEmpty();
+  }
+
+  private VectorCollection withProperties(Map<String, String> properties) {
+    return database()
+        .alterCollection(
+            "points", schema -> schema.withLayout(schema.layout().withProperties(properties)));
+  }
+
+  private Map<String, String> properties(String collection) {
+    return database().collection(collection).schema().layout().properties();
   }
 }

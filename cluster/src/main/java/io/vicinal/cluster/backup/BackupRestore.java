@@ -3,6 +3,7 @@ package io.vicinal.cluster.backup;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
@@ -72,7 +73,8 @@ public final class BackupRestore {
   }
 
   /** See {@code ShardedDatabase.restoreCollection}. */
-  public CollectionLayout restoreSnapshot(String snapshot, String name, Existing existing) {
+  public CollectionLayout restoreSnapshot(String snapshot, String name, RestoreOptions options) {
+    Existing existing = options.existing();
     SnapshotAddress address = SnapshotAddress.of(snapshot);
     CollectionLayout source = lifecycle.find(address.collection());
     Snapshot chosen = source.snapshots().choose(address);
@@ -80,7 +82,7 @@ public final class BackupRestore {
     // The open collection may lag behind the catalog.
     CatalogEntry present = entry(source);
     CollectionSpec spec = present.spec().named(name);
-    SchemaHistory schemas = present.schemas().restoredTo(chosen);
+    SchemaHistory schemas = present.schemas().restoredTo(chosen).restoredWith(options);
     // Where the records are, so that no file has to be sent.
     List<List<String>> replicas = present.replicas();
     if (!name.equals(source.spec().name())) {
@@ -170,14 +172,15 @@ public final class BackupRestore {
 
   /** See {@code ShardedDatabase.restoreBackup}. */
   public CollectionLayout restoreBackup(
-      BackupStore backups, String backup, String name, Existing existing) {
+      BackupStore backups, String backup, String name, RestoreOptions options) {
+    Existing existing = options.existing();
     Backup chosen = backups.findToRestore(SnapshotAddress.of(backup));
     Optional<CatalogEntry> unused = replaced(name, existing);
     requireRoom(List.of(chosen));
     CollectionSpec spec = chosen.spec().named(name);
     return createWith(
         spec,
-        chosen.schemas(),
+        chosen.schemas().restoredWith(options),
         () -> replaced(name, existing),
         files -> placeHere(files, spec.shards()),
         files -> copy(backups, chosen, files));
@@ -228,8 +231,8 @@ public final class BackupRestore {
    * @throws VicinalException {@link ErrorCode#UNKNOWN_OUTCOME} when one cannot be made after that
    */
   List<String> restoreBackups(
-      BackupStore backups, List<Backup> all, Existing existing, Runnable verified) {
-    all.forEach(backup -> replaced(backup.spec().name(), existing));
+      BackupStore backups, List<Backup> all, RestoreOptions options, Runnable verified) {
+    all.forEach(backup -> replaced(backup.spec().name(), options.existing()));
     requireRoom(all);
     Queue<UUID> waiting = new ArrayDeque<>();
     try {
@@ -239,14 +242,14 @@ public final class BackupRestore {
         copy(backups, backup, files);
       }
       verified.run();
-      return enterAll(all, waiting, existing);
+      return enterAll(all, waiting, options);
     } finally {
       waiting.forEach(preparedFiles::release);
     }
   }
 
   /** Fences last and only once, since a retained shard without a leader is waited for. */
-  private List<String> enterAll(List<Backup> all, Queue<UUID> waiting, Existing existing) {
+  private List<String> enterAll(List<Backup> all, Queue<UUID> waiting, RestoreOptions options) {
     List<String> done = new ArrayList<>();
     List<String> retained = new ArrayList<>();
     List<String> problems = new ArrayList<>();
@@ -256,8 +259,8 @@ public final class BackupRestore {
         if (enter(
             waiting.remove(),
             spec,
-            backup.schemas(),
-            () -> replaced(spec.name(), existing),
+            backup.schemas().restoredWith(options),
+            () -> replaced(spec.name(), options.existing()),
             files -> placeHere(files, spec.shards()))) {
           retained.add(spec.name());
         }

@@ -1,7 +1,7 @@
 package io.vicinal.cluster.backup;
 
 import io.vicinal.api.ErrorCode;
-import io.vicinal.api.Existing;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.StagedName;
@@ -230,7 +230,7 @@ public final class ClusterBackups {
    * Makes the collections of a backup, one after the other, once all their files are verified.
    * Other collections stay.
    *
-   * @param existing what becomes of collections of the same names
+   * @param options say what becomes of collections of the same names, and of each expiry
    * @param keys get those of the backup, before any record can be read; empty to leave them out
    * @return the names of the keys that were left out because others here have them
    * @throws VicinalException {@link ErrorCode#COLLECTION_EXISTS} or {@link ErrorCode#DAMAGED_FILE}
@@ -238,7 +238,8 @@ public final class ClusterBackups {
    *     restored, or all is but a collection is not served yet or one that it replaced is not
    *     fenced
    */
-  public List<String> restore(ClusterBackup backup, Existing existing, Optional<ApiKeys> keys) {
+  public List<String> restore(
+      ClusterBackup backup, RestoreOptions options, Optional<ApiKeys> keys) {
     backupRestore.requireClusterBackups(backup.name());
     lifecycle.catchUp();
     ExternalCollections externals = new ExternalCollections(lifecycle.metadata());
@@ -248,7 +249,7 @@ public final class ClusterBackups {
         backupRestore.restoreBackups(
             store,
             backup.parts().stream().map(store::findToRestore).toList(),
-            existing,
+            options,
             () -> keys.ifPresent(present -> skipped.addAll(present.restore(backup.keys()))));
     try {
       backup.aliases().forEach(lifecycle.aliases()::set);

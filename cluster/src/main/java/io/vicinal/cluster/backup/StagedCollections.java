@@ -3,6 +3,7 @@ package io.vicinal.cluster.backup;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.StagedName;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.collection.CollectionLayout;
@@ -56,7 +57,7 @@ public record StagedCollections(
         .find(staged)
         .followWith(layout -> layout.snapshots().create(snapshot, Optional.empty()));
     CollectionLayout published =
-        backupRestore.restoreSnapshot(staged + "@" + snapshot, name, existing);
+        backupRestore.restoreSnapshot(staged + "@" + snapshot, name, RestoreOptions.of(existing));
     drop(staged);
     return published;
   }

@@ -66,6 +66,11 @@ record RemoteSnapshots(
   }
 
   @Override
+  public boolean keepsProperties() {
+    return requests.keepsProperties();
+  }
+
+  @Override
   public CompletableFuture<Applied> step(SnapshotStep step) {
     requireOpen.run();
     return requests.step(step);

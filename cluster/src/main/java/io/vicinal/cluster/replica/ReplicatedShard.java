@@ -139,6 +139,11 @@ final class ReplicatedShard extends LocalShard {
     }
 
     @Override
+    public boolean keepsProperties() {
+      return requests.keepsProperties();
+    }
+
+    @Override
     public CompletableFuture<Applied> step(SnapshotStep step) {
       if (step.action() == SnapshotStep.Action.SEAL && !isLeader()) {
         // The caller waits for this replica, too.

@@ -8,6 +8,7 @@ import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.SnapshotStep;
 import io.vicinal.cluster.raft.Applied;
+import io.vicinal.cluster.raft.entry.EntryHeader;
 import io.vicinal.cluster.raft.entry.LogEntry;
 import io.vicinal.cluster.raft.entry.SnapshotEntries;
 import io.vicinal.core.engine.FutureValue;
@@ -38,6 +39,10 @@ record SnapshotRequests(UUID group, LeaderChannel leader) {
 
   boolean supportsSteps() {
     return leader.knows(SnapshotEntries.CONSISTENT_VERSION);
+  }
+
+  boolean keepsProperties() {
+    return leader.knows(EntryHeader.WITH_SNAPSHOT_PROPERTIES);
   }
 
   CompletableFuture<Applied> step(SnapshotStep step) {

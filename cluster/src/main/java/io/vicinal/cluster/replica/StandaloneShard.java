@@ -94,6 +94,11 @@ final class StandaloneShard extends LocalShard {
     }
 
     @Override
+    public boolean keepsProperties() {
+      return requests.keepsProperties();
+    }
+
+    @Override
     public CompletableFuture<Applied> step(SnapshotStep step) {
       return requests.step(step);
     }

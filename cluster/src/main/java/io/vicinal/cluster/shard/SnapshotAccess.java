@@ -43,6 +43,11 @@ public interface SnapshotAccess {
   /** Whether every node knows {@link #step}, which some may not during an upgrade. */
   boolean supportsSteps();
 
+  /**
+   * Whether every node keeps the properties of a snapshot, which some may not during an upgrade.
+   */
+  boolean keepsProperties();
+
   /** Has its leader take a step of a snapshot of several shards. */
   CompletableFuture<Applied> step(SnapshotStep step);
 

@@ -274,7 +274,10 @@ final class ConsistentSnapshot {
     Snapshot at = part.wanted.withCounts(0, part.position.entry());
     SnapshotStep step =
         new SnapshotStep(
-            action, id, leaseMillis, action == Action.KEEP ? SnapshotDocument.of(at) : null);
+            action,
+            id,
+            leaseMillis,
+            action == Action.KEEP ? SnapshotDocument.withProperties(at) : null);
     // Composed, so that what one shard throws does not keep the others from being asked.
     return CompletableFuture.completedFuture(step).thenCompose(part.shard.snapshots()::step);
   }

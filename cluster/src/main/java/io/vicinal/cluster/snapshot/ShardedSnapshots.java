@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.shard.LayoutEpoch;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.catalog.CatalogEntry;
@@ -12,6 +13,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -145,13 +148,17 @@ public final class ShardedSnapshots {
           ErrorCode.SNAPSHOT_EXISTS, "snapshot '" + name + "' exists already");
     }
     deleteLeftOver(name, expiryClock.instant());
+    SchemaVersion current = entry.get().schemas().current();
     return new Snapshot(
         name,
         Snapshot.momentAfter(present, now),
         expiresAt,
         0,
         0,
-        entry.get().schemas().current().id());
+        current.id(),
+        shards.get(0).snapshots().keepsProperties()
+            ? Optional.of(current.schema().layout().properties())
+            : Optional.empty());
   }
 
   private Snapshot createInTurn(Snapshot wanted) {
@@ -302,13 +309,9 @@ public final class ShardedSnapshots {
   }
 
   private static Snapshot sum(List<Snapshot> parts) {
-    Snapshot first = parts.get(0);
-    return new Snapshot(
-        first.name(),
-        first.createdAt(),
-        first.expiresAt(),
-        parts.stream().mapToLong(Snapshot::records).sum(),
-        parts.stream().mapToLong(Snapshot::sequenceNumber).sum(),
-        parts.stream().mapToInt(Snapshot::schemaId).max().orElseThrow());
+    return Collections.max(parts, Comparator.comparingInt(Snapshot::schemaId))
+        .withCounts(
+            parts.stream().mapToLong(Snapshot::records).sum(),
+            parts.stream().mapToLong(Snapshot::sequenceNumber).sum());
   }
 }

@@ -16,6 +16,7 @@ import io.vicinal.api.PageRequest;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.RecordPage;
 import io.vicinal.api.RecordPatch;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SchemaChange.Add;
@@ -288,7 +289,7 @@ class AlterationsTest {
       for (String snapshot : List.of("points@before", "points@after")) {
         database.backUp(snapshot, backups);
         ShardedCollection copy =
-            database.restoreBackup(backups, snapshot, "copy", Existing.REPLACED);
+            database.restoreBackup(backups, snapshot, "copy", RestoreOptions.of(Existing.REPLACED));
         assertThat(copy.schema()).isEqualTo(database.collection(snapshot).schema());
         assertThat(Points.all(copy)).isEqualTo(Points.all(database.collection(snapshot)));
       }

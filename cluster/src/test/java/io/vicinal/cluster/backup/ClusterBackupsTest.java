@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.FederationMember;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.cluster.CountingWriter;
 import io.vicinal.cluster.Points;
@@ -192,7 +193,10 @@ class ClusterBackupsTest {
   private List<String> restore(Existing existing) {
     return target
         .clusterBackups(store)
-        .restore(store.clusters().find("monday"), existing, Optional.of(target.apiKeys()));
+        .restore(
+            store.clusters().find("monday"),
+            RestoreOptions.of(existing),
+            Optional.of(target.apiKeys()));
   }
 
   static BackupStore store(StorageDirectory directory) {

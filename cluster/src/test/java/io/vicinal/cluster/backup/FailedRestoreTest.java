@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.Points;
 import io.vicinal.cluster.ShardedCollection;
@@ -104,7 +105,8 @@ class FailedRestoreTest {
       disk.capacity(bytes);
       assertRefused(
           ErrorCode.STORAGE_FAILURE,
-          () -> database.restoreBackup(store, "points@one", "copy", Existing.KEPT),
+          () ->
+              database.restoreBackup(store, "points@one", "copy", RestoreOptions.of(Existing.KEPT)),
           "needs " + bytes + " bytes");
       disk.capacity(Long.MAX_VALUE);
     }

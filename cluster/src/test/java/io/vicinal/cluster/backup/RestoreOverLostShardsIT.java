@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.vicinal.api.DroppedCollection;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.Points;
 import io.vicinal.cluster.ShardedDatabase;
@@ -60,7 +61,8 @@ class RestoreOverLostShardsIT {
     var failure =
         assertThatThrownBy(
                 () ->
-                    node.clusterBackups(store).restore(backup, Existing.REPLACED, Optional.empty()))
+                    node.clusterBackups(store)
+                        .restore(backup, RestoreOptions.of(Existing.REPLACED), Optional.empty()))
             .isInstanceOfSatisfying(
                 VicinalException.class,
                 e -> assertThat(e.code()).isEqualTo(ErrorCode.UNKNOWN_OUTCOME));

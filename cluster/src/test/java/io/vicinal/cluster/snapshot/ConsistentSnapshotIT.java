@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.Snapshot;
 import io.vicinal.cluster.CountingWriter;
 import io.vicinal.cluster.Layouts;
@@ -174,7 +175,9 @@ class ConsistentSnapshotIT {
       cluster.start(down);
       database.dropCollection("kept");
 
-      database.clusterBackups(store).restore(backup, Existing.KEPT, Optional.empty());
+      database
+          .clusterBackups(store)
+          .restore(backup, RestoreOptions.of(Existing.KEPT), Optional.empty());
     }
 
     // It may not have heard of the drop yet; a name that it does not know has it catch up.

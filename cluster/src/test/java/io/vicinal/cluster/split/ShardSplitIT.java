@@ -9,6 +9,7 @@ import io.vicinal.api.Existing;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.TransactionId;
@@ -224,7 +225,7 @@ class ShardSplitIT {
       other.collection("points").createSnapshot("s", Optional.empty());
       other.backUp("points@s", backups);
 
-      node.restoreBackup(backups, "points@s", "restored", Existing.KEPT);
+      node.restoreBackup(backups, "points@s", "restored", RestoreOptions.of(Existing.KEPT));
 
       assertThat(nodes("restored").get(0).switched().replicas()).containsOnly("x-2", "y-1", "z-1");
     } finally {

@@ -15,6 +15,7 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.PageRequest;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.Snapshot;
@@ -246,7 +247,8 @@ class RollingUpgradeIT {
       source.backUp("points@wider", store);
       assertRefused(
           ErrorCode.INVALID_ARGUMENT,
-          () -> target.restoreBackup(store, "points@wider", "copy", Existing.KEPT),
+          () ->
+              target.restoreBackup(store, "points@wider", "copy", RestoreOptions.of(Existing.KEPT)),
           "needs format version 16");
     }
   }
@@ -258,7 +260,7 @@ class RollingUpgradeIT {
             BackupStore.open(FaultyDirectory.create(), Compression.NONE, Encryption.NONE)) {
       source.createCollection(Points.spec(1)).staging().claim("writer");
       source.clusterBackups(store).create("newer");
-      target.restoreBackup(store, "points@newer", "copy", Existing.KEPT);
+      target.restoreBackup(store, "points@newer", "copy", RestoreOptions.of(Existing.KEPT));
     }
   }
 

@@ -22,7 +22,7 @@ import java.util.Optional;
  * A copy of a snapshot that needs nothing but itself. Immutable.
  *
  * @param spec what the collection was created from
- * @param snapshot the snapshot; the copy stays when it expires
+ * @param snapshot the snapshot, whose properties are in the spec; the copy stays when it expires
  * @param files all of them
  * @param addedBytes of the files that no other backup had
  * @param schemas in which the files name their columns; for Vicinal's own use

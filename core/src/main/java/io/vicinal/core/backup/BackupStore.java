@@ -168,7 +168,13 @@ public final class BackupStore implements AutoCloseable {
             List<BackupFile> files = new ArrayList<>();
             // The source reads the whole snapshot: who closes the store does not wait for that.
             source.forEachPart(part -> access.run(() -> files.addAll(copy(part, writer))));
-            Backup backup = new Backup(spec, snapshot, files, writer.addedBytes(), schemas);
+            Backup backup =
+                new Backup(
+                    spec,
+                    snapshot.withProperties(Optional.empty()),
+                    files,
+                    writer.addedBytes(),
+                    schemas);
             access.run(() -> writer.commit(backup));
             return backup;
           } catch (RuntimeException e) {

@@ -20,8 +20,13 @@ import java.util.regex.Pattern;
  * @param manifest the files as of that moment
  */
 public record SavedSnapshot(Snapshot description, Manifest manifest) {
-  /** Version 2 is that of snapshots in a later schema than the first. */
-  private static final FormatVersions VERSIONS = new FormatVersions(1, 2);
+  private static final FormatVersions VERSIONS = new FormatVersions(1, 3);
+
+  /** The version of snapshots in a later schema than the first. */
+  private static final int WITH_SCHEMA_ID = 2;
+
+  /** The version of snapshots that keep the properties of their collection. */
+  private static final int WITH_PROPERTIES = 3;
 
   private static final Pattern FILE = Pattern.compile("snapshot-(.+)\\.json");
 
@@ -44,7 +49,7 @@ public record SavedSnapshot(Snapshot description, Manifest manifest) {
   /** Writes the file, durably, after everything that the manifest names. */
   void write(StorageDirectory directory) {
     ObjectNode json = ChecksummedJson.create();
-    json.put("formatVersion", description.schemaId() > 0 ? VERSIONS.newest() : VERSIONS.oldest());
+    json.put("formatVersion", formatVersion());
     json.put("name", description.name());
     json.put("createdAt", description.createdAt().toEpochMilli());
     description.expiresAt().ifPresent(moment -> json.put("expiresAt", moment.toEpochMilli()));
@@ -55,8 +60,16 @@ public record SavedSnapshot(Snapshot description, Manifest manifest) {
     if (description.schemaId() > 0) {
       json.put("schemaId", description.schemaId());
     }
+    SnapshotProperties.write(description, json);
     json.set("manifest", manifest.toJson());
     ChecksummedJson.write(directory, file(description.name()), json);
+  }
+
+  private int formatVersion() {
+    if (description.properties().isPresent()) {
+      return WITH_PROPERTIES;
+    }
+    return description.schemaId() > 0 ? WITH_SCHEMA_ID : VERSIONS.oldest();
   }
 
   /**
@@ -84,7 +97,8 @@ public record SavedSnapshot(Snapshot description, Manifest manifest) {
                   : Optional.of(Instant.ofEpochMilli(expiresAt)),
               json.number("records"),
               json.numberOr("sequenceNumber", manifest.position().sequenceNumber()),
-              Math.toIntExact(json.numberOr("schemaId", 0)));
+              Math.toIntExact(json.numberOr("schemaId", 0)),
+              SnapshotProperties.read(json));
       return new SavedSnapshot(description, manifest);
     } catch (VicinalException e) {
       throw new DamagedFileException(location, 0, "the name of a snapshot", name, e);

@@ -10,6 +10,7 @@ import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.transaction.TransactionState;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -32,7 +33,8 @@ class SnapshotFormatTest {
   @Test
   void pageHasTheFieldsOfASnapshot() {
     Snapshot renumbered =
-        new Snapshot("monday", Instant.EPOCH, Optional.of(Instant.EPOCH), 0, 7, 3);
+        new Snapshot(
+            "monday", Instant.EPOCH, Optional.of(Instant.EPOCH), 0, 7, 3, Optional.of(Map.of()));
     new SavedSnapshot(renumbered, SNAPSHOT.manifest()).write(directory);
     assertThat(FormatPage.read("snapshot.md").rowsUnder("field"))
         .extracting(row -> row.get(0).replace("`", ""))
@@ -57,5 +59,18 @@ class SnapshotFormatTest {
 
     assertThat(directory.bytes(FILE)).isEqualTo(GoldenFile.read("snapshot/v2/" + FILE));
     assertThat(SavedSnapshot.read(directory, FILE)).isEqualTo(altered);
+  }
+
+  /** A reader of version 2 would restore the snapshot with a later expiry or model. */
+  @Test
+  void writesAndReadsThePropertiesOfASnapshot() {
+    Map<String, String> properties = Map.of("expiry.column", "seen", "expiry.after", "P30D");
+    SavedSnapshot kept =
+        new SavedSnapshot(
+            SNAPSHOT.description().withProperties(Optional.of(properties)), SNAPSHOT.manifest());
+    kept.write(directory);
+
+    assertThat(directory.bytes(FILE)).isEqualTo(GoldenFile.read("snapshot/v3/" + FILE));
+    assertThat(SavedSnapshot.read(directory, FILE)).isEqualTo(kept);
   }
 }

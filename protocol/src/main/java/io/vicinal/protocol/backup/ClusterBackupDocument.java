@@ -1,6 +1,8 @@
 package io.vicinal.protocol.backup;
 
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.protocol.json.Required;
+import io.vicinal.protocol.snapshot.RestoreKeys;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -61,9 +63,18 @@ public record ClusterBackupDocument(
    * @param keys whether its API keys are added; they are if absent
    * @param details whether the answer names the API keys and aliases; it does not if absent,
    *     because the command line of release 0.1 refuses such an answer
+   * @param expiry whether its collections have the expiry of the backup; they have if absent
    */
   public record Restore(
-      @Nullable Boolean replace, @Nullable Boolean keys, @Nullable Boolean details) {}
+      @Nullable Boolean replace,
+      @Nullable Boolean keys,
+      @Nullable Boolean details,
+      @Nullable Boolean expiry) {
+    /** How the collections are restored. */
+    public RestoreOptions options() {
+      return RestoreKeys.options(replace, expiry);
+    }
+  }
 
   /**
    * What was restored.

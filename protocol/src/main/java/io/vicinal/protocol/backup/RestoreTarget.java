@@ -1,7 +1,8 @@
 package io.vicinal.protocol.backup;
 
-import io.vicinal.api.Existing;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.protocol.json.Required;
+import io.vicinal.protocol.snapshot.RestoreKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,15 +10,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param collection the name of the new collection
  * @param replace whether it may take the place of one of that name; it may not if absent
+ * @param expiry whether it has the expiry of the backup; it has if absent
  */
-public record RestoreTarget(String collection, @Nullable Boolean replace) {
+public record RestoreTarget(
+    String collection, @Nullable Boolean replace, @Nullable Boolean expiry) {
   /** Refuses a document without the name. */
   public RestoreTarget {
     collection = Required.present(collection, "collection");
   }
 
-  /** What becomes of a collection of that name. */
-  public Existing existing() {
-    return Boolean.TRUE.equals(replace) ? Existing.REPLACED : Existing.KEPT;
+  /** How the collection is restored. */
+  public RestoreOptions options() {
+    return RestoreKeys.options(replace, expiry);
   }
 }

@@ -1,6 +1,7 @@
 package io.vicinal.protocol.snapshot;
 
 import io.vicinal.api.Existing;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.protocol.json.Required;
 import org.jspecify.annotations.Nullable;
 
@@ -11,8 +12,10 @@ import org.jspecify.annotations.Nullable;
  *     one that there was at that moment
  * @param collection the name of the new collection
  * @param replace whether it may take the place of one of that name; it may not if absent
+ * @param expiry whether it has the expiry of the snapshot; it has if absent
  */
-public record RestoreDocument(String snapshot, String collection, @Nullable Boolean replace) {
+public record RestoreDocument(
+    String snapshot, String collection, @Nullable Boolean replace, @Nullable Boolean expiry) {
   /** Refuses a document that lacks one of the names. */
   public RestoreDocument {
     snapshot = Required.present(snapshot, "snapshot");
@@ -20,12 +23,17 @@ public record RestoreDocument(String snapshot, String collection, @Nullable Bool
   }
 
   /** The document of a call. */
-  public static RestoreDocument of(String snapshot, String collection, Existing existing) {
-    return new RestoreDocument(snapshot, collection, existing == Existing.REPLACED);
+  public static RestoreDocument of(String snapshot, String collection, RestoreOptions options) {
+    // Nodes before 0.4.0 refuse the key 'expiry'.
+    return new RestoreDocument(
+        snapshot,
+        collection,
+        options.existing() == Existing.REPLACED,
+        options.keepsExpiry() ? null : false);
   }
 
-  /** What becomes of a collection of that name. */
-  public Existing existing() {
-    return Boolean.TRUE.equals(replace) ? Existing.REPLACED : Existing.KEPT;
+  /** How the collection is restored. */
+  public RestoreOptions options() {
+    return RestoreKeys.options(replace, expiry);
   }
 }

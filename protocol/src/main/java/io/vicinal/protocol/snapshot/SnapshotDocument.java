@@ -4,8 +4,10 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.json.Required;
+import io.vicinal.protocol.transport.ProtocolVersion;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param records how many there are
  * @param sequenceNumber the last write that it contains
  * @param schemaId the schema that its collection had; 0 if absent
+ * @param properties those that its collection had; absent if it has kept none, and for a client
+ *     that may refuse the key
  */
 public record SnapshotDocument(
     String name,
@@ -25,7 +29,8 @@ public record SnapshotDocument(
     @Nullable String expiresAt,
     Long records,
     Long sequenceNumber,
-    @Nullable Integer schemaId) {
+    @Nullable Integer schemaId,
+    @Nullable Map<String, String> properties) {
   /** Refuses a document that lacks what every snapshot has. */
   public SnapshotDocument {
     name = Required.present(name, "name");
@@ -34,15 +39,30 @@ public record SnapshotDocument(
     sequenceNumber = Required.present(sequenceNumber, "sequenceNumber");
   }
 
-  /** The document of a snapshot. */
+  /** The document that identifies a snapshot, without its properties. */
   public static SnapshotDocument of(Snapshot snapshot) {
+    return withProperties(snapshot.withProperties(Optional.empty()));
+  }
+
+  /** The document of a snapshot for a client, with the keys that its protocol has. */
+  public static SnapshotDocument of(Snapshot snapshot, ProtocolVersion version) {
+    return switch (version) {
+      case FIRST -> of(snapshot).withoutSchemaId();
+      case SCHEMA_IDS -> of(snapshot);
+      case EXTENSIBLE -> withProperties(snapshot);
+    };
+  }
+
+  /** The whole document of a snapshot. */
+  public static SnapshotDocument withProperties(Snapshot snapshot) {
     return new SnapshotDocument(
         snapshot.name(),
         snapshot.createdAt().toString(),
         snapshot.expiresAt().map(Instant::toString).orElse(null),
         snapshot.records(),
         snapshot.sequenceNumber(),
-        snapshot.schemaId() == 0 ? null : snapshot.schemaId());
+        snapshot.schemaId() == 0 ? null : snapshot.schemaId(),
+        snapshot.properties().orElse(null));
   }
 
   /** The snapshot. */
@@ -53,7 +73,8 @@ public record SnapshotDocument(
         Optional.ofNullable(expiresAt).map(text -> moment("expiresAt", text)),
         records,
         sequenceNumber,
-        schemaId == null ? 0 : schemaId);
+        schemaId == null ? 0 : schemaId,
+        Optional.ofNullable(properties));
   }
 
   private static Instant moment(String key, String text) {
@@ -67,8 +88,7 @@ public record SnapshotDocument(
     }
   }
 
-  /** This document for a client that may refuse keys which release 0.2.0 did not have. */
-  public SnapshotDocument withoutSchemaId() {
-    return new SnapshotDocument(name, createdAt, expiresAt, records, sequenceNumber, null);
+  private SnapshotDocument withoutSchemaId() {
+    return new SnapshotDocument(name, createdAt, expiresAt, records, sequenceNumber, null, null);
   }
 }

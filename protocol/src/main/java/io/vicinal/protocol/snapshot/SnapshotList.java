@@ -3,6 +3,7 @@ package io.vicinal.protocol.snapshot;
 import io.vicinal.api.Snapshot;
 import io.vicinal.protocol.Actions;
 import io.vicinal.protocol.json.Required;
+import io.vicinal.protocol.transport.ProtocolVersion;
 import java.util.List;
 
 /**
@@ -16,13 +17,9 @@ public record SnapshotList(List<SnapshotDocument> snapshots) {
     snapshots = Required.elements(snapshots, "snapshots");
   }
 
-  /** The document of some snapshots. */
-  public static SnapshotList of(List<Snapshot> snapshots) {
-    return new SnapshotList(snapshots.stream().map(SnapshotDocument::of).toList());
-  }
-
-  /** See {@link SnapshotDocument#withoutSchemaId}. */
-  public SnapshotList withoutSchemaIds() {
-    return new SnapshotList(snapshots.stream().map(SnapshotDocument::withoutSchemaId).toList());
+  /** The document of some snapshots for a client, with the keys that its protocol has. */
+  public static SnapshotList of(List<Snapshot> snapshots, ProtocolVersion version) {
+    return new SnapshotList(
+        snapshots.stream().map(each -> SnapshotDocument.of(each, version)).toList());
   }
 }

@@ -7,6 +7,7 @@ import io.vicinal.api.DroppedCollection;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.FederationMember;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
@@ -208,7 +209,12 @@ public final class GuardedDatabase implements BatchDatabase {
     }
 
     @Override
-    public VectorCollection restoreCollection(String given, String name, Existing existing) {
+    public VectorCollection restoreCollection(String snapshot, String name, Existing existing) {
+      return restoreCollection(snapshot, name, RestoreOptions.of(existing));
+    }
+
+    @Override
+    public VectorCollection restoreCollection(String given, String name, RestoreOptions options) {
       String snapshot = inner.resolve(given);
       // The check that fails comes first: a refused request is no administration.
       if (caller.may(Role.ADMIN, snapshot)) {
@@ -217,7 +223,7 @@ public final class GuardedDatabase implements BatchDatabase {
       caller.require(Role.ADMIN, snapshot, given);
       caller.require(Role.ADMIN, name);
       return guarded(
-          find(snapshot, () -> inner.database().restoreCollection(snapshot, name, existing)));
+          find(snapshot, () -> inner.database().restoreCollection(snapshot, name, options)));
     }
 
     @Override

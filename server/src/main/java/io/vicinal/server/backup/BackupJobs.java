@@ -1,9 +1,11 @@
 package io.vicinal.server.backup;
 
+import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
-import io.vicinal.api.Existing;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.RestoredExpiry;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.backup.ClusterBackups;
 import io.vicinal.cluster.job.Job;
@@ -83,9 +85,37 @@ public record BackupJobs(ConfiguredStore store, ShardedDatabase database) {
         JobKind.RESTORE,
         backup,
         (job, backups) -> {
-          database.restoreBackup(backups, backup, target.collection(), target.existing());
+          database.restoreBackup(backups, backup, target.collection(), target.options());
           return answer.get();
         });
+  }
+
+  /** Logs and returns the warning for a restore of a backup that has an expiry. */
+  public Optional<String> expiryWarning(String backup, String collection) {
+    return expiryWarning(
+        () -> List.of(store.backups().find(SnapshotAddress.of(backup)).spec().named(collection)));
+  }
+
+  private static Optional<String> expiryWarning(Supplier<List<CollectionSpec>> restored) {
+    try {
+      Optional<String> warning = RestoredExpiry.warning(restored.get());
+      warning.ifPresent(LOG::warn);
+      return warning;
+    } catch (VicinalException e) {
+      LOG.debug("the job of the restore reports that its backup cannot be read", e);
+      return Optional.empty();
+    }
+  }
+
+  /** Logs and returns the warning for a restore of a cluster backup that has an expiry. */
+  public Optional<String> expiryWarningOfCluster(String name) {
+    BackupStore backups = store.backups();
+    return expiryWarning(
+        () ->
+            backups.clusters().find(name).parts().stream()
+                .map(backups::find)
+                .map(Backup::spec)
+                .toList());
   }
 
   /** Backs up the whole cluster, and cleans up after the cluster backups that were interrupted. */
@@ -191,7 +221,7 @@ public record BackupJobs(ConfiguredStore store, ShardedDatabase database) {
    */
   public Job restoreCluster(
       String name,
-      Existing existing,
+      RestoreOptions options,
       Optional<ApiKeys> keys,
       BiFunction<ClusterBackup, List<String>, Record> answer) {
     return submit(
@@ -199,7 +229,7 @@ public record BackupJobs(ConfiguredStore store, ShardedDatabase database) {
         name,
         (job, backups) -> {
           ClusterBackup backup = backups.clusters().find(name);
-          List<String> skipped = database.clusterBackups(backups).restore(backup, existing, keys);
+          List<String> skipped = database.clusterBackups(backups).restore(backup, options, keys);
           return answer.apply(backup, skipped);
         });
   }

@@ -190,6 +190,7 @@ final class BackupCommand extends CommandGroup {
       footer = "  vicinal backup restore books@monday --as books")
   static final class Restore implements Runnable {
     @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final ExpiryOption expiry = new ExpiryOption();
     @Mixin private final StoreOption store = new StoreOption();
     @Mixin private final DetachOption detach = new DetachOption();
 
@@ -216,7 +217,12 @@ final class BackupCommand extends CommandGroup {
     public void run() {
       String path = path(target, address) + "/restore";
       detach
-          .post(target, store, path, new RestoreTarget(name, replace), CollectionDescription.class)
+          .post(
+              target,
+              store,
+              path,
+              new RestoreTarget(name, replace, expiry.key()),
+              CollectionDescription.class)
           .map(answer -> "restored " + name + " with " + answer.statistics().records() + " records")
           .ifPresent(line -> target.print(List.of(line)));
     }

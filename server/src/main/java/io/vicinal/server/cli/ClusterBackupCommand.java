@@ -191,6 +191,7 @@ final class ClusterBackupCommand extends CommandGroup {
       footer = "  vicinal backup cluster restore monday --replace")
   static final class RestoreAll implements Runnable {
     @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final ExpiryOption expiry = new ExpiryOption();
     @Mixin private final StoreOption store = new StoreOption();
     @Mixin private final DetachOption detach = new DetachOption();
 
@@ -211,13 +212,13 @@ final class ClusterBackupCommand extends CommandGroup {
     @Override
     public void run() {
       try {
-        restore(new Restore(replace, !withoutKeys, true));
+        restore(new Restore(replace, !withoutKeys, true, expiry.key()));
       } catch (VicinalException e) {
         if (!String.valueOf(e.getMessage()).contains("unknown key 'details'")) {
           throw e;
         }
         // A node of release 0.1, which has refused the request before it began.
-        restore(new Restore(replace, !withoutKeys, null));
+        restore(new Restore(replace, !withoutKeys, null, expiry.key()));
       }
     }
 

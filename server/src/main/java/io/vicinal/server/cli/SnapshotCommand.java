@@ -222,6 +222,7 @@ final class SnapshotCommand extends CommandGroup {
       })
   static final class Restore implements Runnable {
     @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final ExpiryOption expiry = new ExpiryOption();
 
     @Parameters(
         paramLabel = ADDRESS,
@@ -247,7 +248,8 @@ final class SnapshotCommand extends CommandGroup {
     @Override
     public void run() {
       SnapshotAddress wanted = target.usage(() -> SnapshotAddress.of(address));
-      RestoreDocument document = new RestoreDocument(wanted.toString(), name, replace);
+      RestoreDocument document =
+          new RestoreDocument(wanted.toString(), name, replace, expiry.key());
       CollectionDescription answer =
           target.client().patient().post("/v1/restore", document, CollectionDescription.class);
       target.print(

@@ -309,8 +309,7 @@ final class FlightActions {
   }
 
   private SnapshotList snapshots(CollectionReference asked) {
-    SnapshotList all = SnapshotList.of(database.collection(asked.collection()).snapshots());
-    return tellsSchemaIds ? all : all.withoutSchemaIds();
+    return SnapshotList.of(database.collection(asked.collection()).snapshots(), version);
   }
 
   private CollectionDescription revert(AlterationDocument made) {
@@ -343,7 +342,7 @@ final class FlightActions {
 
   private CollectionDescription restore(RestoreDocument wanted) {
     return describe(
-        database.restoreCollection(wanted.snapshot(), wanted.collection(), wanted.existing()));
+        database.restoreCollection(wanted.snapshot(), wanted.collection(), wanted.options()));
   }
 
   private TransactionDocument lastCommitted(WriterReference asked) {
@@ -379,12 +378,11 @@ final class FlightActions {
   }
 
   private SnapshotDocument createSnapshot(SnapshotCreation wanted) {
-    SnapshotDocument made =
-        SnapshotDocument.of(
-            database
-                .collection(wanted.collection())
-                .createSnapshot(wanted.snapshot().name(), wanted.snapshot().duration()));
-    return tellsSchemaIds ? made : made.withoutSchemaId();
+    return SnapshotDocument.of(
+        database
+            .collection(wanted.collection())
+            .createSnapshot(wanted.snapshot().name(), wanted.snapshot().duration()),
+        version);
   }
 
   private PurgeDocument purge(String name) {

@@ -6,6 +6,7 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DroppedCollection;
 import io.vicinal.api.Existing;
 import io.vicinal.api.FederationMember;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
@@ -171,11 +172,17 @@ public final class MeasuredDatabase implements BatchDatabase {
 
     @Override
     public VectorCollection restoreCollection(String snapshot, String name, Existing existing) {
+      return restoreCollection(snapshot, name, RestoreOptions.of(existing));
+    }
+
+    @Override
+    public VectorCollection restoreCollection(
+        String snapshot, String name, RestoreOptions options) {
       return metrics.measure(
           Operation.RESTORE_COLLECTION,
           () ->
               new MeasuredCollection(
-                  inner.database().restoreCollection(snapshot, name, existing), metrics));
+                  inner.database().restoreCollection(snapshot, name, options), metrics));
     }
 
     @Override

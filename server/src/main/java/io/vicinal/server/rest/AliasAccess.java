@@ -2,7 +2,6 @@ package io.vicinal.server.rest;
 
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.Role;
-import io.vicinal.protocol.transport.WarningHeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +53,7 @@ final class AliasAccess {
               + ": keys are checked against a collection's own name; create a key whose"
               + " --collection matches that name";
       LOG.warn("{}", warning);
-      exchange.answerHeader(WarningHeader.NAME, warning);
+      exchange.warn(warning);
     }
   }
 }

@@ -79,9 +79,13 @@ final class BackupRoutes {
 
   private Job restore(Exchange exchange, BackupJobs jobs) {
     RestoreTarget target = exchange.body(RestoreTarget.class);
+    String backup = exchange.pathParameter(PARAMETER);
+    if (target.options().keepsExpiry()) {
+      jobs.expiryWarning(backup, target.collection()).ifPresent(exchange::warn);
+    }
     // The job was allowed when it began, and may outlive its caller's key.
     return jobs.restore(
-        exchange.pathParameter(PARAMETER),
+        backup,
         target,
         () ->
             CollectionRoutes.describe(

@@ -1,6 +1,5 @@
 package io.vicinal.server.rest;
 
-import io.vicinal.api.Existing;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.cluster.job.Job;
 import io.vicinal.cluster.metadata.ApiKeys;
@@ -78,9 +77,13 @@ final class ClusterBackupRoutes {
 
   private Job restore(Exchange exchange, BackupJobs jobs) {
     Restore how = exchange.body(Restore.class);
+    String name = exchange.pathParameter(PARAMETER);
+    if (how.options().keepsExpiry()) {
+      jobs.expiryWarningOfCluster(name).ifPresent(exchange::warn);
+    }
     return jobs.restoreCluster(
-        exchange.pathParameter(PARAMETER),
-        Boolean.TRUE.equals(how.replace()) ? Existing.REPLACED : Existing.KEPT,
+        name,
+        how.options(),
         Boolean.FALSE.equals(how.keys()) ? Optional.empty() : Optional.of(keys.get()),
         (backup, skipped) -> restored(backup, skipped, how));
   }

@@ -14,6 +14,7 @@ import io.vicinal.cluster.admission.Remedy;
 import io.vicinal.cluster.admission.RequestAccount;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.json.NearestName;
+import io.vicinal.protocol.transport.WarningHeader;
 import io.vicinal.server.access.Caller;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -216,6 +217,11 @@ final class Exchange {
   /** Sets a header of the answer, which must not have begun. */
   void answerHeader(String name, String value) {
     call.answerHeader(name, value);
+  }
+
+  /** Adds a sentence for people to a response that succeeds. */
+  void warn(String warning) {
+    answerHeader(WarningHeader.NAME, warning);
   }
 
   void answerText(int status, String text) {

@@ -4,11 +4,13 @@ import static io.vicinal.server.rest.CollectionRoutes.COLLECTION;
 
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
+import io.vicinal.api.internal.schema.RestoredExpiry;
 import io.vicinal.protocol.snapshot.NewSnapshot;
 import io.vicinal.protocol.snapshot.RestoreDocument;
 import io.vicinal.protocol.snapshot.SnapshotDocument;
 import io.vicinal.protocol.snapshot.SnapshotList;
 import io.vicinal.protocol.snapshot.SnapshotReference;
+import io.vicinal.protocol.transport.ProtocolVersion;
 import io.vicinal.server.access.Caller;
 import java.util.List;
 import java.util.function.Function;
@@ -17,6 +19,9 @@ import java.util.function.Function;
 final class SnapshotRoutes {
   private static final String SNAPSHOTS = COLLECTION + "/snapshots";
   private static final String SNAPSHOT = "snapshot";
+
+  /** The schema and the properties of a snapshot are in its description. */
+  private static final ProtocolVersion KEYS = ProtocolVersion.FIRST;
 
   private final Function<Caller, VectorDatabase> database;
 
@@ -35,7 +40,7 @@ final class SnapshotRoutes {
 
   private void list(Exchange exchange) {
     exchange.allowParameters();
-    exchange.answer(200, SnapshotList.of(collection(exchange).snapshots()).withoutSchemaIds());
+    exchange.answer(200, SnapshotList.of(collection(exchange).snapshots(), KEYS));
   }
 
   private void create(Exchange exchange) {
@@ -43,8 +48,8 @@ final class SnapshotRoutes {
     NewSnapshot wanted = exchange.body(NewSnapshot.class);
     exchange.answer(
         201,
-        SnapshotDocument.of(collection(exchange).createSnapshot(wanted.name(), wanted.duration()))
-            .withoutSchemaId());
+        SnapshotDocument.of(
+            collection(exchange).createSnapshot(wanted.name(), wanted.duration()), KEYS));
   }
 
   private void delete(Exchange exchange) {
@@ -64,12 +69,12 @@ final class SnapshotRoutes {
   private void restore(Exchange exchange) {
     exchange.allowParameters();
     RestoreDocument wanted = exchange.body(RestoreDocument.class);
-    exchange.answer(
-        201,
-        CollectionRoutes.describe(
-            database
-                .apply(exchange.caller())
-                .restoreCollection(wanted.snapshot(), wanted.collection(), wanted.existing())));
+    VectorCollection restored =
+        database
+            .apply(exchange.caller())
+            .restoreCollection(wanted.snapshot(), wanted.collection(), wanted.options());
+    RestoredExpiry.warning(List.of(restored.spec())).ifPresent(exchange::warn);
+    exchange.answer(201, CollectionRoutes.describe(restored));
   }
 
   private VectorCollection collection(Exchange exchange) {

@@ -2,10 +2,14 @@ package io.vicinal.api.internal.schema;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Expiry;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.schema.SchemaVersion.Origin;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -67,12 +71,15 @@ public record SchemaHistory(List<SchemaVersion> versions) {
   }
 
   /**
-   * The version in which a snapshot is read: its own, with the columns that were added later.
+   * The version in which a snapshot is read: its own, with the properties that the snapshot has
+   * kept, and with the columns that were added later.
    *
    * @param readerId the version that the reader knows, up to which these count
    */
   public SchemaVersion of(Snapshot snapshot, int readerId) {
-    return version(new SchemaRef(snapshot.schemaId(), readerId));
+    SchemaVersion own = version(snapshot.schemaId());
+    SchemaVersion kept = snapshot.properties().map(own::withProperties).orElse(own);
+    return readerId > own.id() ? kept.extendedTo(version(readerId)) : kept;
   }
 
   /**
@@ -127,9 +134,19 @@ public record SchemaHistory(List<SchemaVersion> versions) {
   public SchemaHistory restoredTo(Snapshot snapshot) {
     SchemaVersion kept = of(snapshot, current().id());
     return kept.ref().equals(current().ref())
-        ? this
+        ? with(kept)
         : with(
             new SchemaVersion(
                 SchemaRef.of(versions.size()), kept.schema(), kept.ids(), Origin.RESTORED));
+  }
+
+  /** The history of a restored collection, without the expiry if the restore leaves that out. */
+  public SchemaHistory restoredWith(RestoreOptions options) {
+    if (options.keepsExpiry()) {
+      return this;
+    }
+    Map<String, String> properties = new HashMap<>(current().schema().layout().properties());
+    properties.keySet().removeIf(Expiry::isSetting);
+    return with(current().withProperties(properties));
   }
 }

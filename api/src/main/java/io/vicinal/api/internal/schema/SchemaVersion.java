@@ -10,11 +10,9 @@ import io.vicinal.api.TableLayout;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.ChunkingProperties;
-import io.vicinal.api.internal.ColumnProperties;
 import io.vicinal.api.internal.PurgeRules;
 import io.vicinal.api.internal.TextProperties;
 import io.vicinal.api.internal.TombstoneRules;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +84,7 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
   /**
    * Properties, storage and the defaults of searches change within a version. The retention of
    * tombstones does not: replicas must change it at the same entry. Nor do text indexes, whose
-   * settings a snapshot keeps.
+   * settings each segment names by its version. A snapshot keeps the properties of its moment.
    */
   private SchemaVersion successor(CollectionSchema next, ColumnIds nextIds, Origin cause) {
     if (!Objects.equals(
@@ -101,8 +99,7 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
     }
     boolean hasSameColumns =
         nextIds.equals(ids)
-            && next.tombstoneRetention().equals(schema.tombstoneRetention())
-            && TextProperties.settings(next).equals(TextProperties.settings(schema))
+            && haveSameVersionedSettings(next, schema)
             && next.continues(schema)
             && next.layout().withProperties(Map.of()).equals(layoutWithoutProperties());
     return hasSameColumns
@@ -144,15 +141,26 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
     return equals(other) && schema.isIdenticalTo(other.schema);
   }
 
+  /** The same version with other properties, which must be among those that it has had. */
+  SchemaVersion withProperties(Map<String, String> properties) {
+    return properties.equals(schema.layout().properties())
+        ? this
+        : new SchemaVersion(
+            ref, schema.withLayout(schema.layout().withProperties(properties)), ids, origin);
+  }
+
   /**
-   * This version with the columns of a later one that were added since, if their names are free.
+   * This version with the columns of a later one that were added since, if their names are free. It
+   * keeps its own properties, so those columns have neither a model nor a text index.
    */
   SchemaVersion extendedTo(SchemaVersion later) {
-    if (later.continues(this) && hasTextIndexesOf(later)) {
-      return later;
+    if (later.continues(this)) {
+      SchemaVersion whole = later.withProperties(schema.layout().properties());
+      if (haveSameVersionedSettings(whole.schema, later.schema)) {
+        return whole;
+      }
     }
     CollectionSchema added = schema;
-    List<SchemaChange> properties = new ArrayList<>();
     Map<List<String>, Integer> allIds = new HashMap<>(later.ids.byPath());
     allIds.putAll(ids.byPath());
     for (TableColumn column : later.schema.columns()) {
@@ -162,27 +170,19 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
             column instanceof VectorField
                 ? added.withColumns(List.of(column))
                 : SchemaChange.applyAll(added, List.of(new SchemaChange.Add(column)));
-        for (String name : ColumnProperties.names(column.name())) {
-          String value = later.schema.layout().properties().get(name);
-          properties.add(new SchemaChange.SetProperty(name, Optional.ofNullable(value)));
-        }
       }
     }
-    CollectionSchema extended = SchemaChange.applyAll(added, properties);
     return new SchemaVersion(
         new SchemaRef(id(), later.id()),
-        extended,
-        new ColumnIds(allIds, later.ids.last()).fitting(extended),
+        added,
+        new ColumnIds(allIds, later.ids.last()).fitting(added),
         origin);
   }
 
-  /**
-   * Whether its own columns have the text indexes that they have in a version which continues it.
-   */
-  private boolean hasTextIndexesOf(SchemaVersion later) {
-    TableLayout layout = schema.layout().withProperties(later.schema.layout().properties());
-    return TextProperties.settings(schema.withLayout(layout))
-        .equals(TextProperties.settings(schema));
+  /** Compares the properties that do not change within a version. */
+  private static boolean haveSameVersionedSettings(CollectionSchema one, CollectionSchema other) {
+    return one.tombstoneRetention().equals(other.tombstoneRetention())
+        && TextProperties.settings(one).equals(TextProperties.settings(other));
   }
 
   /** SQL engines ignore the case of names. */

@@ -47,9 +47,10 @@ final class EntryDescriptor {
    * Version 13 has no entry: see {@link EntryHeader#WITH_CATALOG_TRANSFER}. Version 14 is that of
    * splits that add attributes, version 15 that of schemas as tables have them. Version 16: see
    * {@link EntryHeader#WITH_EXTENDED_FILTERS}, {@link EntryHeader#WITH_SCHEMA_IDS} and {@link
-   * EntryHeader#WITH_EXTENDED_BATCHES}.
+   * EntryHeader#WITH_EXTENDED_BATCHES}. Version 17: see {@link
+   * EntryHeader#WITH_SNAPSHOT_PROPERTIES}.
    */
-  static final FormatVersions VERSIONS = new FormatVersions(1, 16);
+  static final FormatVersions VERSIONS = new FormatVersions(1, 17);
 
   /** Of replaced collections, and of writes with patches or conditions. */
   static final int WITH_CONDITIONS = 3;

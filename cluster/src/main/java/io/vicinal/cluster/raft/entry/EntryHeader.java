@@ -56,6 +56,9 @@ public record EntryHeader(int version, EntryType type) {
   /** Of entries that retain the collection which they drop or replace. */
   public static final int WITH_RETENTION = 16;
 
+  /** Of entries that keep a snapshot with the properties of its collection. */
+  public static final int WITH_SNAPSHOT_PROPERTIES = 17;
+
   /**
    * Reads the header of an entry. A first slice has the version of the entry that was cut.
    *

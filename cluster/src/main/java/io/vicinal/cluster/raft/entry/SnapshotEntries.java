@@ -5,6 +5,7 @@ import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.StoredJson;
+import io.vicinal.core.manifest.SnapshotProperties;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Instant;
@@ -43,12 +44,17 @@ public final class SnapshotEntries {
     return keeping(wanted, CONSISTENT_VERSION, json);
   }
 
-  private static LogEntry keeping(Snapshot wanted, int version, ObjectNode json) {
-    boolean hasSchemaId = wanted.schemaId() > 0;
-    return new LogEntry(
-        hasSchemaId ? EntryHeader.WITH_SCHEMA_IDS : version,
-        EntryType.KEEP_SNAPSHOT,
-        List.of(JsonPart.encode(hasSchemaId ? json.put(SCHEMA_ID, wanted.schemaId()) : json)));
+  private static LogEntry keeping(Snapshot wanted, int oldest, ObjectNode json) {
+    int version = oldest;
+    if (wanted.schemaId() > 0) {
+      json.put(SCHEMA_ID, wanted.schemaId());
+      version = EntryHeader.WITH_SCHEMA_IDS;
+    }
+    if (wanted.properties().isPresent()) {
+      SnapshotProperties.write(wanted, json);
+      version = EntryHeader.WITH_SNAPSHOT_PROPERTIES;
+    }
+    return new LogEntry(version, EntryType.KEEP_SNAPSHOT, List.of(JsonPart.encode(json)));
   }
 
   /** Where the shard must be for an entry to keep a snapshot; empty if anywhere. */
@@ -93,7 +99,8 @@ public final class SnapshotEntries {
           expiresAt,
           0,
           0,
-          Math.toIntExact(json.numberOr(SCHEMA_ID, 0)));
+          Math.toIntExact(json.numberOr(SCHEMA_ID, 0)),
+          SnapshotProperties.read(json));
     } catch (VicinalException e) {
       throw new DamagedFileException(location, 0, "a snapshot", "" + e.getMessage());
     }

@@ -304,7 +304,7 @@ public final class ShardRequestHandler implements AutoCloseable {
   private static ShardMessage snapshots(ServedShard shard) {
     return ShardMessage.of(
         new ShardSnapshots(
-            shard.snapshots().list().stream().map(SnapshotDocument::of).toList(),
+            shard.snapshots().list().stream().map(SnapshotDocument::withProperties).toList(),
             List.copyOf(shard.snapshots().unreadable())),
         ShardMessage.NOTHING);
   }

@@ -4,6 +4,7 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.Existing;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
@@ -97,7 +98,13 @@ class RemoteShardsContractIT extends DatabaseReadContract {
 
     @Override
     public VectorCollection restoreCollection(String snapshot, String name, Existing existing) {
-      return shared.restoreCollection(snapshot, name, existing);
+      return restoreCollection(snapshot, name, RestoreOptions.of(existing));
+    }
+
+    @Override
+    public VectorCollection restoreCollection(
+        String snapshot, String name, RestoreOptions options) {
+      return shared.restoreCollection(snapshot, name, options);
     }
 
     @Override

@@ -258,7 +258,10 @@ public final class Checkpoints {
         : Optional.empty();
   }
 
-  /** A writer may know a later schema than whoever asks for the snapshot. */
+  /**
+   * A writer may know a later schema than whoever asks for the snapshot. The wanted properties may
+   * not fit that schema, so the snapshot then has those of the schema itself.
+   */
   private Snapshot keep(Snapshot wanted) {
     long records = saved.segments().stream().mapToLong(SegmentView::liveRows).sum();
     Snapshot snapshot =
@@ -268,7 +271,8 @@ public final class Checkpoints {
             wanted.expiresAt(),
             records,
             sequenceBase + saved.position().sequenceNumber(),
-            Math.max(wanted.schemaId(), saved.schemaId()));
+            Math.max(wanted.schemaId(), saved.schemaId()),
+            wanted.properties().filter(any -> wanted.schemaId() >= saved.schemaId()));
     manifests.keep(snapshot);
     return snapshot;
   }
