@@ -28,10 +28,7 @@ public final class DocumentKey {
    */
   public static DocumentKey of(CollectionSchema schema) {
     List<String> names = schema.key().names();
-    int last = names.size() - 1;
-    AttributeType number = schema.key().columns().get(last).type();
-    if ((number != ScalarType.INT32 && number != ScalarType.INT64)
-        || schema.partitionKey().filter(names.subList(0, last)::contains).isEmpty()) {
+    if (!fits(schema)) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           ("Cannot keep documents under the primary key %s with %s; expected a collection whose"
@@ -53,6 +50,18 @@ public final class DocumentKey {
       }
     }
     return new DocumentKey(schema.key());
+  }
+
+  /** Whether the key of a collection ends in an integer, and has the partition key before that. */
+  public static boolean fits(CollectionSchema schema) {
+    if (schema.partitionKey().isEmpty()) {
+      return false;
+    }
+    List<String> names = schema.key().names();
+    int last = names.size() - 1;
+    AttributeType number = schema.key().columns().get(last).type();
+    return (number == ScalarType.INT32 || number == ScalarType.INT64)
+        && names.subList(0, last).contains(schema.partitionKey().get());
   }
 
   /** The columns that identify a document, and make its id. */

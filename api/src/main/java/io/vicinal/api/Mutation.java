@@ -184,10 +184,10 @@ public sealed interface Mutation {
    * @param id of any chunk of the document, which need not exist; it becomes that of chunk 0
    * @param chunks with any numbers, each once, and all of one version. None removes the document
    * @param version of a removal, as that of a {@link Delete}; chunks bring their own
-   * @param inherited the columns that the chunks have copied from an earlier write, which a
-   *     tombstone may have dropped. Each is null where the present chunks have no value, and an
-   *     absent document stays so if one is required. The number of a chunk among them leaves out
-   *     the chunks that are absent, but for the first
+   * @param inherited the columns that keep the values which the document has when the change is
+   *     applied. If the document is absent by then, they are null, and it stays absent if one of
+   *     them is required. The number of a chunk among them makes the change a patch: each present
+   *     chunk gets the other columns, and an absent document gets only the first chunk
    */
   record Replace(
       RecordId id, List<VectorRecord> chunks, OptionalLong version, Set<String> inherited)

@@ -13,6 +13,7 @@ import io.vicinal.core.engine.write.EntryBatchFormat;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.log.LogRecordType;
 import io.vicinal.core.log.WriteAheadLog;
+import io.vicinal.core.transaction.DocumentRules;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -109,7 +110,10 @@ final class LoggedWrites {
   WriteResult write(EntryBatch untimed) {
     engine.damage().requireNone();
     engine.admission().check(untimed);
-    EntryBatch batch = untimed.at(OptionalLong.of(engine.now()));
+    EntryBatch batch =
+        untimed
+            .at(OptionalLong.of(engine.now()))
+            .under(DocumentRules.of(engine.schemas().history().current().schema()));
     ByteBuffer payload = EntryBatchFormat.encode(batch);
     engine.admission().turn().join();
     PendingWrite write = append(batch, payload);

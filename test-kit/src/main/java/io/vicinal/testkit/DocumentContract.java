@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -38,6 +39,8 @@ import org.junit.jupiter.api.Test;
 /** Tests replacements of all chunks of a document. */
 interface DocumentContract extends DatabaseUnderTest {
   CollectionSchema CHUNKS = chunksOf(ScalarType.STRING);
+  CollectionSchema VERSIONED_CHUNKS =
+      CHUNKS.withVersionField("version").withTombstoneRetention(Duration.ofDays(1));
 
   @Test
   default void replacesChunksOfAnyNumbersWhereverTheyAre() {
@@ -81,6 +84,81 @@ interface DocumentContract extends DatabaseUnderTest {
     chunks.write(List.of(replace("d", 2, 0)));
 
     assertThat(records(chunks).values()).containsExactly(chunk("a", 1, 5), chunk("d", 0, 2));
+  }
+
+  @Test
+  default void addsNoPlainChunkThatIsOlderThanItsDocument() {
+    VectorCollection chunks = create("chunks", chunked(VERSIONED_CHUNKS));
+    chunks.write(List.of(replace("edited", 5, 0, 1), remove("removed", 5), remove("back", 5)));
+    chunks.flush();
+
+    chunks.upsert(List.of(chunk("edited", 1, 4), chunk("edited", 2, 4), chunk("edited", 3, 5)));
+    chunks.commit(
+        new TransactionId("backfill", 1),
+        List.of(
+            new Mutation.Upsert(chunk("removed", 1, 5)),
+            new Mutation.Merge(chunk("removed", 2, 1)),
+            new Mutation.Upsert(chunk("back", 1, 6)),
+            new Mutation.Upsert(chunk("back", 2, 1)),
+            new Mutation.Upsert(chunk("new", 7, 1))));
+
+    assertThat(records(chunks).values())
+        .containsExactlyInAnyOrder(
+            chunk("edited", 0, 5),
+            chunk("edited", 1, 5),
+            chunk("edited", 3, 5),
+            chunk("back", 1, 6),
+            chunk("new", 7, 1));
+  }
+
+  /** Without the property, the records under one key prefix may be those of a tenant. */
+  @Test
+  default void bringsNoRemovedChunkBackWhereItsAuthorCutsTheDocuments() {
+    VectorCollection chunks = create("chunks", VERSIONED_CHUNKS);
+    chunks.write(List.of(replace("edited", 1, 0, 1, 2), replace("removed", 1, 0, 1)));
+    chunks.write(List.of(replace("edited", 5, 0), remove("removed", 5)));
+
+    chunks.upsert(List.of(chunk("edited", 1, 1), chunk("edited", 2, 5), chunk("removed", 1, 5)));
+    chunks.upsert(List.of(chunk("tenant", 1, 9), chunk("tenant", 2, 3)));
+
+    assertThat(records(chunks).values())
+        .containsExactlyInAnyOrder(
+            chunk("edited", 0, 5),
+            chunk("edited", 2, 5),
+            chunk("tenant", 1, 9),
+            chunk("tenant", 2, 3));
+  }
+
+  @Test
+  default void patchesTheChunksThatADocumentHasWhenThePatchArrives() {
+    VectorCollection chunks =
+        create(
+            "chunks",
+            VERSIONED_CHUNKS.withAttributes(List.of(new Attribute("title", ScalarType.STRING))));
+    chunks.write(List.of(replace("grown", 7, 1, 2, 3)));
+    chunks.flush();
+
+    String[] allButTheTitle = {"doc", "chunk", "v", "version"};
+    chunks.write(List.of(titled("grown", 1, allButTheTitle), titled("gone", 1, allButTheTitle)));
+
+    assertThat(records(chunks).values())
+        .hasSize(3)
+        .allSatisfy(
+            chunk -> {
+              int number = (Integer) Objects.requireNonNull(chunk.attributes().get("chunk"));
+              assertThat(chunk.attributes()).containsEntry("title", "Pumps");
+              assertThat(chunk.only(Set.of(allButTheTitle))).isEqualTo(chunk("grown", number, 7));
+            });
+  }
+
+  private static CollectionSchema chunked(CollectionSchema schema) {
+    // With the digest's name taken, the records stay as they are written.
+    return SchemaChange.applyAll(
+        schema.withAttributes(
+            List.of(
+                new Attribute("body", ScalarType.STRING),
+                new Attribute("chunk_digest", ScalarType.STRING))),
+        List.of(new SchemaChange.SetProperty("chunking.text", Optional.of("body"))));
   }
 
   @Test

@@ -1,7 +1,9 @@
 package io.vicinal.testkit;
 
+import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Condition;
+import io.vicinal.api.DocumentKey;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
@@ -10,12 +12,15 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.internal.ReplaceRules;
+import io.vicinal.api.internal.document.ChunkDigest;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -73,49 +78,96 @@ final class ExactWrite {
   }
 
   private void replace(Mutation.Replace replace) {
-    List<VectorRecord> former =
-        records.values().stream()
-            .filter(each -> documentValues(each.id()).equals(documentValues(replace.id())))
-            .toList();
-    long version =
-        replace.chunks().isEmpty()
-            ? replace.version().orElse(Long.MAX_VALUE)
-            : version(replace.chunks().get(0));
-    if (former.stream().anyMatch(each -> version(each) > version)) {
+    List<VectorRecord> former = chunksBeside(replace.id());
+    boolean isRemoval = replace.chunks().isEmpty();
+    boolean inheritsVersion = ReplaceRules.inheritsVersion(schema, replace.inherited());
+    OptionalLong given =
+        inheritsVersion ? OptionalLong.empty() : ReplaceRules.version(schema, replace);
+    long version = isRemoval ? given.orElse(Long.MAX_VALUE) : version(replace.chunks().get(0));
+    if (!inheritsVersion && former.stream().anyMatch(each -> version(each) > version)) {
       return;
     }
     if (replace.version().isPresent()) {
       schema.tombstoneRetention().ifPresent(time -> remember(replace.id(), version));
     } else if (former.isEmpty()
-        && deletedAt(replace.id()).filter(at -> at >= version).isPresent()) {
+        && (isDeleted(replace.id(), given.orElse(Long.MIN_VALUE))
+            || !ReplaceRules.inserts(schema, replace.inherited()))) {
       return;
     }
-    if (former.isEmpty() && !ReplaceRules.inserts(schema, replace.inherited())) {
-      return;
-    }
-    List<VectorRecord> chunks = inheriting(replace, former);
+    List<VectorRecord> chunks = isRemoval ? List.of() : inheriting(replace, former);
     former.forEach(each -> records.remove(each.id()));
     chunks.forEach(each -> records.put(each.id(), ExactValues.asRead(schema, each)));
     upserted += chunks.size();
-    deleted += former.stream().filter(each -> !records.containsKey(each.id())).count();
+    for (VectorRecord chunk : former) {
+      if (!records.containsKey(chunk.id())) {
+        deleted++;
+        if (schema.tombstoneRetention().isPresent() && !hasWholeDocuments()) {
+          ReplaceRules.tombstoneOfRemovedChunk(given, isRemoval)
+              .ifPresent(at -> remember(chunk.id(), at));
+        }
+      }
+    }
   }
 
   private List<VectorRecord> inheriting(Mutation.Replace replace, List<VectorRecord> former) {
-    Set<String> kept = new HashSet<>(schema.layout().order());
-    kept.removeAll(replace.inherited());
-    for (VectorRecord chunk : former) {
-      kept.addAll(chunk.attributes().keySet());
-      kept.addAll(chunk.vectors().keySet());
-      kept.addAll(chunk.sparseVectors().keySet());
+    Set<String> inherited = new HashSet<>(replace.inherited());
+    schema.key().names().forEach(inherited::remove);
+    boolean isPatch = ReplaceRules.keepsNumbers(schema, replace.inherited());
+    List<VectorRecord> chunks = replace.chunks();
+    Set<String> own = new HashSet<>(schema.layout().order());
+    own.removeAll(inherited);
+    if (former.isEmpty()) {
+      if (ChunkDigest.hasColumn(schema)) {
+        own.add(ChunkDigest.COLUMN);
+      }
+      return chunks.stream()
+          .limit(isPatch ? 1 : chunks.size())
+          .map(each -> each.only(own))
+          .toList();
     }
-    return replace.chunks().stream()
-        .filter(
-            chunk ->
-                !ReplaceRules.keepsNumbers(schema, replace.inherited())
-                    || records.containsKey(chunk.id())
-                    || chunk.equals(replace.chunks().get(0)))
-        .map(chunk -> chunk.only(kept))
+    if (!isPatch) {
+      return chunks.stream().map(each -> overlaid(each, former.get(0), inherited)).toList();
+    }
+    schema.key().names().forEach(own::remove);
+    Map<RecordId, VectorRecord> sent = new HashMap<>();
+    chunks.forEach(each -> sent.put(each.id(), each));
+    return former.stream()
+        .map(each -> overlaid(each, sent.getOrDefault(each.id(), chunks.get(0)), own))
         .toList();
+  }
+
+  /** A record with some columns of another. */
+  private static VectorRecord overlaid(VectorRecord record, VectorRecord other, Set<String> names) {
+    VectorRecord values = other.only(names);
+    Set<String> removed = new HashSet<>(names);
+    removed.removeAll(new Mutation.Patch(values).fields());
+    return patched(record, new Mutation.Patch(values, removed, Condition.NONE));
+  }
+
+  /** The chunks of the document of a chunk, by their ids. */
+  private List<VectorRecord> chunksBeside(RecordId chunk) {
+    return records.values().stream()
+        .filter(each -> documentValues(each.id()).equals(documentValues(chunk)))
+        .sorted(Comparator.comparing(VectorRecord::id))
+        .toList();
+  }
+
+  private boolean hasWholeDocuments() {
+    return schema.versionField().isPresent() && Chunking.in(schema).isPresent();
+  }
+
+  private boolean isOlderThanItsDocument(VectorRecord chunk) {
+    if (!hasWholeDocuments()) {
+      return false;
+    }
+    List<VectorRecord> others = chunksBeside(chunk.id());
+    return others.isEmpty()
+        ? isDeleted(DocumentKey.first(chunk.id()), version(chunk))
+        : others.stream().allMatch(each -> version(each) > version(chunk));
+  }
+
+  private boolean isDeleted(RecordId id, long version) {
+    return deletedAt(id).filter(at -> at >= version).isPresent();
   }
 
   private List<Object> documentValues(RecordId chunk) {
@@ -147,7 +199,7 @@ final class ExactWrite {
 
   private void put(VectorRecord record, @Nullable VectorRecord present) {
     if (present == null
-        ? deletedAt(record.id()).filter(at -> at >= version(record)).isEmpty()
+        ? !isDeleted(record.id(), version(record)) && !isOlderThanItsDocument(record)
         : version(record) >= version(present)) {
       records.put(record.id(), ExactValues.asRead(schema, record));
       upserted++;

@@ -110,6 +110,39 @@ class DocumentBatchTest {
   }
 
   @Test
+  void aPatchUndoesNoChangeThatOvertakesIt() {
+    long seed = Long.getLong("vicinal.seed", 20_261_231L);
+    SplittableRandom random = new SplittableRandom(seed);
+    VectorCollection chunks = create("raced", DOCUMENTS.withTombstoneRetention(Duration.ofDays(1)));
+    VectorCollection plain =
+        database.createCollection(CollectionSpec.of("plain", CHUNKING.documents(chunks.schema())));
+    for (int round = 0; round < 150; round++) {
+      VectorRecord whole = upsert(random.nextInt(3), round + 4, "r" + round, text("r")).record();
+      Mutation slow =
+          switch (random.nextInt(4)) {
+            case 0 -> new Mutation.Patch(whole.only(Set.of("title")));
+            case 1 -> new Mutation.Patch(whole.only(Set.of("title", "version")));
+            case 2 -> new Mutation.Merge(whole.only(Set.of("Body")));
+            default -> new Mutation.Merge(whole.only(Set.of("Body", "version")));
+          };
+      Mutation fast = change(round + random.nextInt(8), random);
+
+      List<Mutation> read = replacements(chunks, slow);
+      write(chunks, fast);
+      chunks.write(read);
+
+      plain.write(read.isEmpty() ? List.of(slow, fast) : List.of(fast, slow));
+      VectorCollection fresh = create("fresh" + round, DOCUMENTS);
+      DatabaseUnderTest.records(plain)
+          .values()
+          .forEach(each -> write(fresh, new Mutation.Upsert(each)));
+      assertThat(DatabaseUnderTest.records(chunks))
+          .as("-Dvicinal.seed=%d, round %d", seed, round)
+          .isEqualTo(DatabaseUnderTest.records(fresh));
+    }
+  }
+
+  @Test
   void patchesNoLateVersionOfARemovedDocument() {
     VectorCollection remembering =
         create("remembering", DOCUMENTS.withTombstoneRetention(Duration.ofDays(1)));
@@ -308,12 +341,16 @@ class DocumentBatchTest {
   }
 
   private void write(VectorCollection target, Mutation... changes) {
+    target.write(replacements(target, changes));
+  }
+
+  private List<Mutation> replacements(VectorCollection target, Mutation... changes) {
     DocumentBatch batch = new DocumentBatch(target, new Words(model));
     Stream.of(changes).forEach(batch::add);
     List<String> texts = batch.missingTexts();
     embedded.addAll(texts);
     batch.supply(texts, texts.stream().map(text -> new float[] {text.charAt(0), 0.1f}).toList());
-    target.write(List.copyOf(batch.replacements()));
+    return List.copyOf(batch.replacements());
   }
 
   private static Mutation change(long version, SplittableRandom random) {

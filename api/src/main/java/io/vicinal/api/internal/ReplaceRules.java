@@ -10,7 +10,6 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
@@ -44,14 +43,13 @@ public final class ReplaceRules {
     }
   }
 
-  /** Refuses inherited columns that the collection lacks, and its version field. */
+  /** Refuses inherited columns that the collection lacks. */
   public static void checkInherited(CollectionSchema schema, RecordId id, Set<String> inherited) {
     for (String name : inherited) {
-      if (!schema.layout().order().contains(name)
-          || schema.versionField().equals(Optional.of(name))) {
+      if (!schema.layout().order().contains(name)) {
         throw new VicinalException(
             ErrorCode.UNKNOWN_FIELD,
-            "Cannot replace the document of %s: it inherits '%s'; expected a column but the version"
+            "Cannot replace the document of %s: it inherits '%s'; expected a column"
                 .formatted(id, Printable.of(name)));
       }
     }
@@ -64,7 +62,23 @@ public final class ReplaceRules {
         .allMatch(column -> column.nullable() || column.name().equals(number(schema)));
   }
 
-  /** Whether it writes no chunk that is absent, but for its first. */
+  /** Whether a replacement leaves the version as it is, and so is never outdated. */
+  public static boolean inheritsVersion(CollectionSchema schema, Set<String> inherited) {
+    return schema.versionField().filter(inherited::contains).isPresent();
+  }
+
+  /**
+   * The version at which a chunk counts as deleted, if a change of its document removes it. A
+   * replacement lets plain writes add chunks of its own version, and a removal does not.
+   */
+  public static OptionalLong tombstoneOfRemovedChunk(OptionalLong version, boolean isRemoval) {
+    if (isRemoval) {
+      return version;
+    }
+    return version.stream().filter(at -> at > Long.MIN_VALUE).map(at -> at - 1).findFirst();
+  }
+
+  /** Whether a replacement is a patch: it changes the present chunks, and adds none to them. */
   public static boolean keepsNumbers(CollectionSchema schema, Set<String> inherited) {
     return inherited.contains(number(schema));
   }

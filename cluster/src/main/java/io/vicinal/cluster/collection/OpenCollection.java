@@ -175,7 +175,12 @@ public final class OpenCollection {
     }
     return present instanceof RemoteShard remote && remote.isOn(home.others())
         ? remote
-        : new RemoteShard(home, peers, seen.get(home.shard()), () -> shard(home.shard()));
+        : new RemoteShard(
+            home,
+            peers,
+            seen.get(home.shard()),
+            () -> shard(home.shard()),
+            () -> entry.spec().schema());
   }
 
   /** What the catalog says of it. */

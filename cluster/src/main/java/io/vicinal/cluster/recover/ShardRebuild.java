@@ -21,6 +21,7 @@ import io.vicinal.core.segment.SegmentAssembly;
 import io.vicinal.core.segment.SegmentCopies;
 import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.transaction.CommitDecision;
+import io.vicinal.core.transaction.DocumentRules;
 import io.vicinal.core.transaction.HeldBatch;
 import io.vicinal.core.transaction.StagedChunk;
 import io.vicinal.core.transaction.Step;
@@ -128,7 +129,9 @@ record ShardRebuild(
         new CommitDecision(decision.number(), decision.action(), usable, decision.micros());
     LogPosition last = engine.applied();
     engine.applyStep(
-        new LogPosition(last.term(), last.sequenceNumber() + 1), new Step.Apply(List.of(applied)));
+        new LogPosition(last.term(), last.sequenceNumber() + 1),
+        new Step.Apply(
+            List.of(applied), DocumentRules.of(engine.schemas().history().current().schema())));
   }
 
   private boolean isUsable(HeldBatch part, SchemaHistory schemas, StorageDirectory files) {

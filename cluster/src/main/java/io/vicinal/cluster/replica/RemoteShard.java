@@ -1,5 +1,6 @@
 package io.vicinal.cluster.replica;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.Snapshot;
@@ -56,12 +57,14 @@ public final class RemoteShard implements ShardAccess {
    *
    * @param seen the entries of its log whose effect reads must have
    * @param arrived this node's replica, if one has opened since
+   * @param schema gives the present schema of the collection
    */
   public RemoteShard(
       ShardLocation home,
       Peers peers,
       ObservedEntries seen,
-      Supplier<Optional<LocalShard>> arrived) {
+      Supplier<Optional<LocalShard>> arrived,
+      Supplier<CollectionSchema> schema) {
     String self = home.context().membership().node();
     this.home = home;
     this.nodes = home.others();
@@ -76,7 +79,8 @@ public final class RemoteShard implements ShardAccess {
             leader,
             home.context().forwarded(),
             this::requireOpen,
-            home.context().engineOptions().storage().clock());
+            home.context().engineOptions().storage().clock(),
+            schema);
     this.barrier = new ReadBarrier(() -> leader.latest(home.group()));
     this.freshness = leader.freshness(home.group(), barrier);
     RemoteShardReads.Place place = new RemoteShardReads.Place(home.name(), home.group(), nodes);

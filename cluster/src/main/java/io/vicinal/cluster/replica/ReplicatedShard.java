@@ -47,7 +47,8 @@ final class ReplicatedShard extends LocalShard {
             leader,
             replica.home().context().forwarded(),
             this::requireOpen,
-            replica.home().context().engineOptions().storage().clock());
+            replica.home().context().engineOptions().storage().clock(),
+            () -> engine().schemas().history().current().schema());
     this.snapshots = new Snapshots(new SnapshotRequests(group(), leader));
     this.barrier = new ReadBarrier(() -> leader.latest(group()));
     this.freshness = leader.freshness(group(), barrier);

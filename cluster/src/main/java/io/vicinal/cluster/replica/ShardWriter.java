@@ -24,6 +24,7 @@ import io.vicinal.core.engine.write.BatchOutcome;
 import io.vicinal.core.engine.write.EntryBatch;
 import io.vicinal.core.engine.write.EntryBatchFormat;
 import io.vicinal.core.engine.write.WriteGuard;
+import io.vicinal.core.transaction.DocumentRules;
 import io.vicinal.core.transaction.Step;
 import io.vicinal.core.transaction.StepOutcome;
 import java.nio.ByteBuffer;
@@ -33,6 +34,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
 /**
@@ -43,6 +45,7 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  * @param budget of writes that wait for that node
  * @param requireOpen throws once the shard takes no more writes
  * @param clock gives writes and commits their time
+ * @param schema gives the present schema of the collection
  */
 public record ShardWriter(
     String name,
@@ -50,7 +53,8 @@ public record ShardWriter(
     LeaderChannel leader,
     WriteBudget budget,
     Runnable requireOpen,
-    InstantSource clock)
+    InstantSource clock,
+    Supplier<CollectionSchema> schema)
     implements WriteAccess {
   /** From this format version on, nodes apply deletes without making room for vectors. */
   private static final int WITH_ABSENT_VECTORS = 15;
@@ -67,7 +71,7 @@ public record ShardWriter(
     CompletableFuture<List<WriteResult>> written =
         kind == Kind.WRITE
             ? writeAll(List.of(batch.changes()), batch.schemaId())
-            : write(kind, EntryBatchFormat.encode(batch.at(now())));
+            : write(kind, EntryBatchFormat.encode(batch.at(now()).under(documentRules())));
     return written.thenApply(results -> results.get(0));
   }
 
@@ -83,6 +87,19 @@ public record ShardWriter(
 
   private OptionalLong now() {
     return logsTimes() ? OptionalLong.of(Timestamps.micros(clock.instant())) : OptionalLong.empty();
+  }
+
+  /** The rules of the collection, once all nodes can apply them. */
+  private DocumentRules documentRules() {
+    return leader.knows(EntryHeader.WITH_DOCUMENT_RULES)
+        ? DocumentRules.of(schema.get())
+        : DocumentRules.BASIC;
+  }
+
+  private Step withRules(Step step) {
+    return step instanceof Step.Apply apply && !apply.decisions().isEmpty()
+        ? new Step.Apply(apply.decisions(), documentRules())
+        : step;
   }
 
   private void requireKept(TransactionId transaction) {
@@ -127,7 +144,7 @@ public record ShardWriter(
   private CompletableFuture<List<WriteResult>> writeAll(
       List<VectorSchemaRoot> batches, int schemaId) {
     return leader.knows(PeerRequest.WITH_WRITE_ALL)
-        ? write(Kind.WRITE_ALL, LogEntry.encodeWrites(batches, schemaId, now()))
+        ? write(Kind.WRITE_ALL, LogEntry.encodeWrites(batches, schemaId, now(), documentRules()))
         : write(
             Kind.WRITE, EntryBatchFormat.encode(EntryBatch.of(batches.get(0)).inSchema(schemaId)));
   }
@@ -147,7 +164,7 @@ public record ShardWriter(
       leader.requireKnown(EntryHeader.WITH_PURGES, "a purge");
     }
     PeerRequest request =
-        new PeerRequest(Kind.STEP, group, StepEntries.encode(step.at(now())).encode());
+        new PeerRequest(Kind.STEP, group, StepEntries.encode(withRules(step).at(now())).encode());
     int bytes = step instanceof Step.Stage ? request.body().remaining() : 0;
     return budget
         .during(name, bytes, () -> leader.call(request))

@@ -34,7 +34,8 @@ final class StandaloneShard extends LocalShard {
             leader,
             replica.home().context().forwarded(),
             this::requireOpen,
-            replica.home().context().engineOptions().storage().clock());
+            replica.home().context().engineOptions().storage().clock(),
+            () -> engine().schemas().history().current().schema());
     this.snapshots = new Snapshots(new SnapshotRequests(group(), leader));
   }
 

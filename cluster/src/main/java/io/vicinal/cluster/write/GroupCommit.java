@@ -327,7 +327,7 @@ public final class GroupCommit {
     List<Batches> writes = group.stream().map(Batches.class::cast).toList();
     List<ByteBuffer> messages = writes.stream().flatMap(each -> each.messages().stream()).toList();
     if (messages.stream().anyMatch(EntryBatchFormat::isExtended)) {
-      return new LogEntry(EntryHeader.WITH_EXTENDED_BATCHES, EntryType.WRITE, messages);
+      return new LogEntry(LogEntry.versionOfExtended(messages), EntryType.WRITE, messages);
     }
     if (messages.stream().anyMatch(EntryBatchFormat::isGuarded)) {
       return new LogEntry(EntryHeader.WITH_GUARDS, EntryType.WRITE, messages);

@@ -30,8 +30,17 @@ public sealed interface Step {
   record Stage(StagedBatchHeader header, Optional<String> segmentFile, ByteBuffer content)
       implements Step {}
 
-  /** Applies those of some consecutive decisions that the shard has not applied yet. */
-  record Apply(List<CommitDecision> decisions) implements Step {}
+  /**
+   * Applies those of some consecutive decisions that the shard has not applied yet.
+   *
+   * @param rules by which their parts change documents
+   */
+  record Apply(List<CommitDecision> decisions, DocumentRules rules) implements Step {
+    /** A step that has not been given the rules of its collection yet. */
+    public Apply(List<CommitDecision> decisions) {
+      this(decisions, DocumentRules.BASIC);
+    }
+  }
 
   /**
    * Has every replica remove from its files what was deleted or replaced before.

@@ -1,6 +1,7 @@
 package io.vicinal.tools.load;
 
 import io.vicinal.api.Attribute;
+import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.EmbeddingModel;
@@ -167,6 +168,14 @@ public final class TableImport {
     if (hasDocuments()) {
       MissingDigests.report(collection.name(), collection.schema(), notes);
     }
+    if (addsChunksToDocuments()) {
+      notes.accept(
+          ("the files have chunks, which are written one by one and not as whole documents: a"
+                  + " document of '%s' keeps the chunks that the files lack. To replace documents,"
+                  + " pass their chunks to replace_documents in Python, or append them in Spark with"
+                  + " the option replace-documents")
+              .formatted(collection.name()));
+    }
     TableImport current = this;
     while (true) {
       try {
@@ -177,6 +186,12 @@ public final class TableImport {
             "'%s' was split or altered; the import begins anew".formatted(collection.name()));
       }
     }
+  }
+
+  private boolean addsChunksToDocuments() {
+    return !hasDocuments()
+        && Chunking.in(collection.schema()).isPresent()
+        && existing.filter(target -> target.statistics().records() > 0).isPresent();
   }
 
   /** The next attempt; throws the failure if that would fare no better. */

@@ -89,7 +89,10 @@ class TextImportTest {
     for (String format : List.of("parquet", "jsonl")) {
       String file = folder.resolve("chunks." + format).toString();
       assertThat(run("export", "source", file).err()).isEmpty();
-      assertThat(run("import", file, "--collection=copy").err()).isEmpty();
+      boolean isNew = !database.collectionNames().contains("copy");
+      assertThat(run("import", file, "--collection=copy").err().lines())
+          .hasSize(isNew ? 0 : 1)
+          .allMatch(note -> note.contains("not as whole documents"));
       assertThat(records("copy")).hasSize(3).isEqualTo(records("source"));
     }
 

@@ -152,13 +152,15 @@ final class ChunkRecords {
             patch.id(), present.size(), i -> patched(present.get(i).id(), present.get(i), patch)));
   }
 
-  /** The draft of a patch, for the case that the chunks which it builds on are never written. */
+  /**
+   * Names the columns that a patch leaves alone, so that the shard takes them from the chunks that
+   * it has then. The chunks that the draft builds on may have changed, or may never be written.
+   */
   Draft inheriting(Draft draft, Mutation.Partial patch) {
     boolean hasText = patch.fields().contains(chunking.text());
     Set<String> inherited = new HashSet<>((hasText ? documents : schema).layout().order());
     inherited.removeAll(patch.fields());
     key.ofDocuments().names().forEach(inherited::remove);
-    schema.versionField().ifPresent(inherited::remove);
     if (hasText) {
       inherited.remove(chunking.vector());
     } else {
@@ -169,6 +171,9 @@ final class ChunkRecords {
       }
     }
     Mutation.Replace own = draft.replacement();
+    if (own.chunks().isEmpty()) {
+      return draft;
+    }
     return new Draft(
         new Mutation.Replace(own.id(), own.chunks(), own.version(), inherited), draft.bytes());
   }

@@ -191,22 +191,26 @@ public final class DocumentBatch {
         < ReplaceRules.version(schema, present).orElse(Long.MIN_VALUE);
   }
 
-  /**
-   * Builds on the chunks that a document has after the drafts so far. Only the shard knows whether
-   * a tombstone drops a draft, so it is told what the patch has taken from one.
-   */
+  /** Builds on the chunks that a document has after the drafts so far. */
   private Optional<Draft> patch(RecordId first, Mutation.Partial patch) {
     List<VectorRecord> chunks = new ArrayList<>();
     read(List.of(first), Projection.ALL, chunks::add);
-    boolean mayBeDropped = false;
     for (Mutation.Replace draft : drafts) {
       if (draft.id().equals(first) && (chunks.isEmpty() || !isOutdated(draft, chunks.get(0)))) {
-        mayBeDropped |= chunks.isEmpty() && schema.versionField().isPresent();
         chunks = draft.chunks();
       }
     }
-    Optional<Draft> patched = records.patch(first, chunks, patch);
-    return mayBeDropped ? patched.map(draft -> records.inheriting(draft, patch)) : patched;
+    boolean isAbsent = chunks.isEmpty();
+    return records
+        .patch(first, chunks, patch)
+        .map(
+            draft -> {
+              Draft inheriting = records.inheriting(draft, patch);
+              // Offsets that cannot be null would keep the shard from inserting the document.
+              return isAbsent && !ReplaceRules.inserts(schema, inheriting.replacement().inherited())
+                  ? draft
+                  : inheriting;
+            });
   }
 
   /** The replacements without the vectors that they are yet to get. */

@@ -48,7 +48,7 @@ final class EntryDescriptor {
    * splits that add attributes, version 15 that of schemas as tables have them. Version 16: see
    * {@link EntryHeader#WITH_EXTENDED_FILTERS}, {@link EntryHeader#WITH_SCHEMA_IDS} and {@link
    * EntryHeader#WITH_EXTENDED_BATCHES}. Version 17: see {@link
-   * EntryHeader#WITH_SNAPSHOT_PROPERTIES}.
+   * EntryHeader#WITH_SNAPSHOT_PROPERTIES} and {@link EntryHeader#WITH_DOCUMENT_RULES}.
    */
   static final FormatVersions VERSIONS = new FormatVersions(1, 17);
 

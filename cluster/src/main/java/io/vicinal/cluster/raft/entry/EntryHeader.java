@@ -1,6 +1,7 @@
 package io.vicinal.cluster.raft.entry;
 
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.transaction.DocumentRules;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
@@ -58,6 +59,9 @@ public record EntryHeader(int version, EntryType type) {
 
   /** Of entries that keep a snapshot with the properties of its collection. */
   public static final int WITH_SNAPSHOT_PROPERTIES = 17;
+
+  /** Of writes and commits under other rules than {@link DocumentRules#BASIC}. */
+  public static final int WITH_DOCUMENT_RULES = 17;
 
   /**
    * Reads the header of an entry. A first slice has the version of the entry that was cut.

@@ -7,6 +7,7 @@ import io.vicinal.core.engine.write.EntryBatch;
 import io.vicinal.core.engine.write.EntryBatchFormat;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.UnsupportedFormatException;
+import io.vicinal.core.transaction.DocumentRules;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -48,6 +49,13 @@ public record LogEntry(int version, EntryType type, List<ByteBuffer> parts) {
     return new LogEntry(EntryDescriptor.WITH_TRANSACTIONS, EntryType.WRITE, batches);
   }
 
+  /** The version of an entry of batches of which some have an extension header. */
+  public static int versionOfExtended(List<ByteBuffer> batches) {
+    return batches.stream().allMatch(each -> EntryBatchFormat.rules(each) == DocumentRules.BASIC)
+        ? EntryHeader.WITH_EXTENDED_BATCHES
+        : EntryHeader.WITH_DOCUMENT_RULES;
+  }
+
   /** The size of an entry of so many parts, which have so many bytes together. */
   public static long encodedBytes(int parts, long partBytes) {
     return EntryDescriptor.partsStart(parts) + partBytes;
@@ -66,14 +74,16 @@ public record LogEntry(int version, EntryType type, List<ByteBuffer> parts) {
    *
    * @param schemaId the version of the schema that they are in
    * @param time as in {@link EntryBatch}
+   * @param rules those of the collection
    */
   public static ByteBuffer encodeWrites(
-      List<VectorSchemaRoot> batches, int schemaId, OptionalLong time) {
+      List<VectorSchemaRoot> batches, int schemaId, OptionalLong time, DocumentRules rules) {
     byte[] extension =
-        EntryBatchFormat.extension(EntryBatch.of(batches.get(0)).inSchema(schemaId).at(time));
+        EntryBatchFormat.extension(
+            EntryBatch.of(batches.get(0)).inSchema(schemaId).at(time).under(rules));
     int version =
         extension.length > 0
-            ? EntryHeader.WITH_EXTENDED_BATCHES
+            ? versionOfExtended(List.of(ByteBuffer.wrap(extension)))
             : EntryDescriptor.VERSIONS.oldest();
     List<BatchMessage> messages = new ArrayList<>(batches.size());
     try {

@@ -7,6 +7,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.core.engine.write.EntryBatchFormat;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.StoredJson;
+import io.vicinal.core.transaction.DocumentRules;
 import io.vicinal.core.transaction.StagedBatchHeader;
 import io.vicinal.core.transaction.Step;
 import io.vicinal.core.transaction.StepOutcome;
@@ -26,6 +27,7 @@ public final class StepEntries {
   private static final String WRITER = "writer";
   private static final String SCHEMA_ID = "schemaId";
   private static final String MODE = "mode";
+  private static final String DOCUMENT_RULES = "documentRules";
   private static final String SEGMENT_FILE = "segmentFile";
 
   private StepEntries() {}
@@ -43,6 +45,10 @@ public final class StepEntries {
     TransactionJson.writeTime(step.time(), json);
     if (step instanceof Step.Purge) {
       return new LogEntry(EntryHeader.WITH_PURGES, type, List.of(JsonPart.encode(json)));
+    }
+    if (step instanceof Step.Apply apply && apply.rules() != DocumentRules.BASIC) {
+      json.put(DOCUMENT_RULES, apply.rules().name());
+      return new LogEntry(EntryHeader.WITH_DOCUMENT_RULES, type, List.of(JsonPart.encode(json)));
     }
     int oldest = step instanceof Step.Append ? EntryHeader.WITH_TABLES : VERSION;
     return new LogEntry(
@@ -115,7 +121,12 @@ public final class StepEntries {
               ? commit(json).at(TransactionJson.readTime(json))
               : new Step.Discard(TransactionJson.readParts(json));
       case CLAIM -> new Step.Claim(json.text(WRITER));
-      case APPLY -> new Step.Apply(TransactionJson.readDecisions(json));
+      case APPLY ->
+          new Step.Apply(
+              TransactionJson.readDecisions(json),
+              json.node().has(DOCUMENT_RULES)
+                  ? json.constant(DOCUMENT_RULES, DocumentRules.class)
+                  : DocumentRules.BASIC);
       case FINISH -> new Step.Finish(json.number("commit"));
       case PURGE -> new Step.Purge(json.integer(SCHEMA_ID), TransactionJson.readTime(json));
       default -> throw json.damaged("a step of a transaction", entry.type().name());

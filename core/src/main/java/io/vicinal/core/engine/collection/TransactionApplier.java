@@ -15,6 +15,7 @@ import io.vicinal.core.segment.SegmentAssembly;
 import io.vicinal.core.segment.SegmentUpgrade;
 import io.vicinal.core.transaction.CommitDecision;
 import io.vicinal.core.transaction.Conflict;
+import io.vicinal.core.transaction.DocumentRules;
 import io.vicinal.core.transaction.HeldBatch;
 import io.vicinal.core.transaction.StagedBatchHeader;
 import io.vicinal.core.transaction.StagedChunk;
@@ -69,7 +70,7 @@ final class TransactionApplier {
     if (step instanceof Step.Stage stage) {
       transition = hold(position, stage);
     } else if (step instanceof Step.Apply apply) {
-      transition = follow(position, apply.decisions());
+      transition = follow(position, apply);
     } else if (step instanceof Step.Purge purge) {
       state.adopt(purge.schemaId());
       state.beginPurge(position.sequenceNumber(), purge.time().orElse(0));
@@ -98,11 +99,12 @@ final class TransactionApplier {
         : new Transition(after, StepOutcome.DONE);
   }
 
-  private Transition follow(LogPosition position, List<CommitDecision> decisions) {
+  private Transition follow(LogPosition position, Step.Apply apply) {
     WriteResult last = null;
-    for (CommitDecision decision : decisions) {
+    for (CommitDecision decision : apply.decisions()) {
       if (decision.number() > state.transactions().applied()) {
-        commit(position, decision).ifPresent(done -> counts.put(decision.number(), done));
+        commit(position, decision, apply.rules())
+            .ifPresent(done -> counts.put(decision.number(), done));
         counts.remove(decision.number() - REMEMBERED);
       }
       last = counts.get(decision.number());
@@ -125,7 +127,8 @@ final class TransactionApplier {
   }
 
   /** Segments are put together first, so that no checkpoint waits for that. */
-  private Optional<WriteResult> commit(LogPosition position, CommitDecision decision) {
+  private Optional<WriteResult> commit(
+      LogPosition position, CommitDecision decision, DocumentRules rules) {
     List<HeldBatch> parts = decision.changesRecords() ? held(decision) : List.of();
     if (parts.stream().anyMatch(HeldBatch::isSegment)) {
       // The copies from before a crash, beside which there may be no room for the new ones.
@@ -142,7 +145,7 @@ final class TransactionApplier {
               decision,
               schemaId,
               draft -> {
-                change(draft, decision.action(), parts, segments);
+                change(draft, decision.action(), parts, segments, rules);
                 isWhole.set(!draft.hasRefused());
               });
       return isWhole.get() ? Optional.of(done) : Optional.empty();
@@ -155,15 +158,16 @@ final class TransactionApplier {
       ViewDraft draft,
       CommitDecision.Action action,
       List<HeldBatch> parts,
-      Queue<SealedSegment> segments) {
+      Queue<SealedSegment> segments,
+      DocumentRules rules) {
     if (action == CommitDecision.Action.REPLACE) {
       draft.clear();
     }
     for (HeldBatch part : parts) {
       if (part.isSegment()) {
-        draft.add(segments.remove());
+        draft.add(segments.remove(), rules);
       } else {
-        part.pieces().forEach(piece -> write(draft, read(part, piece)));
+        part.pieces().forEach(piece -> write(draft, read(part, piece).under(rules)));
       }
     }
   }

@@ -2,31 +2,25 @@ package io.vicinal.core.engine.write;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Condition;
-import io.vicinal.api.DocumentKey;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RecordId;
-import io.vicinal.api.internal.ReplaceRules;
 import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.view.StoredRow;
 import io.vicinal.core.memory.MemoryBudget;
-import io.vicinal.core.segment.ChunkBuilder;
 import io.vicinal.core.segment.Keys;
 import io.vicinal.core.segment.OpenChunks;
-import io.vicinal.core.segment.RowVerifier;
-import java.util.ArrayList;
-import java.util.HashMap;
+import io.vicinal.core.transaction.DocumentRules;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.arrow.memory.BufferAllocator;
-import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Schema;
 
@@ -43,15 +37,9 @@ import org.apache.arrow.vector.types.pojo.Schema;
 final class ChangeResolver {
   private final CollectionSchema schema;
   private final Schema columns;
-  private final List<SegmentView> before;
-  private final TombstoneDraft tombstones;
+  private final PendingRecords records;
   private final BufferAllocator allocator;
   private final MemoryBudget budget;
-  private final OpenChunks chunks;
-  private final RowVerifier verifier = new RowVerifier();
-
-  /** What batches of the entry made of records; empty where they deleted one. */
-  private final Map<RecordId, Optional<StoredRow>> changed = new HashMap<>();
 
   /**
    * A resolution against the records of some segments. These and the open chunks stay the caller's.
@@ -63,13 +51,11 @@ final class ChangeResolver {
       TombstoneDraft tombstones,
       BufferAllocator allocator,
       MemoryBudget budget) {
-    this.budget = budget;
-    this.tombstones = tombstones;
     this.schema = schema;
     this.columns = ArrowSchemas.writes(schema);
-    this.before = before;
-    this.chunks = chunks;
+    this.records = new PendingRecords(schema, before, chunks, tombstones);
     this.allocator = allocator;
+    this.budget = budget;
   }
 
   /** Whether any of these batches is not plain. */
@@ -84,214 +70,146 @@ final class ChangeResolver {
    */
   ResolvedBatch resolve(EntryBatch batch) {
     // What is logged must be applied, even if this thread's request is refused or abandoned.
-    return RequestMeter.none()
-        .call(() -> resolve(batch.changes(), batch.guard().map(guard -> guard.bind(schema))));
+    return RequestMeter.none().call(() -> resolveRows(batch));
   }
 
-  private ResolvedBatch resolve(VectorSchemaRoot batch, Optional<Predicate<StoredRow>> guard) {
-    Map<RecordId, Optional<StoredRow>> changedHere = new HashMap<>();
-    // A batch that is refused leaves no tombstone.
-    Map<RecordId, Long> deletedHere = new HashMap<>();
+  private ResolvedBatch resolveRows(EntryBatch entry) {
+    VectorSchemaRoot batch = entry.changes();
+    Optional<Predicate<StoredRow>> guard = entry.guard().map(each -> each.bind(schema));
+    DocumentResolver documents =
+        new DocumentResolver(
+            schema, entry.rules(), records, DocumentChunks.of(entry, schema, records, budget));
     Set<RecordId> removed = new HashSet<>();
-    DocumentChunks documents = DocumentChunks.of(batch, schema, before, changed.keySet(), budget);
     ChangeColumn changes = ChangeColumn.of(batch);
-    FieldVector ids = WriteBatches.ids(batch);
-    try (ChunkBuilder plain =
-            ChunkBuilder.forRowsOf(batch, columns, batch.getRowCount(), allocator);
-        NullRow nulls = new NullRow(columns, allocator)) {
+    try (ResolvedRows rows = new ResolvedRows(batch, columns, allocator)) {
       for (int row = 0, next; row < batch.getRowCount(); row = next) {
         StoredRow change = new StoredRow(batch, row);
         if (changes.isReplace(row)) {
           next = WriteBatches.endOfChunks(schema, batch, row);
-          removed.addAll(replace(change, next, documents, changedHere, deletedHere, nulls, plain));
+          removed.addAll(documents.replace(change, next, rows));
           continue;
         }
         next = row + 1;
-        RecordId id = Keys.id(ids, row);
-        Optional<StoredRow> present = present(id, changedHere);
-        if (guard.isPresent()
-            && present.map(old -> old.verified(verifier)).filter(guard.get()).isEmpty()) {
+        RecordId id = Keys.id(WriteBatches.ids(batch), row);
+        Optional<StoredRow> present = records.find(id);
+        if (guard.isPresent() && present.map(records::verified).filter(guard.get()).isEmpty()) {
           continue;
         }
         Optional<String> conflict = conflict(id, WriteBatches.condition(batch, row), present);
         if (conflict.isPresent()) {
+          records.discardBatch();
           return ResolvedBatch.refused(ErrorCode.CONDITION_FAILED, conflict.get());
         }
-        if (changes.isVersionedDelete(row)) {
-          if (present.isPresent() && isOlder(change, present.get())) {
-            continue;
-          }
-          deletedHere.merge(id, version(change).orElseThrow(), Math::max);
-        }
         if (changes.isDelete(row)) {
-          plain.append(batch, row, 1);
-          changedHere.put(id, Optional.empty());
-        } else if ((present.isPresent() || !wouldRevive(change, changes, deletedHere))
-            && append(change, changes, present, nulls, plain)) {
-          changedHere.put(id, Optional.of(new StoredRow(plain.columns(), plain.rows() - 1)));
+          delete(id, change, changes, present, rows);
+          documents.changed(id);
+        } else if (present.isPresent()) {
+          update(id, change, changes, present.get(), rows);
+          documents.changed(id);
+        } else {
+          insert(id, change, changes, documents, rows);
         }
       }
-      changed.putAll(changedHere);
-      schema
-          .tombstoneRetention()
-          .ifPresent(time -> deletedHere.forEach((id, at) -> tombstones.add(id, at, time)));
-      removed.removeIf(id -> changedHere.getOrDefault(id, Optional.empty()).isPresent());
-      return ResolvedBatch.of(plain.finish(), removed);
+      removed.removeIf(id -> records.find(id).isPresent());
+      records.commitBatch();
+      return ResolvedBatch.of(rows.finish(), removed);
     }
   }
 
-  /**
-   * Appends the chunks of a replacement, unless it is outdated, and returns the ids that its
-   * document had. The tombstone of a document is that of its chunk 0.
-   *
-   * @param end the row after its chunks
-   */
-  private List<RecordId> replace(
-      StoredRow head,
-      int end,
-      DocumentChunks documents,
-      Map<RecordId, Optional<StoredRow>> changedHere,
-      Map<RecordId, Long> deletedHere,
-      NullRow nulls,
-      ChunkBuilder plain) {
-    RecordId first = DocumentKey.first(head.id());
-    boolean isRemoval = end == head.row() + 1;
-    OptionalLong version = schema.versionField().isEmpty() ? OptionalLong.empty() : version(head);
-    Set<String> inherited = WriteBatches.inherited(head.columns(), head.row());
-    List<RecordId> former = new ArrayList<>();
-    for (RecordId id : documents.candidates(first)) {
-      Optional<StoredRow> present = present(id, changedHere);
-      if (present.isPresent()) {
-        if ((!isRemoval || version.isPresent()) && isOlder(head, present.get())) {
-          return List.of();
-        }
-        former.add(id);
+  private void delete(
+      RecordId id,
+      StoredRow change,
+      ChangeColumn changes,
+      Optional<StoredRow> present,
+      ResolvedRows rows) {
+    if (changes.isVersionedDelete(change.row())) {
+      if (present.isPresent() && records.isOlder(change, present.get())) {
+        return;
       }
+      records.addTombstone(id, records.version(change).orElseThrow());
     }
-    if (isRemoval) {
-      version.ifPresent(at -> deletedHere.merge(first, at, Math::max));
-    } else if (former.isEmpty()
-        && (isDeleted(first, version, deletedHere) || !ReplaceRules.inserts(schema, inherited))) {
-      return List.of();
-    }
-    Set<String> cleared = unset(inherited, former, changedHere);
-    Set<RecordId> numbers = Set.copyOf(former);
-    former.forEach(id -> changedHere.put(id, Optional.empty()));
-    for (int row = head.row() + 1; row < end; row++) {
-      StoredRow chunk = new StoredRow(head.columns(), row);
-      if (row == head.row() + 1
-          || !ReplaceRules.keepsNumbers(schema, inherited)
-          || numbers.contains(chunk.id())) {
-        appendWithout(cleared, chunk, nulls, plain);
-        changedHere.put(chunk.id(), Optional.of(new StoredRow(plain.columns(), plain.rows() - 1)));
-      }
-    }
-    return former;
+    rows.append(change);
+    records.remove(id);
   }
 
-  /** Those of some columns outside the key in which none of a document's chunks has a value. */
-  private Set<String> unset(
-      Set<String> names, List<RecordId> ids, Map<RecordId, Optional<StoredRow>> changedHere) {
-    Set<String> unset = new HashSet<>(names);
-    schema.key().names().forEach(unset::remove);
-    for (int i = 0; i < ids.size() && !unset.isEmpty(); i++) {
-      StoredRow chunk = present(ids.get(i), changedHere).orElseThrow().verified(verifier);
-      unset.removeIf(name -> !chunk.columns().getVector(name).isNull(chunk.row()));
-    }
-    return unset;
-  }
-
-  private static void appendWithout(
-      Set<String> cleared, StoredRow row, NullRow nulls, ChunkBuilder plain) {
-    if (cleared.isEmpty()) {
-      plain.append(row.columns(), row.row(), 1);
+  private void update(
+      RecordId id, StoredRow change, ChangeColumn changes, StoredRow present, ResolvedRows rows) {
+    if (writesVersion(change, changes) && records.isOlder(change, present)) {
       return;
     }
-    StoredRow none = nulls.get();
-    plain.appendRow(
-        column ->
-            cleared.contains(column)
-                ? new ChunkBuilder.Cell(none.columns(), none.row())
-                : new ChunkBuilder.Cell(row.columns(), row.row()));
+    records.put(
+        id,
+        changes.isPartial(change.row())
+            ? appendPartial(change, List.of(), records.verified(present), rows)
+            : rows.append(change));
+  }
+
+  private void insert(
+      RecordId id,
+      StoredRow change,
+      ChangeColumn changes,
+      DocumentResolver documents,
+      ResolvedRows rows) {
+    boolean isPartial = changes.isPartial(change.row());
+    OptionalLong version =
+        writesVersion(change, changes) ? records.version(change) : OptionalLong.empty();
+    if ((isPartial && !changes.isMerge(change.row())) || isOutdated(id, version, documents)) {
+      return;
+    }
+    StoredRow inserted =
+        isPartial
+            ? appendPartial(change, schema.key().names(), rows.nulls(), rows)
+            : rows.append(change);
+    records.put(id, inserted);
+    documents.added(id, inserted);
+  }
+
+  private boolean writesVersion(StoredRow change, ChangeColumn changes) {
+    return schema.versionField().isPresent()
+        && changes.writes(change.row(), schema.versionField().get());
+  }
+
+  /** Whether a write of an absent record is no newer than a delete, or older than its document. */
+  private boolean isOutdated(RecordId id, OptionalLong version, DocumentResolver documents) {
+    return schema.versionField().isPresent()
+        && (records.isDeleted(id, version) || documents.outdates(id, version));
+  }
+
+  /** Appends a former record with the fields of a patch or a merge, and with some more columns. */
+  private StoredRow appendPartial(
+      StoredRow change, List<String> more, StoredRow former, ResolvedRows rows) {
+    Set<String> fields = new HashSet<>(WriteBatches.fields(change.columns(), change.row()));
+    fields.addAll(more);
+    fields.add(WriteBatches.operations(change.columns()).getName());
+    fields.add(schema.idColumn());
+    return rows.append(change, former, column -> !fields.contains(column));
   }
 
   /** The record of an id after the batches so far. */
   Optional<StoredRow> outcome(RecordId id) {
-    return present(id, Map.of()).map(row -> row.verified(verifier));
+    return records.find(id).map(records::verified);
   }
 
-  /** Whether a whole record is older than the present one of its id, or was deleted since. */
-  boolean isOutdated(StoredRow row) {
+  /**
+   * Tells which of some whole records are older than the present ones of their ids, were deleted
+   * since, or are older than their documents.
+   *
+   * @param ids of those records; asked for only if the rules need them
+   */
+  Predicate<StoredRow> outdatedAmong(Supplier<List<RecordId>> ids, DocumentRules rules) {
     if (schema.versionField().isEmpty()) {
-      return false;
+      return row -> false;
     }
-    Optional<StoredRow> present = present(row.id(), Map.of());
-    return present.isPresent()
-        ? isOlder(row, present.get())
-        : isDeleted(row.id(), version(row), Map.of());
-  }
-
-  /** Whether a change of an absent record is no newer than a delete of it. */
-  private boolean wouldRevive(
-      StoredRow change, ChangeColumn changes, Map<RecordId, Long> deletedHere) {
-    if (schema.versionField().isEmpty()) {
-      return false;
-    }
-    boolean hasVersion = changes.writes(change.row(), schema.versionField().get());
-    return isDeleted(change.id(), hasVersion ? version(change) : OptionalLong.empty(), deletedHere);
-  }
-
-  /** A delete wins a tie: it often has the version of the row that it removed. */
-  private boolean isDeleted(RecordId id, OptionalLong version, Map<RecordId, Long> deletedHere) {
-    long own = version.orElse(Long.MIN_VALUE);
-    OptionalLong earlier = tombstones.version(id);
-    Long here = deletedHere.get(id);
-    return (earlier.isPresent() && own <= earlier.getAsLong()) || (here != null && own <= here);
-  }
-
-  /** Appends the record that a row makes, unless it makes none; says whether it did. */
-  private boolean append(
-      StoredRow change,
-      ChangeColumn changes,
-      Optional<StoredRow> present,
-      NullRow nulls,
-      ChunkBuilder plain) {
-    if (!changes.isPartial(change.row())) {
-      if (present.isPresent() && isOlder(change, present.get())) {
-        return false;
-      }
-      plain.append(change.columns(), change.row(), 1);
-      return true;
-    }
-    Set<String> fields = new HashSet<>(WriteBatches.fields(change.columns(), change.row()));
-    boolean versioned = schema.versionField().filter(fields::contains).isPresent();
-    if (present.isEmpty()) {
-      if (!changes.isMerge(change.row())) {
-        return false;
-      }
-      fields.addAll(schema.key().names());
-    } else if (versioned && isOlder(change, present.get())) {
-      return false;
-    }
-    fields.add(WriteBatches.operations(change.columns()).getName());
-    fields.add(schema.idColumn());
-    StoredRow old = present.map(row -> row.verified(verifier)).orElseGet(nulls::get);
-    plain.appendRow(
-        column ->
-            fields.contains(column)
-                ? new ChunkBuilder.Cell(change.columns(), change.row())
-                : new ChunkBuilder.Cell(old.columns(), old.row()));
-    return true;
-  }
-
-  private Optional<StoredRow> present(RecordId id, Map<RecordId, Optional<StoredRow>> changedHere) {
-    Optional<StoredRow> here = changedHere.get(id);
-    if (here != null) {
-      return here;
-    }
-    Optional<StoredRow> earlier = changed.get(id);
-    chunks.trim();
-    return earlier != null ? earlier : StoredRow.find(before, id, chunks);
+    List<RecordId> chunks = rules == DocumentRules.WHOLE_DOCUMENTS ? ids.get() : List.of();
+    DocumentResolver documents =
+        new DocumentResolver(
+            schema, rules, records, DocumentChunks.around(chunks, schema, records, budget));
+    return row -> {
+      Optional<StoredRow> present = records.find(row.id());
+      return present.isPresent()
+          ? records.isOlder(row, present.get())
+          : isOutdated(row.id(), records.version(row), documents);
+    };
   }
 
   private Optional<String> conflict(RecordId id, Condition condition, Optional<StoredRow> present) {
@@ -304,7 +222,7 @@ final class ChangeResolver {
         if (present.isEmpty()) {
           yield Optional.of("there is no record " + id + wanted);
         }
-        OptionalLong version = version(present.get());
+        OptionalLong version = records.version(present.get());
         yield version.isPresent() && version.getAsLong() == condition.version()
             ? Optional.empty()
             : Optional.of("record " + id + " has " + describe(version) + wanted);
@@ -314,17 +232,5 @@ final class ChangeResolver {
 
   private static String describe(OptionalLong version) {
     return version.isPresent() ? "version " + version.getAsLong() : "no version";
-  }
-
-  /** A record without a version is older than each that has one. */
-  private boolean isOlder(StoredRow row, StoredRow other) {
-    return schema.versionField().isPresent()
-        && version(row).orElse(Long.MIN_VALUE) < version(other).orElse(Long.MIN_VALUE);
-  }
-
-  private OptionalLong version(StoredRow row) {
-    FieldVector versions = row.columns().getVector(schema.versionField().orElseThrow());
-    row.verified(verifier, List.of(versions.getField()));
-    return WriteBatches.version(versions, row.row());
   }
 }

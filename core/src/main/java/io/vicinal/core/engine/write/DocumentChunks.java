@@ -12,6 +12,7 @@ import io.vicinal.core.filter.FilterPlanner;
 import io.vicinal.core.filter.RowFilter;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.segment.Keys;
+import io.vicinal.core.transaction.DocumentRules;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,7 +26,7 @@ import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
 /**
- * Lists the ids that may be chunks of the documents which a batch replaces. Chunks can have any
+ * Lists the ids that may be chunks of the documents which a write changes. Chunks can have any
  * numbers, so one scan by the documents' key columns finds them. Its result does not depend on
  * which indexes a replica has.
  */
@@ -35,31 +36,36 @@ final class DocumentChunks {
 
   private DocumentChunks() {}
 
-  /**
-   * Looks in some segments and in the batch itself.
-   *
-   * @param changed ids that were written since those segments
-   */
+  /** Looks for the documents that a batch needs whole, among the records and in the batch. */
   static DocumentChunks of(
-      VectorSchemaRoot batch,
-      CollectionSchema schema,
-      List<SegmentView> segments,
-      Set<RecordId> changed,
-      MemoryBudget budget) {
-    DocumentChunks found = new DocumentChunks();
-    if (!WriteBatches.hasReplace(batch)) {
-      return found;
+      EntryBatch entry, CollectionSchema schema, PendingRecords records, MemoryBudget budget) {
+    VectorSchemaRoot batch = entry.changes();
+    boolean hasWholeDocuments = entry.rules() == DocumentRules.WHOLE_DOCUMENTS;
+    if (!hasWholeDocuments && !WriteBatches.hasReplace(batch)) {
+      return new DocumentChunks();
     }
     ChangeColumn changes = ChangeColumn.of(batch);
     FieldVector ids = WriteBatches.ids(batch);
-    for (int row = 0; row < batch.getRowCount(); row++) {
-      if (changes.isReplace(row)) {
-        found.candidates.put(DocumentKey.first(Keys.id(ids, row)), new HashSet<>());
-      }
-    }
+    List<RecordId> wanted =
+        IntStream.range(0, batch.getRowCount())
+            .filter(row -> changes.isReplace(row) || (hasWholeDocuments && !changes.isDelete(row)))
+            .mapToObj(row -> Keys.id(ids, row))
+            .toList();
+    DocumentChunks found = around(wanted, schema, records, budget);
     IntStream.range(0, batch.getRowCount()).forEach(row -> found.add(Keys.id(ids, row)));
-    changed.forEach(found::add);
-    found.addStored(schema, segments, budget);
+    return found;
+  }
+
+  /** Looks for the documents of some chunks among the records. */
+  static DocumentChunks around(
+      List<RecordId> chunks, CollectionSchema schema, PendingRecords records, MemoryBudget budget) {
+    DocumentChunks found = new DocumentChunks();
+    if (!chunks.isEmpty()) {
+      chunks.forEach(
+          id -> found.candidates.computeIfAbsent(DocumentKey.first(id), first -> new HashSet<>()));
+      records.changedIds().forEach(found::add);
+      found.addStored(schema, records.segments(), budget);
+    }
     return found;
   }
 

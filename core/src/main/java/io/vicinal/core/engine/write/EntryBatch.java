@@ -2,6 +2,7 @@ package io.vicinal.core.engine.write;
 
 import io.vicinal.api.TransactionId;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.core.transaction.DocumentRules;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -15,20 +16,22 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  * @param guard what the present record of each change must pass; not beside a transaction
  * @param schemaId the version of the schema in which changes and guard name their columns
  * @param time when it was logged, in microseconds since 1970; older releases log none
+ * @param rules by which it changes documents
  */
 public record EntryBatch(
     VectorSchemaRoot changes,
     Optional<TransactionId> transaction,
     Optional<WriteGuard> guard,
     int schemaId,
-    OptionalLong time) {
+    OptionalLong time,
+    DocumentRules rules) {
   /** A batch that has no time yet. */
   public EntryBatch(
       VectorSchemaRoot changes,
       Optional<TransactionId> transaction,
       Optional<WriteGuard> guard,
       int schemaId) {
-    this(changes, transaction, guard, schemaId, OptionalLong.empty());
+    this(changes, transaction, guard, schemaId, OptionalLong.empty(), DocumentRules.BASIC);
   }
 
   /** Changes in the first schema of their collection; see {@link #inSchema}. */
@@ -54,17 +57,24 @@ public record EntryBatch(
 
   /** Other changes under the same transaction or guard. */
   public EntryBatch with(VectorSchemaRoot others) {
-    return new EntryBatch(others, transaction, guard, schemaId, time);
+    return new EntryBatch(others, transaction, guard, schemaId, time, rules);
   }
 
   /** The same batch, said to be in a version of the schema. */
   public EntryBatch inSchema(int id) {
-    return new EntryBatch(changes, transaction, guard, id, time);
+    return new EntryBatch(changes, transaction, guard, id, time, rules);
   }
 
   /** The same batch with a time. */
   public EntryBatch at(OptionalLong micros) {
-    return new EntryBatch(changes, transaction, guard, schemaId, micros);
+    return new EntryBatch(changes, transaction, guard, schemaId, micros, rules);
+  }
+
+  /** The same batch under the rules of a collection, or under older ones with the same effect. */
+  public EntryBatch under(DocumentRules ofCollection) {
+    DocumentRules needed =
+        WriteBatches.hasReplace(changes) ? ofCollection : ofCollection.forPlainWrites();
+    return new EntryBatch(changes, transaction, guard, schemaId, time, needed);
   }
 
   /** Those of its transaction. */

@@ -5,6 +5,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.BatchMessages;
 import io.vicinal.core.engine.KnownSchemas;
 import io.vicinal.core.io.DamagedFileException;
+import io.vicinal.core.transaction.DocumentRules;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -66,6 +67,11 @@ public final class EntryBatchFormat {
   /** The version of the schema that the bytes of a batch name; 0 if they name none. */
   public static int schemaId(ByteBuffer bytes, String location) {
     return ExtensionHeader.read(bytes.slice().order(ByteOrder.LITTLE_ENDIAN), location).schemaId();
+  }
+
+  /** The rules that the bytes of a batch name. */
+  public static DocumentRules rules(ByteBuffer bytes) {
+    return ExtensionHeader.rulesIn(bytes);
   }
 
   static byte[] header(TransactionId transaction) {
@@ -139,7 +145,8 @@ public final class EntryBatchFormat {
         transaction,
         guard,
         extension.schemaId(),
-        extension.time());
+        extension.time(),
+        extension.rules());
   }
 
   /** As {@link #decode(ByteBuffer, List, BufferAllocator, String)}, in the schema that it names. */

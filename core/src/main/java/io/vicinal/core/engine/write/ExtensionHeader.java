@@ -4,6 +4,7 @@ import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.FormatVersions;
 import io.vicinal.core.io.UnsupportedFormatException;
+import io.vicinal.core.transaction.DocumentRules;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -51,10 +52,15 @@ record ExtensionHeader(
   /** That of a batch that replaces documents. */
   static final int REPLACEMENTS = 32;
 
+  /** That of a batch under {@link DocumentRules#REPLACEMENTS}. */
+  static final int REPLACEMENT_RULES = 64;
+
+  /** That of a batch under {@link DocumentRules#WHOLE_DOCUMENTS}. */
+  static final int WHOLE_DOCUMENT_RULES = 128;
+
   /** Features are bits, and a new one is the next higher. */
   private static final FormatVersions FEATURES =
-      new FormatVersions(
-          1, MERGES | SCHEMA_ID | TIME | PROPERTIES | VERSIONED_DELETES | REPLACEMENTS);
+      new FormatVersions(1, 2 * WHOLE_DOCUMENT_RULES - 1);
 
   private static final int MARKER = 'V' | 'E' << 8 | 'X' << 16 | 'T' << 24;
   private static final ExtensionHeader NONE =
@@ -67,8 +73,34 @@ record ExtensionHeader(
             | (WriteBatches.hasReplace(batch.changes()) ? REPLACEMENTS : 0)
             | (batch.schemaId() > 0 ? SCHEMA_ID : 0)
             | (batch.time().isPresent() ? TIME : 0)
-            | (batch.properties().isEmpty() ? 0 : PROPERTIES);
+            | (batch.properties().isEmpty() ? 0 : PROPERTIES)
+            | feature(batch.rules());
     return new ExtensionHeader(features, batch.schemaId(), batch.time(), batch.properties());
+  }
+
+  private static int feature(DocumentRules rules) {
+    return switch (rules) {
+      case BASIC -> 0;
+      case REPLACEMENTS -> REPLACEMENT_RULES;
+      case WHOLE_DOCUMENTS -> WHOLE_DOCUMENT_RULES;
+    };
+  }
+
+  DocumentRules rules() {
+    return rulesOf(features);
+  }
+
+  /** The rules in the bytes of a batch, which need not begin with such a header. */
+  static DocumentRules rulesIn(ByteBuffer bytes) {
+    return rulesOf(
+        begins(bytes) ? bytes.slice().order(ByteOrder.LITTLE_ENDIAN).getInt(FEATURES_OFFSET) : 0);
+  }
+
+  private static DocumentRules rulesOf(int features) {
+    if ((features & WHOLE_DOCUMENT_RULES) != 0) {
+      return DocumentRules.WHOLE_DOCUMENTS;
+    }
+    return (features & REPLACEMENT_RULES) != 0 ? DocumentRules.REPLACEMENTS : DocumentRules.BASIC;
   }
 
   /** Whether some bytes begin with such a header. */

@@ -36,7 +36,9 @@ public final class MappedBatches implements AutoCloseable {
         changes,
         batch.transaction(),
         batch.guard().map(guard -> mapped(guard, batch).orElse(WriteGuard.NEVER)),
-        target.id());
+        target.id(),
+        batch.time(),
+        batch.rules());
   }
 
   /** Why the guard of a batch cannot be tested any more, if it cannot. */

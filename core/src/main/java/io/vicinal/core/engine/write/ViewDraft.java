@@ -14,17 +14,24 @@ import io.vicinal.core.segment.OpenChunks;
 import io.vicinal.core.segment.Rows;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.transaction.Conflict;
+import io.vicinal.core.transaction.DocumentRules;
 import io.vicinal.core.transaction.Writers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.types.pojo.Schema;
 import org.roaringbitmap.RoaringBitmap;
 
 /** Builds the segments of the next view, which no reader sees yet. For one thread. */
 public final class ViewDraft implements AutoCloseable {
+  /** The documents of so many rows of a segment are looked up in one scan. */
+  private static final int ROWS_PER_LOOKUP = 4096;
+
   private final long sequenceNumber;
   private final GrowingSegment growing;
   private final KnownSchemas schemas;
@@ -138,21 +145,32 @@ public final class ViewDraft implements AutoCloseable {
   }
 
   /** Upserts the rows of a segment, whose ids all differ, by taking it over. */
-  public void add(SealedSegment segment) {
+  public void add(SealedSegment segment, DocumentRules rules) {
     added.add(segment);
     ChangeResolver resolution = resolver();
     Deletions replaced = new Deletions(segments);
     RoaringBitmap outdated = new RoaringBitmap();
     Rows rows = new SegmentView(segment, segment.rows(), outdated).as(version).rows();
     try (OpenChunks own = new OpenChunks()) {
-      for (int row = 0; row < rows.count(); row++) {
-        own.trim();
-        StoredRow stored = StoredRow.of(rows, row, own);
-        if (resolution.isOutdated(stored)) {
-          outdated.add(row);
-        } else {
-          replaced.delete(stored.id());
-          upserted++;
+      IntFunction<StoredRow> rowAt =
+          row -> {
+            own.trim();
+            return StoredRow.of(rows, row, own);
+          };
+      for (int next = 0; next < rows.count(); next += ROWS_PER_LOOKUP) {
+        int from = next;
+        int to = Math.min(rows.count(), from + ROWS_PER_LOOKUP);
+        Predicate<StoredRow> isOutdated =
+            resolution.outdatedAmong(
+                () -> IntStream.range(from, to).mapToObj(rowAt).map(StoredRow::id).toList(), rules);
+        for (int row = from; row < to; row++) {
+          StoredRow stored = rowAt.apply(row);
+          if (isOutdated.test(stored)) {
+            outdated.add(row);
+          } else {
+            replaced.delete(stored.id());
+            upserted++;
+          }
         }
       }
     }

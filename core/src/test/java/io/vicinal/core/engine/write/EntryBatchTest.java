@@ -26,6 +26,7 @@ import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.FormatPage;
 import io.vicinal.core.io.GoldenFile;
 import io.vicinal.core.log.LogPosition;
+import io.vicinal.core.transaction.DocumentRules;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -100,7 +101,7 @@ class EntryBatchTest {
       assertThat(bytes.slice(0, golden.length)).isEqualTo(ByteBuffer.wrap(golden));
       assertRefused(
           ErrorCode.FORMAT_TOO_NEW,
-          () -> decode(bytes.put(ExtensionHeader.FEATURES_OFFSET, (byte) 64)));
+          () -> decode(bytes.put(ExtensionHeader.FEATURES_OFFSET + 1, (byte) 1)));
     }
     assertThat(page.hexDump()).isEqualTo(FormatPage.hexDumpOf(golden));
     assertThat(page.fields("Layout"))
@@ -126,6 +127,18 @@ class EntryBatchTest {
             "564558540C000000" + "0201000000000000" + "01000000" + "010000006B" + "020000007676");
     assertRefused(
         ErrorCode.DAMAGED_FILE, () -> decode(bytes.slice(0, 30)), "more bytes of a header");
+  }
+
+  @Test
+  void theExtensionHeaderNamesTheRulesForDocumentsOnlyWhereTheyMatter() {
+    EntryBatch whole = batch.under(DocumentRules.WHOLE_DOCUMENTS);
+
+    EntryBatch read = decode(EntryBatchFormat.encode(whole));
+    read.changes().close();
+
+    assertThat(read.rules()).isEqualTo(DocumentRules.WHOLE_DOCUMENTS);
+    assertThat(EntryBatchFormat.extension(whole)).asHexString().isEqualTo("5645585480000000");
+    assertThat(EntryBatchFormat.extension(batch.under(DocumentRules.REPLACEMENTS))).isEmpty();
   }
 
   /** No validator looks at the columns that a row does not name. */

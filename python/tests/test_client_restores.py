@@ -1,0 +1,136 @@
+"""Old state that comes back, by a rollback or an old export, deletes and revives nothing."""
+
+import datetime as dt
+import json
+import subprocess
+import urllib.request
+from concurrent.futures import ThreadPoolExecutor
+
+import pyarrow.parquet as pq
+import pytest
+import vicinal
+from client_node import ROOT, Node
+from process_cluster import await_value
+
+EXPIRY = {"expiry.column": "seen", "expiry.after": "P30D"}
+LONG_AGO = dt.datetime.now(dt.timezone.utc) - dt.timedelta(days=100)
+SEEN = [{"id": number, "v": [float(number), 1.0], "seen": LONG_AGO} for number in range(3)]
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("restores")
+    (folder / "backups").mkdir()
+    with Node(folder, f"backups.directory={folder / 'backups'}") as running:
+        yield running
+
+
+@pytest.fixture(scope="module")
+def db(node):
+    with vicinal.connect(node.uri, timeout=120) as database:
+        yield database
+
+
+def post(node, path, body):
+    request = urllib.request.Request(f"{node.rest}/v1/{path}", json.dumps(body).encode())
+    with urllib.request.urlopen(request, timeout=120) as response:
+        return response.headers.get("x-vicinal-warning", "")
+
+
+def command(node, *words):
+    line = [ROOT / "bin/vicinal", *words, "--node", node.rest]
+    return subprocess.run(line, capture_output=True, text=True, check=True).stderr
+
+
+def set_properties(node, name, properties):
+    changes = [
+        {"op": "set-property", "name": key, "value": value} for key, value in properties.items()
+    ]
+    post(node, f"collections/{name}/schema", {"changes": changes})
+
+
+def properties(collection):
+    return collection.describe()["collection"].get("properties", {})
+
+
+def test_a_rollback_undoes_an_expiry(node, db, name):
+    events = db.create_collection(name, SEEN, shards=2)
+    events.create_snapshot("before")
+    set_properties(node, name, EXPIRY)
+    await_value(events.count, 0)
+
+    assert post(node, "backups", {"snapshot": f"{name}@before"}) == ""
+    assert post(node, f"backups/{name}@before/restore", {"collection": f"{name}-copy"}) == ""
+    for restored in (db[f"{name}-copy"], db.restore(f"{name}@before", name, replace=True)):
+        assert (restored.count(), properties(restored)) == (3, {})
+
+
+def test_a_restore_warns_of_its_expiry_and_can_leave_it_out(node, db, name):
+    soon = dt.datetime.now(dt.timezone.utc) + dt.timedelta(days=1)
+    rows = [row | {"seen": soon} for row in SEEN]
+    db.create_collection(name, rows, properties=EXPIRY | {"owner": "a"}).create_snapshot("s")
+    post(node, "backups", {"snapshot": f"{name}@s"})
+    post(node, "cluster/backups", {"name": name})
+    restores = {
+        "restore": {"snapshot": f"{name}@s", "collection": name},
+        f"backups/{name}@s/restore": {"collection": name},
+        f"cluster/backups/{name}/restore": {},
+    }
+
+    with pytest.warns(UserWarning, match="expiry=False"):
+        db.restore(f"{name}@s", name, replace=True)
+    assert properties(db.restore(f"{name}@s", name, replace=True, expiry=False)) == {"owner": "a"}
+    for path, body in restores.items():
+        assert f"the expiry of '{name}'" in post(node, path, body | {"replace": True})
+        assert properties(db[name]) == EXPIRY | {"owner": "a"}
+        assert post(node, path, body | {"replace": True, "expiry": False}) == ""
+        assert properties(db[name]) == {"owner": "a"}
+
+    restore = ["backup", "restore", f"{name}@s", "--as", name, "--replace"]
+    assert "--without-expiry" in command(node, *restore)
+    assert "expiry" not in command(node, *restore, "--without-expiry")
+    assert (db[name].count(), properties(db[name])) == (3, {"owner": "a"})
+
+
+def manuals(db, name):
+    paragraphs = "\n\n".join(f"Step {step}. " + "Prime the pump. " * 12 for step in range(8))
+    return db.create_collection(
+        name,
+        [{"doc": doc, "body": paragraphs, "label": 0, "ver": 1} for doc in "abc"],
+        key="doc",
+        chunk="body",
+        version_field="ver",
+        properties={"tombstone-retention": "P1D", "chunking.tokens": "64"},
+    )
+
+
+def test_an_old_export_brings_no_chunk_of_a_document_back(node, db, name, tmp_path):
+    chunks, export = manuals(db, name), tmp_path / "chunks.parquet"
+    whole = chunks.count("doc = 'c'")
+    command(node, "export", name, export)
+    chunks.delete_documents(["a"], version=5)
+    chunks.upsert([{"doc": "b", "body": "Short.", "label": 0, "ver": 5}])
+    chunks.delete_documents(["c"])
+
+    assert "replace_documents" in command(node, "import", export, "--collection", name)
+
+    assert whole > 4
+    assert [chunks.count(f"doc = '{doc}'") for doc in "abc"] == [0, 1, whole]
+
+    # The remedy of the note removes the chunks that the export lacks.
+    chunks.upsert([{"doc": "c", "body": "Another step.\n\n" * 400, "label": 0, "ver": 1}])
+    assert chunks.count("doc = 'c'") > whole
+    chunks.replace_documents(pq.read_table(export))
+    assert [chunks.count(f"doc = '{doc}'") for doc in "abc"] == [0, 1, whole]
+
+
+def test_a_patch_beside_a_delete_brings_no_document_back(node, db, name):
+    chunks = manuals(db, name)
+    changes = [{"patch": {"id": "a", "attributes": {"label": 1}}}, {"delete": "a"}]
+    with ThreadPoolExecutor(2) as threads:
+        for _ in range(15):
+            chunks.upsert([{"doc": "a", "body": "Prime the pump.", "label": 0, "ver": 1}])
+            path = f"collections/{name}/documents"
+            for sent in [threads.submit(post, node, path, {"changes": [one]}) for one in changes]:
+                sent.result()
+            assert chunks.count("doc = 'a'") == 0
