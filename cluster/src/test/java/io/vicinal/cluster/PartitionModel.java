@@ -19,6 +19,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchMode;
@@ -347,7 +348,7 @@ final class PartitionModel {
               backups,
               nodes.get().backUp(snapshot, backups).address().toString(),
               "copy",
-              Existing.KEPT);
+              RestoreOptions.of(Existing.KEPT));
     }
     exactDatabase.restoreCollection(snapshot, "copy", Existing.KEPT);
     compare("copy");
