@@ -10,7 +10,12 @@ from client_node import QUICK_JVM, ROOT
 
 TOURS = ROOT / "compatibility/clients"
 SERVER = ROOT / "server/target"
-JAVA = ["java", *QUICK_JVM.split(), "--add-opens=java.base/java.nio=ALL-UNNAMED"]
+JAVA = [
+    "java",
+    *QUICK_JVM.split(),
+    "--add-opens=java.base/java.nio=ALL-UNNAMED",
+    f"-Dlogback.configurationFile={TOURS / 'logback.xml'}",
+]
 RELEASES = {"0.1.0": "8ff9ca45", "0.2.0": "0521c996", "0.3.0": "32e2272f"}
 JAVA_FINDS = (
     "upserted 2, committed 7, deleted 1, snapshot 3, changes 3, shards 2, listed true,"
@@ -23,9 +28,8 @@ PYTHON_FINDS = (
 
 
 def output(*command, **environment):
-    done = subprocess.run(
-        command, env=os.environ | environment, capture_output=True, text=True, check=False
-    )
+    variables = os.environ | environment
+    done = subprocess.run(command, env=variables, capture_output=True, text=True, timeout=300)
     assert done.returncode == 0, done.stdout + done.stderr
     return ", ".join(done.stdout.splitlines())
 
@@ -51,7 +55,7 @@ def later_node(node):
     with subprocess.Popen(
         command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
     ) as proxy:
-        yield next(line.strip() for line in proxy.stdout if line.startswith("grpc://"))
+        yield proxy.stdout.readline().strip()
 
 
 def test_the_java_client_ignores_a_new_key_in_every_response(later_node, name):
