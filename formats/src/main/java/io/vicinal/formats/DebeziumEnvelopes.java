@@ -2,6 +2,7 @@ package io.vicinal.formats;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
+import io.vicinal.formats.AbsentColumns.Shape;
 import io.vicinal.formats.FormatOptions.ValueFormat;
 import io.vicinal.formats.FormatOptions.WriteMode;
 import java.util.List;
@@ -76,10 +77,6 @@ final class DebeziumEnvelopes {
         yield update(key, before, after(envelope));
       }
       case "d" -> mapping.delete(ids.ofKey(key, key == null ? before : Map.of()).id(), before);
-      case "t" ->
-          throw Refusal.of(
-              "the table was truncated, and the collection still has its rows; expected changes"
-                  + " of single rows: empty the collection, and go on behind this message");
       default ->
           throw Refusal.at(
               "field 'op'",
@@ -95,7 +92,7 @@ final class DebeziumEnvelopes {
     if (!lacking.isEmpty()) {
       throw UnavailableValue.inNewRow(lacking);
     }
-    return mapping.change(ids.ofKey(key, row), row, mode);
+    return mapping.change(ids.ofKey(key, row), row, mode, Shape.ROW);
   }
 
   /** What the event lacks did not change, so a patch of the rest is the whole update. */
@@ -114,7 +111,7 @@ final class DebeziumEnvelopes {
     }
     List<?> lacking = mapping.unavailable(row);
     return lacking.isEmpty()
-        ? mapping.change(id, row, mode)
+        ? mapping.change(id, row, mode, Shape.ROW)
         : mapping.patchWithout(lacking, id, row);
   }
 

@@ -11,6 +11,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.TombstoneRules;
+import io.vicinal.formats.AbsentColumns.Shape;
 import io.vicinal.formats.FormatOptions.JsonStrings;
 import io.vicinal.formats.FormatOptions.UnknownFields;
 import io.vicinal.formats.FormatOptions.WriteMode;
@@ -20,6 +21,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -52,6 +54,11 @@ final class FieldMapping {
   private final FieldPaths paths;
   private final UnknownFieldRules unknownFields;
   private final MappingWarnings warnings;
+  private final AbsentColumns absent;
+
+  /** The field or path that fills each column. */
+  private final Map<String, String> renamedFrom = new HashMap<>();
+
   private final boolean guessesJsonStrings;
   private final boolean ignoresUnknown;
 
@@ -100,7 +107,12 @@ final class FieldMapping {
     this.unknownFields =
         new UnknownFieldRules(options, schema, sources, targets.values(), listener, ambiguities);
     names.removeAll(schema.key().names());
+    names.removeIf(name -> ColumnRoles.of(schema, name) == ColumnRoles.Role.COMPUTED);
     this.warnings = new MappingWarnings(options, names);
+    Set<String> filled = new TreeSet<>(targets.values());
+    filled.removeAll(schema.key().names());
+    this.absent = new AbsentColumns(options, schema, filled, ambiguities);
+    filled.forEach(column -> renamedFrom.put(column, options.sourceOf(column)));
     this.guessesJsonStrings =
         options.jsonStrings.isEmpty()
             && attributes.values().stream().anyMatch(AttributeValues::holdsJson);
@@ -108,6 +120,10 @@ final class FieldMapping {
 
   MappingWarnings warnings() {
     return warnings;
+  }
+
+  AbsentColumns absentColumns() {
+    return absent;
   }
 
   /** The fields of a message with the nested values that options name. */
@@ -232,19 +248,27 @@ final class FieldMapping {
   Mutation patchWithout(List<?> lacking, RecordIds.Found id, Map<?, ?> fields) {
     Map<?, ?> rest = new LinkedHashMap<>(fields);
     lacking.forEach(rest::remove);
-    return change(id, rest, WriteMode.PATCH);
+    Parts parts = new Parts();
+    lacking.forEach(field -> parts.unchanged.add(Objects.requireNonNull(target(field, fields))));
+    return change(id, rest, WriteMode.PATCH, Shape.ROW, parts);
   }
 
   /** The change, which is not yet checked against the schema. In a patch a null removes. */
-  Mutation change(RecordIds.Found id, Map<?, ?> fields, WriteMode mode) {
-    Parts parts = new Parts();
+  Mutation change(RecordIds.Found id, Map<?, ?> fields, WriteMode mode, Shape shape) {
+    return change(id, fields, mode, shape, new Parts());
+  }
+
+  private Mutation change(
+      RecordIds.Found id, Map<?, ?> fields, WriteMode mode, Shape shape, Parts parts) {
     List<String> unknown = new ArrayList<>();
     for (Map.Entry<?, ?> field : fields.entrySet()) {
       String source = String.valueOf(field.getKey());
       String target = target(source, fields);
       if (target != null) {
         parts.add(source, target, field.getValue());
-      } else if (!id.fields().contains(source) && passedOver.match(source, fields) == null) {
+      } else if (!id.fields().contains(source)
+          && !paths.marksEmpty(source)
+          && passedOver.match(source, fields) == null) {
         unknown.add(source);
         listener.ignored(source);
       } else if (dropped.match(source, fields) != null) {
@@ -255,6 +279,12 @@ final class FieldMapping {
       aliases.unknownAmong(fields);
       unknownFields.check(unknown, fields, id.id(), mode, parts::has);
     }
+    absent.check(
+        new AbsentColumns.Fields(id.id(), fields, unknown, shape),
+        column ->
+            parts.has(column)
+                || parts.unchanged.contains(column)
+                || FieldPaths.hasRootOf(renamedFrom.getOrDefault(column, column), fields));
     warnings.note(fields, unknown);
     VectorRecord record = new VectorRecord(id.id(), parts.dense, parts.sparse, parts.values);
     return switch (mode) {
@@ -262,6 +292,10 @@ final class FieldMapping {
       case PATCH -> new Mutation.Patch(record, parts.nulls, Condition.NONE);
       case MERGE -> new Mutation.Merge(record, parts.nulls, Condition.NONE);
     };
+  }
+
+  boolean versionsDeletes() {
+    return schema.tombstoneRetention().isPresent();
   }
 
   /** The delete of a row, with the row's version if the collection remembers deletes. */
@@ -302,6 +336,9 @@ final class FieldMapping {
     final Map<String, SparseVector> sparse = new HashMap<>();
     final Map<String, Object> values = new LinkedHashMap<>();
     final Set<String> nulls = new HashSet<>();
+
+    /** The columns for which the message has Debezium's placeholder. */
+    final List<String> unchanged = new ArrayList<>();
 
     boolean has(String target) {
       return dense.containsKey(target)

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * path also leads into a string of JSON, which is how a {@code jsonb} column comes.
  */
 final class FieldPaths {
+  private static final Pattern END_OF_ROOT = Pattern.compile("[.\\[]");
+  private static final String EMPTY = "[]";
+
   /** The paths by what stands before each of their dots and brackets. */
   private final Map<String, List<String>> below = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
@@ -47,6 +51,23 @@ final class FieldPaths {
   /** Whether a path begins with that field. */
   boolean leadsInto(String field) {
     return below.containsKey(field);
+  }
+
+  /** Whether flattened fields have the field that a path begins in, whatever that holds. */
+  static boolean hasRootOf(String path, Map<?, ?> flattened) {
+    String root = root(path);
+    return !root.equals(path)
+        && flattened.keySet().stream()
+            .anyMatch(field -> root(String.valueOf(field)).equalsIgnoreCase(root));
+  }
+
+  private static String root(String path) {
+    return END_OF_ROOT.split(path, 2)[0];
+  }
+
+  /** Whether a flattened field only shows that a path led into an empty object or array. */
+  boolean marksEmpty(String field) {
+    return field.endsWith(EMPTY) && leadsInto(field.substring(0, field.length() - EMPTY.length()));
   }
 
   /** Flattened fields, with null for each path that leads into a field and finds nothing. */
@@ -100,6 +121,10 @@ final class FieldPaths {
       return true;
     }
     Object parent = value instanceof CharSequence text ? JsonValues.embedded(text) : value;
+    if (parent instanceof Map<?, ?> inner ? inner.isEmpty() : PlainValues.size(parent) == 0) {
+      flat.put(path + EMPTY, null);
+      return true;
+    }
     if (parent instanceof Map<?, ?> inner) {
       inner.forEach((name, each) -> add(path + "." + name, each, need, flat));
       return true;

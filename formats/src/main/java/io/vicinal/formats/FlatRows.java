@@ -3,6 +3,7 @@ package io.vicinal.formats;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
+import io.vicinal.formats.AbsentColumns.Shape;
 import io.vicinal.formats.FormatOptions.ValueFormat;
 import io.vicinal.formats.FormatOptions.WriteMode;
 import java.util.List;
@@ -134,7 +135,8 @@ final class FlatRows {
     }
     List<?> lacking = hasPlaceholder ? mapping.unavailable(row) : List.of();
     if (lacking.isEmpty()) {
-      return mapping.change(id, row, mode);
+      boolean isRow = isOfTable(row, headers) ? !row.containsKey(MongoEvents.ID) : hasPlaceholder;
+      return mapping.change(id, row, mode, isRow ? Shape.ROW : Shape.OBJECT);
     }
     if (!mayBeUpdate || headers.keyChange()) {
       throw UnavailableValue.inNewRow(lacking);

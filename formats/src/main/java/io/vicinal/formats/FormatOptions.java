@@ -40,6 +40,9 @@ final class FormatOptions {
   static final String AVRO_SCHEMA = "avro-schema";
   static final String UNAVAILABLE_VALUE = "unavailable-value";
   static final String AMBIGUOUS_MESSAGES = "ambiguous-messages";
+  static final String ABSENT_COLUMNS = "absent-columns";
+  static final String ABSENT_RECORDS = "absent-records";
+  static final String TRUNCATE = "truncate";
 
   static final List<String> NAMES =
       List.of(
@@ -64,7 +67,10 @@ final class FormatOptions {
           REPLICA_IDENTITY,
           AVRO_SCHEMA,
           UNAVAILABLE_VALUE,
-          AMBIGUOUS_MESSAGES);
+          AMBIGUOUS_MESSAGES,
+          ABSENT_COLUMNS,
+          ABSENT_RECORDS,
+          TRUNCATE);
 
   /** The one list by which an option is accepted, and from which the readers offer it. */
   static final List<String> ALL_NAMES =
@@ -162,6 +168,23 @@ final class FormatOptions {
     WARN
   }
 
+  enum AbsentColumn {
+    FAIL,
+    CLEAR
+  }
+
+  enum AbsentRecord {
+    FAIL,
+    WARN,
+    IGNORE
+  }
+
+  enum Truncate {
+    FAIL,
+    APPLY,
+    IGNORE
+  }
+
   final ValueFormat format;
   final KeyFormat keyFormat;
   final boolean keyFormatGiven;
@@ -187,6 +210,9 @@ final class FormatOptions {
   final Optional<RegistryOptions> registry;
   final String unavailableValue;
   final Optional<AmbiguousMessages> ambiguousMessages;
+  final Optional<AbsentColumn> absentColumns;
+  final Optional<AbsentRecord> absentRecords;
+  final Truncate truncate;
 
   /** From the names of a message to those of the collection. */
   final Map<String, String> renames = new TreeMap<>();
@@ -226,11 +252,14 @@ final class FormatOptions {
     replicaIdentity =
         choice(REPLICA_IDENTITY, List.of(ReplicaIdentity.values())).orElse(ReplicaIdentity.DEFAULT);
     ambiguousMessages = choice(AMBIGUOUS_MESSAGES, List.of(AmbiguousMessages.values()));
+    absentColumns = choice(ABSENT_COLUMNS, List.of(AbsentColumn.values()));
+    absentRecords = choice(ABSENT_RECORDS, List.of(AbsentRecord.values()));
+    truncate = choice(TRUNCATE, List.of(Truncate.values())).orElse(Truncate.FAIL);
     checkTogether();
     avroSchema = text(AVRO_SCHEMA).map(FormatOptions::recordSchema);
     avroKeySchema = schema(AVRO_KEY_SCHEMA, text(AVRO_KEY_SCHEMA).orElse("\"string\""));
     registry = RegistryOptions.of(given);
-    unavailableValue = text(UNAVAILABLE_VALUE).orElse("__debezium_unavailable_value");
+    unavailableValue = text(UNAVAILABLE_VALUE).orElse(UnavailableValue.DEFAULT);
   }
 
   static VicinalException refused(String option, String problem) {
@@ -283,6 +312,17 @@ final class FormatOptions {
     onlyIf(keyFormat == KeyFormat.AVRO, AVRO_KEY_SCHEMA, "the key format avro");
     onlyIf(deleteField.isPresent(), DELETE_VALUE, DELETE_FIELD);
     onlyIf(!format.isDebezium(), DELETE_FIELD, "a format without Debezium's envelope");
+    onlyIf(format.isDebezium(), TRUNCATE, "a format with Debezium's envelope");
+    onlyIf(writeMode != WriteMode.PATCH, ABSENT_RECORDS, "the write mode upsert or merge");
+    if (truncate == Truncate.APPLY
+        && writeMode == WriteMode.MERGE
+        && !clearedByDelete.equals(List.of(MergedDeletes.RECORD))) {
+      throw refused(
+          TRUNCATE,
+          "is 'apply', which would delete what other topics have merged; expected it only with "
+              + DELETE_CLEARS
+              + "=*");
+    }
   }
 
   private void exactlyIf(boolean needed, String option, String companion) {

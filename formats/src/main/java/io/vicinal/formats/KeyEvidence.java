@@ -13,6 +13,7 @@ import io.vicinal.api.internal.StoredFact;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -20,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a collection knows of the keys of the topics that feed it, and a restarted reader does not.
- * By it, a decoder knows whether a tombstone's key is an id, and how earlier keys were spelled. For
- * one thread at a time.
+ * By it, a decoder knows whether a tombstone's key is an id, how earlier keys were spelled, and
+ * whether a key has a record. For one thread at a time.
  *
  * <p>The collection keeps a count of each fact, as a {@link StoredFact}. It is durable before the
  * message that showed it is written.
@@ -42,7 +43,9 @@ public final class KeyEvidence {
   private final Predicate<String> upgraded;
   private final Map<String, Long> counts = new HashMap<>();
   private final Map<String, Boolean> prefixes = new HashMap<>();
+  private final PendingRecords pending = new PendingRecords();
   private boolean hadRecords;
+  private boolean hasDecoder;
   private boolean decidesTombstones;
 
   private KeyEvidence(@Nullable Calls calls, boolean stores, Predicate<String> upgraded) {
@@ -86,6 +89,34 @@ public final class KeyEvidence {
    */
   public void refresh() {
     counts.values().removeIf(count -> count == 0);
+  }
+
+  /** Notes that the collection shows all that was decoded of a partition. */
+  public void committed(String topic, int partition) {
+    pending.remove(topic, partition);
+  }
+
+  /** Notes that the collection shows all that was decoded. */
+  public void committed() {
+    pending.clear();
+  }
+
+  PendingRecords pending() {
+    return pending;
+  }
+
+  /** Reads the collection, which it must have. */
+  <T> T ask(Function<VectorCollection, T> step) {
+    return call(Objects.requireNonNull(calls), step);
+  }
+
+  /** Whether a decoder was made with it. */
+  public boolean hasDecoder() {
+    return hasDecoder;
+  }
+
+  void useForDecoder() {
+    hasDecoder = true;
   }
 
   /** Whether a decoder that was made with it needs evidence for its tombstones. */

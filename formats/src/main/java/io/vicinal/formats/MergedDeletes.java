@@ -3,10 +3,13 @@ package io.vicinal.formats;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Condition;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.ScalarType;
 import io.vicinal.api.TableColumn;
+import io.vicinal.api.Timestamps;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.MergeRules;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,8 +20,10 @@ import java.util.Set;
  * It may mean the whole record or only these columns, and a delete does not name its columns.
  */
 final class MergedDeletes {
-  private static final String RECORD = "*";
+  /** The value of {@code delete-clears} by which a delete means the whole record. */
+  static final String RECORD = "*";
 
+  private final CollectionSchema schema;
   private final boolean merges;
   private final List<String> cleared;
 
@@ -28,6 +33,7 @@ final class MergedDeletes {
    * @throws VicinalException if they do not fit the collection
    */
   MergedDeletes(FormatOptions options, CollectionSchema schema) {
+    this.schema = schema;
     this.merges = options.writeMode == FormatOptions.WriteMode.MERGE;
     this.cleared = options.clearedByDelete;
     Optional<String> obstacle =
@@ -63,7 +69,25 @@ final class MergedDeletes {
                   + " or with * if it deletes the whole record")
               .formatted(FormatOptions.DELETE_CLEARS));
     }
+    Map<String, Object> version = version(delete);
+    Set<String> removed = new HashSet<>(cleared);
+    removed.removeAll(version.keySet());
     return new Mutation.Patch(
-        new VectorRecord(delete.id(), Map.of(), Map.of()), Set.copyOf(cleared), Condition.NONE);
+        new VectorRecord(delete.id(), Map.of(), version), removed, Condition.NONE);
+  }
+
+  /** The version of a delete as an attribute, so that a late one spares newer values. */
+  private Map<String, Object> version(Mutation.Delete delete) {
+    if (delete.version().isEmpty()) {
+      return Map.of();
+    }
+    String column = schema.versionField().orElseThrow();
+    long number = delete.version().getAsLong();
+    if (schema.attribute(column).type() == ScalarType.TIMESTAMP) {
+      return Map.of(column, Timestamps.ofMicros(number));
+    }
+    return schema.attribute(column).type() == ScalarType.INT32
+        ? Map.of(column, Math.toIntExact(number))
+        : Map.of(column, number);
   }
 }

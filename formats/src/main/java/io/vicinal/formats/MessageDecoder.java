@@ -11,6 +11,7 @@ import io.vicinal.formats.FormatOptions.Tombstones;
 import io.vicinal.formats.FormatOptions.ValueFormat;
 import io.vicinal.formats.SchemaId.Part;
 import java.nio.ByteBuffer;
+import java.time.Clock;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -41,6 +42,8 @@ public final class MessageDecoder {
   private final KeyEvidence evidence;
   private final Ambiguities ambiguities;
   private final MergedDeletes deletes;
+  private final Truncates truncates;
+  private final AbsentRecords absentRecords;
   private final UnloggedIds unloggedIds;
   private final KeylessTombstones keyless = new KeylessTombstones();
   private final ColumnDefaults defaults = new ColumnDefaults();
@@ -82,6 +85,9 @@ public final class MessageDecoder {
     this.envelopes = new DebeziumEnvelopes(options, schema, ids, mapping, ambiguities, evidence);
     this.rows = new FlatRows(options, schema, ids, mapping, ambiguities, evidence);
     this.deletes = new MergedDeletes(options, schema);
+    this.truncates = new Truncates(options);
+    this.absentRecords =
+        new AbsentRecords(options, schema, evidence, ambiguities, Clock.systemUTC());
     this.unloggedIds = new UnloggedIds(options, ids);
     this.registry = registry;
     this.keys = new MessageKeys(options, schema.key(), registry, evidence, ambiguities);
@@ -90,6 +96,7 @@ public final class MessageDecoder {
     this.readsIdField = flat && options.idField.isPresent();
     this.guessesIdsFromKeys =
         flat && !readsIdField && !options.keyFormatGiven && schema.key().columns().size() == 1;
+    evidence.useForDecoder();
     if (readsIdField && !options.tombstonesGiven) {
       evidence.useForTombstones();
     }
@@ -112,11 +119,12 @@ public final class MessageDecoder {
    * some seconds for the registry if the message is the first of its schema.
    *
    * @return empty for the tombstone that follows the delete of a row without a key, for one that
-   *     the options ignore, and for one that may name no id while the collection is empty
+   *     the options ignore, as for such a truncate, and for one that may name no id while the
+   *     collection is empty
    * @throws VicinalException naming topic, partition and offset. Of category {@link
    *     ErrorCategory#USER} if the message is at fault; of {@link ErrorCategory#UNAVAILABLE} if the
    *     registry is away or refuses: the message may be good then, and is to be tried again. An
-   *     {@link UndecidedTombstone} only with the evidence of a collection
+   *     {@link UndecidedTombstone} only with the evidence of a collection; a {@link TruncatedTable}
    */
   public Optional<Mutation> read(Message message) {
     return readWithKey(message, message.key());
@@ -234,6 +242,9 @@ public final class MessageDecoder {
 
   private Optional<Mutation> change(
       @Nullable Object key, @Nullable Object value, Message origin, DebeziumHeaders headers) {
+    if (truncates.ignores(value, origin)) {
+      return Optional.empty();
+    }
     if (value instanceof Map<?, ?> row) {
       keys.compare(key, row, origin);
     }
@@ -277,6 +288,10 @@ public final class MessageDecoder {
     if (guessesIdsFromKeys && plainKey != null) {
       spellings.check(key, plainKey, origin);
     }
+    if (value != null) {
+      mapping.absentColumns().checkVersion(change);
+    }
+    absentRecords.check(change, origin);
     keyless.note(origin, change);
     return Optional.of(change instanceof Mutation.Delete delete ? deletes.of(delete) : change);
   }
@@ -376,6 +391,10 @@ public final class MessageDecoder {
     if (error instanceof UndecidedTombstone undecided) {
       listener.refused(undecided.suggestions());
       return undecided;
+    }
+    if (error instanceof TruncatedTable truncated) {
+      listener.refused(truncated.suggestions());
+      return truncated;
     }
     Remedy words = Refusal.words(error);
     listener.refused(words.suggestions());

@@ -2,6 +2,7 @@ package io.vicinal.formats;
 
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
+import io.vicinal.formats.AbsentColumns.Shape;
 import io.vicinal.formats.FormatOptions.WriteMode;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * ExtendedJson}, and so is the {@code _id} in their key, which calls it {@code id}.
  */
 final class MongoEvents {
-  private static final String ID = "_id";
+  static final String ID = "_id";
+
   private static final String KEY_FIELD = "id";
   private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?(E-?\\d+)?");
   private static final Pattern STRING_OR_OBJECT = Pattern.compile("(?s)\".*\"|\\{\\s*\".*}");
@@ -75,17 +77,25 @@ final class MongoEvents {
     Object key = key(serializedKey);
     Object op = envelope.get("op");
     return switch (String.valueOf(op)) {
-      case "c", "r" -> write(key, document("after", envelope), mode);
+      case "c", "r" -> write(key, document("after", envelope), Shape.OBJECT);
       case "u" ->
           envelope.get("after") == null
-              ? write(key, changedFields(envelope), WriteMode.PATCH)
-              : write(key, document("after", envelope), mode);
-      case "d" -> new Mutation.Delete(ids.ofTombstone(key));
+              ? write(key, changedFields(envelope), Shape.CHANGES)
+              : write(key, document("after", envelope), Shape.OBJECT);
+      case "d" -> mapping.delete(ids.ofTombstone(key), before(envelope));
       default -> throw Refusal.at("field 'op'", Refusal.of(op, "Debezium's c, r, u or d"));
     };
   }
 
-  private Mutation write(@Nullable Object key, Map<?, ?> document, WriteMode how) {
+  /** A deleted document comes only with a {@code capture.mode} that has pre-images. */
+  private Map<?, ?> before(Map<?, ?> envelope) {
+    return envelope.get("before") == null || !mapping.versionsDeletes()
+        ? Map.of()
+        : mapping.flatten(document("before", envelope));
+  }
+
+  private Mutation write(@Nullable Object key, Map<?, ?> document, Shape shape) {
+    WriteMode how = shape == Shape.CHANGES ? WriteMode.PATCH : mode;
     Map<Object, @Nullable Object> fields = new LinkedHashMap<>(document);
     if (key == null) {
       key = fields.get(ID) == null ? null : Map.of(ID, fields.get(ID));
@@ -95,7 +105,7 @@ final class MongoEvents {
       fields.putAll(parts);
     }
     Map<?, ?> row = mapping.withJsonStringsQuoted(mapping.flatten(fields, how));
-    return mapping.change(ids.ofKey(key, row), row, how);
+    return mapping.change(ids.ofKey(key, row), row, how, shape);
   }
 
   /** The top-level fields that an update has set, and those that it has removed as nulls. */

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -19,18 +20,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * What Debezium sends in place of a large value that an update left alone, and that PostgreSQL
  * therefore did not log (TOAST). It comes in the type of its column: as text, as bytes, as an array
- * of one text or of the bytes as numbers, or as a map.
+ * of one text or of the bytes as numbers, or as a map. Immutable.
  */
-final class UnavailableValue {
+public final class UnavailableValue {
+  /** Debezium's default of {@code unavailable.value.placeholder}. */
+  public static final String DEFAULT = "__debezium_unavailable_value";
+
   private final String text;
   private final byte[] bytes;
   private final Set<String> texts;
+  private final byte[][] encodedTexts;
 
   /** Longer strings need not be hashed. */
   private final int longest;
 
   /** For Debezium's setting, which may give the bytes behind {@code hex:}. */
-  UnavailableValue(String setting) {
+  public UnavailableValue(String setting) {
     this.bytes =
         setting.matches("hex:(\\p{XDigit}{2})+")
             ? HexFormat.of().parseHex(setting.substring("hex:".length()))
@@ -46,6 +51,8 @@ final class UnavailableValue {
                 HexFormat.of().formatHex(bytes),
                 JsonValues.write(text),
                 JsonValues.write(Map.of(text, text))));
+    this.encodedTexts =
+        texts.stream().map(each -> each.getBytes(StandardCharsets.UTF_8)).toArray(byte[][]::new);
     this.longest = texts.stream().mapToInt(String::length).max().orElseThrow();
   }
 
@@ -57,6 +64,44 @@ final class UnavailableValue {
         "a new row with Debezium's placeholder in "
             + lacking
             + "; expected their values, which REPLICA IDENTITY FULL gives");
+  }
+
+  /**
+   * Whether the value of an attribute is the placeholder, or a query has made it of one: by joining
+   * texts, as in {@code title || body}, or by putting it into a struct, an array or a map. A text
+   * that has it elsewhere than at an end may just mention it.
+   */
+  public boolean isPartOf(@Nullable Object value) {
+    if (is(value)) {
+      return true;
+    }
+    if (PlainValues.isSimple(value)) {
+      return value instanceof String found && (found.startsWith(text) || found.endsWith(text));
+    }
+    if (value instanceof Map<?, ?> fields) {
+      return fields.values().stream().anyMatch(this::isPartOf);
+    }
+    return value instanceof List<?> elements && elements.stream().anyMatch(this::isPartOf);
+  }
+
+  /** As {@link #isPartOf(Object)}, of a text in the first bytes of an array. Allocates nothing. */
+  public boolean isPartOf(byte[] utf8, int length) {
+    for (byte[] form : encodedTexts) {
+      if (form.length == length && startsAt(utf8, 0, form)) {
+        return true;
+      }
+    }
+    return length >= bytes.length
+        && (startsAt(utf8, 0, bytes) || startsAt(utf8, length - bytes.length, bytes));
+  }
+
+  private static boolean startsAt(byte[] whole, int from, byte[] part) {
+    return Arrays.equals(whole, from, from + part.length, part, 0, part.length);
+  }
+
+  /** The placeholder as a text. */
+  public String text() {
+    return text;
   }
 
   boolean is(@Nullable Object value) {

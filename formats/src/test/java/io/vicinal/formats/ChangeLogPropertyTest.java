@@ -186,6 +186,8 @@ class ChangeLogPropertyTest {
         .filteredOn(name -> !name.equals(FormatOptions.AMBIGUOUS_MESSAGES))
         // This one is for records of several topics; JsonMessagesTest has its cases.
         .filteredOn(name -> !name.equals(FormatOptions.DELETE_CLEARS))
+        // These are for events that no log here has; each has a test of its own.
+        .filteredOn(name -> !name.startsWith("absent-") && !name.equals(FormatOptions.TRUNCATE))
         .isSubsetOf(ALL.keySet());
     CoveringArray array =
         new CoveringArray(ALL, Sample.of(2, 4), ChangeLogPropertyTest::isAccepted);

@@ -57,7 +57,6 @@ class DebeziumEnvelopesTest {
   void refusesWhatIsNoChangeOfOneRow() {
     String moved = "{'op': 'u', 'before': {'id': 6}, 'after': {'id': 7, 'v': [1, 2]}}";
 
-    assertRefused(decoder, json(null, "{'op': 't'}")).startsWith("the table was truncated");
     assertRefused(decoder, json(KEY, "{'op': 'm'}")).startsWith("field 'op': 'm'; expected");
     assertRefused(decoder, json(KEY, "{'v': [1, 2]}")).startsWith("field 'op': null; expected");
     assertRefused(decoder, json(KEY, "{'op': 'c'}")).startsWith("field 'after': null; expected");

@@ -31,6 +31,9 @@ class MessageFormatTest {
           registry-token=secret                  | option 'registry-token' has no effect
           registry-user=me                       | option 'registry-password' is missing
           format=debezium-json delete-field=x    | option 'delete-field' has no effect
+          truncate=apply                         | option 'truncate' has no effect
+          write-mode=patch absent-records=fail   | option 'absent-records' has no effect
+          format=debezium-json write-mode=merge truncate=apply  | what other topics have merged
           rename.a=v rename.b=v                  | is a second source of 'v'
           rename.a=titel                         | option 'rename.a' is 'titel'; expected one of
           rename.a=id                            | the option 'id-field' names the id

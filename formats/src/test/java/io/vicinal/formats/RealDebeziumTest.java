@@ -7,11 +7,14 @@ import static io.vicinal.formats.Docs.upsert;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Condition;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IdType;
 import io.vicinal.api.ListType;
 import io.vicinal.api.Mutation;
@@ -79,11 +82,30 @@ class RealDebeziumTest {
   }
 
   @Test
-  void deletesARowAndRefusesATruncate() throws IOException {
+  void deletesARow() throws IOException {
     assertThat(List.of(message("delete"), message("tombstone")))
         .extracting(decoder::decode)
         .containsOnly(new Mutation.Delete(ID));
-    assertRefused(decoder, message("truncate")).startsWith("the table was truncated");
+  }
+
+  @Test
+  void stopsAtATruncateUnlessAnOptionSaysWhatItDoes() throws IOException {
+    Message truncate = message("truncate");
+    TruncatedTable stop = catchThrowableOfType(TruncatedTable.class, () -> decoder.read(truncate));
+    List<MessageDecoder> advised =
+        Advice.in(String.valueOf(stop.getMessage())).stream()
+            .map(advice -> advice.appliedTo(Docs.options("format=debezium-json")))
+            .map(options -> MessageFormat.of(options).decoder(Docs.SCHEMA))
+            .toList();
+
+    assertThat(stop.code()).isEqualTo(ErrorCode.INVALID_CONFIGURATION);
+    assertThat(stop.isToBeApplied()).isFalse();
+    Message alone = new Message("docs", 0, 17, null, truncate.value());
+    assertThat(catchThrowableOfType(TruncatedTable.class, () -> advised.get(0).read(alone)))
+        .matches(TruncatedTable::isToBeApplied);
+    assertThatThrownBy(() -> advised.get(0).read(message("read")))
+        .hasMessageContaining("the topic has several partitions");
+    assertThat(advised.get(1).read(truncate)).isEmpty();
   }
 
   /** An array of numeric without a scale was refused. The vector is a real[], the id a uuid. */

@@ -1,0 +1,46 @@
+package io.vicinal.formats;
+
+import io.vicinal.api.Printable;
+import io.vicinal.formats.FormatOptions.Truncate;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds Debezium's events of a {@code TRUNCATE}, and treats them as the options say. */
+final class Truncates {
+  private static final Logger logger = LoggerFactory.getLogger(Truncates.class);
+
+  private final FormatOptions options;
+
+  Truncates(FormatOptions options) {
+    this.options = options;
+  }
+
+  /**
+   * Whether a message is a truncate that is passed over.
+   *
+   * @throws TruncatedTable if it is any other truncate
+   */
+  boolean ignores(@Nullable Object value, Message origin) {
+    if (options.truncate == Truncate.APPLY && origin.partition() > 0) {
+      // The event lies in one partition, and has no order with the rows of the others.
+      throw FormatOptions.refused(
+          FormatOptions.TRUNCATE,
+          "is 'apply', and the topic has several partitions; expected a topic of one, or no such"
+              + " option");
+    }
+    if (!options.format.isDebezium()
+        || !(value instanceof Map<?, ?> envelope)
+        || !"t".equals(String.valueOf(envelope.get("op")))) {
+      return false;
+    }
+    if (options.truncate != Truncate.IGNORE) {
+      throw TruncatedTable.of(origin, options.truncate);
+    }
+    logger.warn(
+        "{}: the table was truncated, and the collection keeps its records",
+        Printable.of(origin.toString()));
+    return true;
+  }
+}

@@ -1,0 +1,139 @@
+package io.vicinal.formats;
+
+import static io.vicinal.formats.Docs.assertRefused;
+import static io.vicinal.formats.Docs.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vicinal.api.Attribute;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.Expiry;
+import io.vicinal.api.Metric;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.ScalarType;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorField;
+import io.vicinal.testkit.ExactDatabase;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class AbsentRecordsTest {
+  private static final String PAST = "2001-01-01T00:00:00Z";
+  private static final String FUTURE = "2099-01-01T00:00:00Z";
+  private static final CollectionSchema LASTING =
+      CollectionSchema.ofTable(
+          List.of(
+              new Attribute("nr", ScalarType.INT64),
+              new Attribute("scan", ScalarType.STRING),
+              new Attribute("seen", ScalarType.TIMESTAMP),
+              VectorField.of("v", 2, Metric.DOT)),
+          List.of("nr"));
+  private static final CollectionSchema EXPIRING =
+      new Expiry("seen", Duration.ofDays(30)).applyTo(LASTING);
+
+  private final CapturedLog log = new CapturedLog();
+
+  @AfterEach
+  void stopCapturing() {
+    log.close();
+  }
+
+  @Test
+  void refusesTheRenewalOfARecordThatIsGoneAndWarnsOfItOnRequest() {
+    assertRefused(new Reader(EXPIRING).decoder, update(FUTURE))
+        .contains("record 7", "REPLICA IDENTITY FULL", "'absent-records' to be 'warn'");
+
+    assertThat(new Reader(EXPIRING, "warn").decoder.decode(update(FUTURE)))
+        .isInstanceOf(Mutation.Patch.class);
+    assertThat(log.lines()).singleElement().asString().contains(Docs.PLACE, "record 7");
+  }
+
+  @Test
+  void takesARecordForGoneFromItsDeadlineOnWhetherItIsPendingOrStored() {
+    Reader reader = new Reader(EXPIRING);
+    Mutation expired = reader.decoder.decode(insert(7, PAST));
+
+    assertRefused(reader.decoder, update(FUTURE)).contains("has expired");
+    reader.commit(expired);
+    assertRefused(reader.decoder, update(FUTURE)).contains("has expired");
+  }
+
+  @Test
+  void passesAnUpdateOfALiveRecordAndOneThatLeavesItsRecordExpired() {
+    Reader reader = new Reader(EXPIRING, "fail");
+
+    reader.decoder.decode(update(PAST));
+    reader.commit(reader.decoder.decode(insert(7, FUTURE)), reader.decoder.decode(update(FUTURE)));
+    reader.commit(reader.decoder.decode(update(FUTURE)));
+
+    assertThat(log.lines()).isEmpty();
+  }
+
+  @Test
+  void onlyWarnsWithoutAnExpirySinceTheUpdateMayBeADuplicate() {
+    Reader reader = new Reader(LASTING);
+    reader.commit(reader.decoder.decode(insert(7, PAST)), new Mutation.Delete(Docs.ID));
+
+    reader.decoder.decode(update(PAST));
+
+    assertThat(log.lines()).singleElement().asString().contains("REPLICA IDENTITY FULL");
+    assertRefused(new Reader(LASTING, "fail").decoder, update(PAST)).contains("is absent");
+    log.clear();
+    new Reader(LASTING, "ignore").decoder.decode(update(PAST));
+    assertThat(log.lines()).isEmpty();
+  }
+
+  @Test
+  void refusesNoUpdateOfARecordThatItMayHaveForgotten() {
+    Reader reader = new Reader(EXPIRING);
+    for (int nr = 7; nr <= 7 + PendingRecords.LIMIT; nr++) {
+      reader.decoder.decode(insert(nr, FUTURE));
+    }
+
+    reader.decoder.decode(update(FUTURE));
+
+    assertThat(log.lines()).singleElement().asString().contains("unless it waits for its commit");
+  }
+
+  private static Message insert(int nr, String seen) {
+    return event("c", nr, "page", seen);
+  }
+
+  private static Message update(String seen) {
+    return event("u", 7, UnavailableValue.DEFAULT, seen);
+  }
+
+  private static Message event(String op, int nr, String scan, String seen) {
+    return json(
+        "{'nr': " + nr + "}",
+        "{'op': '%s', 'after': {'v': [1, 2], 'scan': '%s', 'seen': '%s'}}"
+            .formatted(op, scan, seen));
+  }
+
+  /** A decoder for a new collection. */
+  private static final class Reader implements KeyEvidence.Calls {
+    final MessageDecoder decoder;
+    private final VectorCollection collection;
+    private final KeyEvidence evidence = KeyEvidence.in(this);
+
+    Reader(CollectionSchema schema, String... absentRecords) {
+      var options = Docs.options("format=debezium-json");
+      List.of(absentRecords).forEach(choice -> options.put("absent-records", choice));
+      this.collection = new ExactDatabase().createCollection(CollectionSpec.of("c", schema));
+      this.decoder = MessageFormat.of(options).decoder(schema, evidence);
+    }
+
+    @Override
+    public <T> T call(Function<VectorCollection, T> step) {
+      return step.apply(collection);
+    }
+
+    void commit(Mutation... changes) {
+      collection.write(List.of(changes));
+      evidence.committed("docs", 2);
+    }
+  }
+}
