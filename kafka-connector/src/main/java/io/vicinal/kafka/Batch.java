@@ -1,5 +1,6 @@
 package io.vicinal.kafka;
 
+import io.vicinal.api.CommitMode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteCollection;
@@ -30,6 +31,7 @@ final class Batch<M> {
   private OptionalLong firstSkipped = OptionalLong.empty();
   private OptionalLong oldestTimestamp = OptionalLong.empty();
   private boolean sealed;
+  private CommitMode mode = CommitMode.APPEND;
 
   /** That of all its changes; none while it has only deletes, which fit every schema. */
   private @Nullable KnownSchema schema;
@@ -79,6 +81,17 @@ final class Batch<M> {
     if (arrival.timestamp() >= 0 && arrival.timestamp() < oldestTimestamp.orElse(Long.MAX_VALUE)) {
       oldestTimestamp = OptionalLong.of(arrival.timestamp());
     }
+  }
+
+  /** Takes a truncate, which must be its first message: its changes replace all records. */
+  void addTruncate(Arrival<?> arrival, long now) {
+    mode = CommitMode.REPLACE;
+    messages++;
+    cover(arrival, now);
+  }
+
+  CommitMode mode() {
+    return mode;
   }
 
   void addDeadLetter(Arrival<?> arrival, long now) {

@@ -7,6 +7,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.document.DocumentBatch.StoredChunks;
+import io.vicinal.formats.ColumnRoles;
 import io.vicinal.formats.KeyEvidence;
 import io.vicinal.kafka.documents.ChunkList;
 import io.vicinal.kafka.documents.Documents;
@@ -51,7 +52,7 @@ final class DocumentMessages {
             others,
             listed
                 .map(ListedChunks::messageSchema)
-                .orElseGet(() -> chunking.orElseThrow().documents(chunks)));
+                .orElseGet(() -> ColumnRoles.ofDocuments(chunking.orElseThrow(), chunks)));
   }
 
   /**
@@ -83,8 +84,10 @@ final class DocumentMessages {
         each -> messages.layout().order().stream().anyMatch(each.name()::equalsIgnoreCase));
     Set<String> names = unread.stream().map(Attribute::name).collect(Collectors.toSet());
     var aliases = listed.map(each -> each.withObjects(renamed)).orElse(renamed);
+    CollectionSchema withDropped =
+        ColumnRoles.withAlternatives(messages.withAttributes(unread), names);
     return decoding(
-        feed.decoder(messages.withAttributes(unread), keys, () -> aliases)
+        feed.decoder(withDropped, keys, () -> aliases)
             .andThen(change -> change.map(all -> ForeignFields.without(all, names))));
   }
 

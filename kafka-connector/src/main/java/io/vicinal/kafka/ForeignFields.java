@@ -9,6 +9,8 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.internal.schema.ColumnIds;
+import io.vicinal.formats.ColumnRoles;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -91,13 +93,18 @@ final class ForeignFields {
   /** A schema for messages, with the foreign fields that it does not have as texts to embed. */
   CollectionSchema addedTo(CollectionSchema messages) {
     Set<List<String>> present = paths(messages).keySet();
-    return SchemaChange.applyAll(
-        messages,
-        foreign.entrySet().stream()
-            .filter(field -> !present.contains(field.getKey()))
-            .filter(field -> field.getKey().size() > 1 || !own.isSystemName(name(field.getKey())))
-            .map(field -> new SchemaChange.Add(parent(field.getKey()), field.getValue()))
-            .toList());
+    CollectionSchema all =
+        SchemaChange.applyAll(
+            messages,
+            foreign.entrySet().stream()
+                .filter(field -> !present.contains(field.getKey()))
+                .filter(
+                    field -> field.getKey().size() > 1 || !own.isSystemName(name(field.getKey())))
+                .map(field -> new SchemaChange.Add(parent(field.getKey()), field.getValue()))
+                .toList());
+    List<String> added = new ArrayList<>(all.layout().order());
+    added.removeAll(messages.layout().order());
+    return ColumnRoles.withAlternatives(all, added);
   }
 
   /** The first foreign field that a change sets or clears, as {@code column.field}. */

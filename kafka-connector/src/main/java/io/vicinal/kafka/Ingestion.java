@@ -210,7 +210,7 @@ public final class Ingestion<M> implements AutoCloseable {
   private Target<M> target(String topic) {
     return targets.computeIfAbsent(
         options.collectionOf(topic),
-        name -> new Target<>(new Destination(node, name), options, feed));
+        name -> new Target<>(new Destination(node, name), options, brokers, feed));
   }
 
   /** Does not count as an attempt: a reader with nothing to write outlasts any outage. */
@@ -292,8 +292,7 @@ public final class Ingestion<M> implements AutoCloseable {
     feed.seek(partition, writer.stored());
     pipelines.put(
         partition,
-        new PartitionPipeline<>(
-            partition, writer, target.destination(), feed, options.batch(), refusals));
+        new PartitionPipeline<>(partition, writer, target, feed, options.batch(), refusals));
     unclaimed.remove(partition);
     LOG.info("{}: reading from offset {}", Arrival.place(partition), writer.stored());
   }

@@ -2,6 +2,7 @@ package io.vicinal.kafka;
 
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.deadletter.RefusalLog;
+import io.vicinal.formats.TruncatedTable;
 import io.vicinal.formats.UndecidedTombstone;
 import io.vicinal.formats.deadletter.DeadLetters;
 import java.time.Duration;
@@ -23,7 +24,7 @@ final class PartitionPipeline<M> {
 
   private final TopicPartition partition;
   private final PartitionWriter writer;
-  private final Destination destination;
+  private final Target<M> target;
   private final Feed<M> feed;
   private final BatchLimits limits;
   private final Queue<Arrival<M>> waiting = new ArrayDeque<>();
@@ -42,13 +43,13 @@ final class PartitionPipeline<M> {
   PartitionPipeline(
       TopicPartition partition,
       PartitionWriter writer,
-      Destination destination,
+      Target<M> target,
       Feed<M> feed,
       BatchLimits limits,
       RefusalLog log) {
     this.partition = partition;
     this.writer = writer;
-    this.destination = destination;
+    this.target = target;
     this.feed = feed;
     this.limits = limits;
     this.deadLetters = new DeadLetters<>(feed, log::refused);
@@ -80,7 +81,7 @@ final class PartitionPipeline<M> {
 
   /** See {@link PartitionWriter#verify}. */
   void verify() {
-    writer.verify(destination.collection());
+    writer.verify(target.destination().collection());
   }
 
   boolean hasWaiting() {
@@ -191,6 +192,8 @@ final class PartitionPipeline<M> {
       LOG.info("{}: looking for rows that show whether keys are ids", arrival.place());
       undecided = e;
       return true;
+    } catch (TruncatedTable e) {
+      return truncate(arrival, e, turn);
     } catch (VicinalException e) {
       if (!Decoding.blamesMessage(e)) {
         throw e;
@@ -205,6 +208,22 @@ final class PartitionPipeline<M> {
     } else {
       return false;
     }
+    return true;
+  }
+
+  /**
+   * Commits the earlier messages, and then begins a batch that empties the collection, or stops.
+   */
+  private boolean truncate(Arrival<M> arrival, TruncatedTable truncate, Turn turn) {
+    if (!batch.isEmpty() && !commit(turn)) {
+      return false;
+    }
+    if (!truncate.isToBeApplied()) {
+      throw truncate;
+    }
+    target.requireOnlySource(partition.topic(), truncate);
+    batch.addTruncate(arrival, turn.now());
+    LOG.warn("{}: the table was truncated; emptying its collection", arrival.place());
     return true;
   }
 
@@ -273,7 +292,8 @@ final class PartitionPipeline<M> {
     if (!complete(turn)) {
       return false;
     }
-    writer.commit(destination.collection(), batch, deadLetters);
+    writer.commit(target.destination().collection(), batch, deadLetters);
+    target.committed(partition);
     feed.progress().committed(batch.summary(partition));
     batch = new Batch<>(batch.next());
     return true;

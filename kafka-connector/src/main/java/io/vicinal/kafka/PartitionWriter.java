@@ -79,7 +79,7 @@ final class PartitionWriter {
       throw e;
     }
     Position next = stored.advancedTo(batch.next());
-    commit(collection.staging(), next.number(), List.of(staged));
+    commit(collection.staging(), next.number(), List.of(staged), batch.mode());
     staged = null;
     stored = next;
   }
@@ -102,9 +102,9 @@ final class PartitionWriter {
     }
   }
 
-  private void commit(Staging staging, long number, List<StagedPart> parts) {
+  private void commit(Staging staging, long number, List<StagedPart> parts, CommitMode mode) {
     try {
-      staging.commit(claim, number, parts, CommitMode.APPEND);
+      staging.commit(claim, number, parts, mode);
     } catch (VicinalException e) {
       if (e.code() == ErrorCode.CONDITION_FAILED) {
         staged = null;

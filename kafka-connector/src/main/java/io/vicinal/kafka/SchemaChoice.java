@@ -3,6 +3,7 @@ package io.vicinal.kafka;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
+import io.vicinal.formats.TruncatedTable;
 import io.vicinal.formats.UndecidedTombstone;
 import java.util.List;
 import java.util.Objects;
@@ -103,7 +104,8 @@ final class SchemaChoice<M> {
     try {
       Optional<Choice> unused = decode(arrival);
     } catch (VicinalException e) {
-      if (!(e instanceof UndecidedTombstone) && !Decoding.blamesMessage(e)) {
+      if (!(e instanceof UndecidedTombstone || e instanceof TruncatedTable)
+          && !Decoding.blamesMessage(e)) {
         throw e;
       }
     }

@@ -8,6 +8,7 @@ import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.internal.NameHistory;
 import io.vicinal.formats.ColumnAliases;
 import io.vicinal.formats.KeyEvidence;
+import io.vicinal.formats.TruncatedTable;
 import io.vicinal.kafka.documents.ChunkList;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +29,8 @@ final class Target<M> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Target.class);
 
   private final Destination destination;
+  private final IngestOptions options;
+  private final Brokers brokers;
   private final Feed<M> feed;
   private final Embedding embedding;
   private final Optional<ChunkList> chunks;
@@ -40,8 +44,10 @@ final class Target<M> implements AutoCloseable {
   private @Nullable KnownSchema decodedFor;
   private @Nullable SchemaChoice<M> decoding;
 
-  Target(Destination destination, IngestOptions options, Feed<M> feed) {
+  Target(Destination destination, IngestOptions options, Brokers brokers, Feed<M> feed) {
     this.destination = destination;
+    this.options = options;
+    this.brokers = brokers;
     this.feed = feed;
     this.namedByPattern = !destination.name().equals(options.collection());
     this.embedding = new Embedding(options.embed(), feed.progress()::truncated);
@@ -75,6 +81,27 @@ final class Target<M> implements AutoCloseable {
               + " each its own",
           topics,
           destination.name());
+    }
+  }
+
+  /** Notes that the collection has all that was decoded of a partition. */
+  void committed(TopicPartition partition) {
+    keys.committed(partition.topic(), partition.partition());
+  }
+
+  /** Refuses a truncate that would delete rows of other topics, or later rows of its own. */
+  void requireOnlySource(String topic, TruncatedTable truncate) {
+    int partitions = brokers.partitions(topic).size();
+    if (partitions > 1) {
+      throw truncate.impossible(
+          "the topic has %d partitions, whose messages have no common order".formatted(partitions));
+    }
+    Set<String> others = new TreeSet<>(topics);
+    brokers.groupOffsets(options.group()).keySet().forEach(each -> others.add(each.topic()));
+    others.removeIf(
+        each -> each.equals(topic) || !options.collectionOf(each).equals(destination.name()));
+    if (!others.isEmpty()) {
+      throw truncate.impossible("it also has the rows of the topics " + others);
     }
   }
 

@@ -11,6 +11,7 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.formats.ColumnRoles;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -90,9 +91,12 @@ final class TextFields {
 
   /** What messages are decoded for: with all texts, and with no need of the computed vectors. */
   CollectionSchema messageSchema() {
-    return withNullable(schema, columns.keySet())
-        .withAttributes(
-            unstored.stream().map(name -> new Attribute(name, ScalarType.STRING)).toList());
+    CollectionSchema messages =
+        withNullable(schema, columns.keySet())
+            .withAttributes(
+                unstored.stream().map(name -> new Attribute(name, ScalarType.STRING)).toList());
+    return ColumnRoles.withTexts(
+        ColumnRoles.withComputed(messages, columns.keySet()), columns.values());
   }
 
   /** The same schema, in which a record may lack some vectors. */

@@ -19,6 +19,7 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.ChunkingProperties;
 import io.vicinal.api.internal.ReplaceRules;
+import io.vicinal.formats.ColumnRoles;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -82,6 +83,12 @@ public final class ListedChunks {
     columns.add(new Attribute(list.field(), AttributeType.Array.of(elementType(), false)));
     CollectionSchema table = CollectionSchema.ofTable(columns, ids);
     table = table.withLayout(table.layout().withProperties(documents.layout().properties()));
+    // The objects of the list may bring any column.
+    List<String> ofChunks =
+        list.element() == ChunkList.Element.TEXT
+            ? List.of(chunking.orElseThrow().vector())
+            : table.layout().order();
+    table = ColumnRoles.withTexts(ColumnRoles.withComputed(table, ofChunks), List.of(list.field()));
     return chunks.versionField().map(table::withVersionField).orElse(table);
   }
 

@@ -5,6 +5,7 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.formats.Message;
 import io.vicinal.formats.Suggestion;
+import io.vicinal.formats.TruncatedTable;
 import io.vicinal.kafka.Unembedded;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -36,7 +37,12 @@ record Outcome(
   private static final int SHOWN_BYTES = 32;
 
   boolean fits() {
-    return refusal.isEmpty() && doubt.isEmpty();
+    return (refusal.isEmpty() || empties()) && doubt.isEmpty();
+  }
+
+  /** A decoder throws also a truncate that the reader would apply. */
+  boolean empties() {
+    return refusal.orElse(null) instanceof TruncatedTable truncate && truncate.isToBeApplied();
   }
 
   boolean isUpsert() {
@@ -77,6 +83,9 @@ record Outcome(
 
   /** One line: the kind of change and the id, or why there is none. */
   String verdict() {
+    if (empties()) {
+      return "empty the collection";
+    }
     if (refusal.isPresent()) {
       return "refused: " + reason();
     }

@@ -9,6 +9,7 @@ import io.vicinal.formats.Message;
 import io.vicinal.formats.MessageDecoder;
 import io.vicinal.formats.MessageFormat;
 import io.vicinal.formats.Suggestion;
+import io.vicinal.formats.TruncatedTable;
 import io.vicinal.formats.UndecidedTombstone;
 import io.vicinal.kafka.Preview;
 import io.vicinal.kafka.Unembedded;
@@ -73,7 +74,8 @@ final class Rehearsal {
           notes.suggestions);
     } catch (VicinalException e) {
       // What stops a reader until an option is set is shown too, with that option.
-      if (e.code() != ErrorCode.INVALID_CONFIGURATION || notes.suggestions.isEmpty()) {
+      if (!(e instanceof TruncatedTable)
+          && (e.code() != ErrorCode.INVALID_CONFIGURATION || notes.suggestions.isEmpty())) {
         requireBlamesMessage(e);
       }
       return new Outcome(

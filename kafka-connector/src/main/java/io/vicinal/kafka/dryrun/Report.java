@@ -85,6 +85,7 @@ final class Report {
 
   private void refusals(Reading reading) {
     reading.outcomes().stream()
+        .filter(outcome -> !outcome.empties())
         .flatMap(outcome -> outcome.refusal().stream())
         .collect(Collectors.groupingBy(RefusalLog::kind, TreeMap::new, Collectors.counting()))
         .forEach((kind, count) -> line("  " + count + " refused: " + kind));
@@ -176,6 +177,7 @@ final class Report {
     }
     Set<String> kinds = new HashSet<>();
     reading.outcomes().stream()
+        .filter(outcome -> !outcome.empties())
         .flatMap(outcome -> outcome.refusal().stream())
         .filter(refusal -> kinds.add(RefusalLog.kind(refusal)))
         .forEach(refusal -> line("Still refused: " + refusal.getMessage()));
