@@ -7,6 +7,7 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Existing;
 import io.vicinal.api.SchemaChange;
+import io.vicinal.kafka.cli.RunningCommand;
 import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;
 import java.util.ArrayList;
@@ -240,15 +241,22 @@ class LifeCycleTest {
     }
 
     private Pipeline start() {
+      boolean classic = random.nextBoolean();
       if (kind == Kind.COMMAND) {
         List<String> flags = new ArrayList<>(List.of("--group=" + group()));
         position.ifPresent(at -> flags.add("--start=" + at));
+        if (!classic) {
+          flags.add(RunningCommand.CONSUMER_PROTOCOL);
+        }
         return new Pipeline.Commands(books, readers, flags);
       }
       Map<String, String> properties = new HashMap<>();
       properties.put("consumer.override.group.id", group());
       properties.put("tasks.max", Integer.toString(readers));
       position.ifPresent(at -> properties.put("vicinal.start", at));
+      if (!classic) {
+        properties.put("consumer.override.group.protocol", "consumer");
+      }
       return new Pipeline.Connector(books, properties);
     }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
 import org.jspecify.annotations.Nullable;
 
 /** Operates the readers of a group as a user does: through the command line, or Connect's REST. */
@@ -69,6 +70,12 @@ interface Pipeline extends AutoCloseable {
                   books.platform().uri(),
                   "vicinal.collection",
                   books.name()));
+      if (!more.containsKey("consumer.override.group.protocol")) {
+        properties.put("consumer.override.heartbeat.interval.ms", "100");
+        properties.put(
+            "consumer.override.partition.assignment.strategy",
+            CooperativeStickyAssignor.class.getName());
+      }
       properties.putAll(more);
       worker.call("PUT", path + "/config", properties);
     }

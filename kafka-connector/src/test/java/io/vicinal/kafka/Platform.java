@@ -26,7 +26,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -142,12 +141,8 @@ public final class Platform implements AutoCloseable {
                       ByteArrayConverter.class.getName(),
                       "value.converter",
                       ByteArrayConverter.class.getName(),
-                      "consumer.heartbeat.interval.ms",
-                      "100",
                       "consumer.fetch.max.wait.ms",
-                      "50",
-                      "consumer.partition.assignment.strategy",
-                      CooperativeStickyAssignor.class.getName()));
+                      "50"));
       Thread.currentThread().setContextClassLoader(loader);
     }
     return new RestApi(worker.rest().serverUrl());

@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 
 /** The command on some books, in a thread of its own. */
 public final class RunningCommand implements AutoCloseable {
+  /** With it the broker assigns the partitions, and sets the interval of heartbeats. */
+  public static final String CONSUMER_PROTOCOL = "--kafka-property=group.protocol=consumer";
+
   private final IngestCommand command = new IngestCommand();
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
@@ -39,7 +42,9 @@ public final class RunningCommand implements AutoCloseable {
     arguments.add("--uri=" + books.platform().uri());
     arguments.add("--bootstrap-server=" + books.platform().bootstrapServers());
     // A member hears of a rebalance by its heartbeat, and leaves when its fetch is answered.
-    arguments.add("--kafka-property=heartbeat.interval.ms=100");
+    if (!List.of(more).contains(CONSUMER_PROTOCOL)) {
+      arguments.add("--kafka-property=heartbeat.interval.ms=100");
+    }
     arguments.add("--kafka-property=fetch.max.wait.ms=50");
     arguments.addAll(List.of(more));
     return arguments;

@@ -33,6 +33,8 @@ record BrokerConfiguration(Path logDirectory, int port, int controllerPort) {
         Map.entry("num.network.threads", "2"),
         Map.entry("num.io.threads", "2"),
         Map.entry("group.initial.rebalance.delay.ms", "0"),
+        Map.entry("group.consumer.min.heartbeat.interval.ms", "200"),
+        Map.entry("group.consumer.heartbeat.interval.ms", "200"),
         // A misspelt topic is an error, not a new topic.
         Map.entry("auto.create.topics.enable", "false"));
   }
