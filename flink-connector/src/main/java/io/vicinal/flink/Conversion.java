@@ -10,7 +10,9 @@ import io.vicinal.client.MutationSize;
 import io.vicinal.flink.batch.DirectConverter;
 import io.vicinal.flink.documents.DocumentBuffer;
 import io.vicinal.flink.documents.DocumentConverter;
+import io.vicinal.formats.ColumnRoles;
 import io.vicinal.formats.KeyEvidence;
+import io.vicinal.formats.UnavailableValue;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +28,18 @@ final class Conversion<IN> {
   private final DocumentBuffer documents;
   private final boolean ofDocuments;
   private final long vectorBytes;
+  private final UnavailableValue placeholder;
+
+  /** Null if the converter decodes messages: its decoder has looked for what they lack. */
+  private @Nullable LackingValues lacking;
 
   @SuppressWarnings("unchecked") // A converter that is also a direct one is so of its elements.
-  Conversion(MutationConverter<IN> converter, CollectionSchema schema, DocumentBuffer documents) {
+  Conversion(
+      MutationConverter<IN> converter,
+      CollectionSchema schema,
+      DocumentBuffer documents,
+      UnavailableValue placeholder) {
+    this.placeholder = placeholder;
     this.converter = converter;
     this.ofDocuments = converter.writesDocuments(schema);
     this.direct =
@@ -42,6 +53,11 @@ final class Conversion<IN> {
 
   /** Prepares the converter for records or for documents. */
   void open(KeyEvidence keys) {
+    openConverter(keys);
+    lacking = keys.hasDecoder() ? null : new LackingValues(schema, placeholder);
+  }
+
+  private void openConverter(KeyEvidence keys) {
     if (!ofDocuments) {
       converter.open(schema, keys);
       return;
@@ -49,8 +65,11 @@ final class Conversion<IN> {
     Chunking chunking = documents.requiredChunking();
     if (converter instanceof DocumentConverter aware) {
       aware.openForDocuments(chunking.documents(schema), chunking.text());
+      if (aware.lacksText(chunking.text())) {
+        LackingValues.refuseOrWarnOfTextlessRows(schema, chunking);
+      }
     } else {
-      converter.open(chunking.documents(schema), keys);
+      converter.open(ColumnRoles.ofDocuments(chunking, schema), keys);
     }
   }
 
@@ -71,7 +90,8 @@ final class Conversion<IN> {
   /** The bytes of an element that {@link #direct} can write, or {@code NOT_DIRECT}. */
   long directSize(IN element) {
     long size = direct == null ? DirectConverter.NOT_DIRECT : direct.measure(element);
-    return size > MAX_CHANGE_BYTES ? DirectConverter.NOT_DIRECT : size;
+    boolean fits = size != DirectConverter.NOT_DIRECT && size <= MAX_CHANGE_BYTES;
+    return fits && !direct().holds(element, placeholder) ? size : DirectConverter.NOT_DIRECT;
   }
 
   DirectConverter<IN> direct() {
@@ -84,7 +104,15 @@ final class Conversion<IN> {
    * @throws VicinalException why the element cannot be written, or not now
    */
   Optional<Mutation> convert(IN element) {
-    return ask(element).map(change -> isForBuffer(change) ? change : checked(element, change));
+    Optional<Mutation> converted = ask(element);
+    if (lacking != null) {
+      try {
+        converted.ifPresent(lacking::check);
+      } catch (VicinalException e) {
+        throw located(element, e);
+      }
+    }
+    return converted.map(change -> isForBuffer(change) ? change : checked(element, change));
   }
 
   private Optional<Mutation> ask(IN element) {

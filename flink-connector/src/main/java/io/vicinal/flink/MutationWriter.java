@@ -11,6 +11,8 @@ import io.vicinal.flink.batch.DirectConverter;
 import io.vicinal.flink.connection.Retries;
 import io.vicinal.flink.documents.DocumentBuffer;
 import io.vicinal.flink.transaction.StagedBatch;
+import io.vicinal.formats.TruncatedTable;
+import io.vicinal.formats.UnavailableValue;
 import io.vicinal.formats.UndecidedTombstone;
 import java.io.IOException;
 import java.time.Duration;
@@ -60,6 +62,10 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
   private final SubtaskKeys keys;
   private final SinkMetrics metrics;
   private final long vectorBytes;
+
+  /** Whether the collection shows what is acknowledged only after a checkpoint. */
+  private final boolean staging;
+
   private final AtomicBoolean mailPosted = new AtomicBoolean();
   private final ArrayDeque<MutationBatch> free = new ArrayDeque<>();
   private final List<MutationBatch> all = new ArrayList<>();
@@ -80,6 +86,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     this.mailbox = task.mailbox();
     this.timers = task.timers();
     this.buffered = new BufferedElements<>(task.copier());
+    this.staging = transport instanceof StagingTransport;
     this.stall = new Stall(options.patience());
     this.keys = new SubtaskKeys(options, task);
     this.delivery =
@@ -91,7 +98,12 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
             this::postMail);
     try {
       this.documents = parts.documents().apply(delivery.schema());
-      this.conversion = new Conversion<>(parts.converter(), delivery.schema(), documents);
+      this.conversion =
+          new Conversion<>(
+              parts.converter(),
+              delivery.schema(),
+              documents,
+              new UnavailableValue(options.unavailableValue()));
       this.vectorBytes = MutationSize.ofVectors(delivery.schema());
       this.metrics =
           new SinkMetrics(task.metrics(), delivery::inFlight, delivery::resends, stall::millis);
@@ -142,6 +154,9 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     } catch (UndecidedTombstone e) {
       hold(e);
       return;
+    } catch (TruncatedTable e) {
+      truncate(e);
+      return;
     } catch (VicinalException e) {
       refuse(element, e);
       return;
@@ -161,6 +176,19 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
       writeDocuments();
       add(mutation.get());
     }
+  }
+
+  /** A replay writes the earlier rows again, and then empties the collection again. */
+  private void truncate(TruncatedTable truncate) throws IOException, InterruptedException {
+    if (!truncate.isToBeApplied()) {
+      throw truncate;
+    }
+    if (staging) {
+      throw truncate.impossible("the sink is exactly-once; one that is at-least-once can do it");
+    }
+    writeDocuments();
+    awaitAcknowledged();
+    keys.deleteAll();
   }
 
   private void buffer(IN element, Mutation change) throws IOException, InterruptedException {
@@ -347,6 +375,9 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     writeDocuments();
     keys.beforeCheckpoint();
     awaitAcknowledged();
+    if (!staging) {
+      keys.evidence().committed();
+    }
     try {
       invalidRecords.flush();
     } catch (Exception e) {

@@ -7,6 +7,7 @@ import io.vicinal.flink.connection.ConnectorClassLoader;
 import io.vicinal.flink.connection.Link;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.Target;
+import io.vicinal.formats.UnavailableValue;
 import java.io.Serializable;
 import java.util.function.Function;
 import org.apache.arrow.memory.BufferAllocator;
@@ -17,8 +18,14 @@ import org.apache.arrow.memory.BufferAllocator;
  * @param target where to
  * @param batching what is sent together
  * @param patience how long a node may be away
+ * @param unavailableValue Debezium's placeholder, which no row may have
  */
-record SinkOptions(Target target, Batching batching, Patience patience) implements Serializable {
+record SinkOptions(Target target, Batching batching, Patience patience, String unavailableValue)
+    implements Serializable {
+  SinkOptions(Target target, Batching batching, Patience patience) {
+    this(target, batching, patience, UnavailableValue.DEFAULT);
+  }
+
   /** A channel over a new connection, which is closed if the channel cannot be made. */
   Channel connect(BufferAllocator allocator, Function<Link, Channel> channel) {
     ConnectionOptions connection =

@@ -3,6 +3,8 @@ package io.vicinal.flink;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.filter.FieldReference;
+import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.StoredFact;
 import io.vicinal.flink.connection.PatientCalls;
 import io.vicinal.formats.KeyEvidence;
@@ -40,6 +42,16 @@ final class SubtaskKeys implements AutoCloseable {
     }
   }
 
+  /** Deletes the records of all keys. */
+  void deleteAll() throws InterruptedException {
+    calls.run(
+        collection -> {
+          FieldReference key = FieldReference.of(collection.schema().key().names().get(0));
+          collection.deleteWhere(new Filter.Not(new Filter.IsNull(key)));
+        });
+    evidence.committed();
+  }
+
   private boolean isUpgraded() {
     // Only jobs that decide tombstones leave the mark.
     return restored && evidence.decidesTombstones() && ask(NEW_JOB::count) == 0;
@@ -50,6 +62,8 @@ final class SubtaskKeys implements AutoCloseable {
     try {
       return calls.attempt(step::apply);
     } catch (VicinalException e) {
+      // The handle may know columns that the collection has renamed since.
+      calls.close();
       throw new VicinalException(ErrorCode.UNAVAILABLE, e.code() + ": " + e.getMessage(), e);
     }
   }

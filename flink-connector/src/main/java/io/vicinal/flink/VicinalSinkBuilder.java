@@ -9,6 +9,7 @@ import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.Target;
 import io.vicinal.flink.documents.DocumentOptions;
 import io.vicinal.flink.transaction.TransactionOptions;
+import io.vicinal.formats.UnavailableValue;
 import io.vicinal.protocol.collection.SchemaKey;
 import java.time.Duration;
 import java.util.UUID;
@@ -28,6 +29,7 @@ public final class VicinalSinkBuilder<IN> {
   private @Nullable MutationConverter<IN> converter;
   private InvalidRecordHandler<IN> invalidRecords = InvalidRecordHandler.fail();
   private String model = DocumentOptions.BUILT_IN_MODEL;
+  private String unavailableValue = UnavailableValue.DEFAULT;
   private int batchRows = Batching.DEFAULT.rows();
   private long batchBytes = Batching.DEFAULT.bytes();
   private Duration flushInterval = Batching.DEFAULT.interval();
@@ -83,6 +85,22 @@ public final class VicinalSinkBuilder<IN> {
    */
   public VicinalSinkBuilder<IN> setEmbeddingModel(String value) {
     model = value;
+    return this;
+  }
+
+  /**
+   * Debezium's {@code unavailable.value.placeholder}; its default unless set. An element with that
+   * value is invalid. A converter of messages has the format option {@code unavailable-value}
+   * instead.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if it is empty
+   */
+  public VicinalSinkBuilder<IN> setUnavailableValue(String value) {
+    if (value.isEmpty()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT, "the unavailable value is empty; expected a placeholder");
+    }
+    unavailableValue = value;
     return this;
   }
 
@@ -220,7 +238,8 @@ public final class VicinalSinkBuilder<IN> {
         new SinkOptions(
             target,
             new Batching(batchRows, batchBytes, flushInterval, maxInFlight),
-            new Patience(retryTimeout, requestTimeout));
+            new Patience(retryTimeout, requestTimeout),
+            unavailableValue);
     MutationConverter<IN> changes = required(converter, "setConverter");
     Resumption resumption = new Resumption(onReplaced, schemaTag, schemaKey);
     if (guarantee != DeliveryGuarantee.EXACTLY_ONCE) {

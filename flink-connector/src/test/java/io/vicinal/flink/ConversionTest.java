@@ -19,6 +19,7 @@ import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.kafka.KafkaMessages;
 import io.vicinal.formats.Message;
 import io.vicinal.formats.MessageFormat;
+import io.vicinal.formats.UnavailableValue;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -45,7 +46,11 @@ final class ConversionTest {
   }
 
   private static <T> Conversion<T> conversion(MutationConverter<T> converter) {
-    return new Conversion<>(converter, SCHEMA, FakeNode.noDocuments(SCHEMA));
+    return new Conversion<>(
+        converter,
+        SCHEMA,
+        FakeNode.noDocuments(SCHEMA),
+        new UnavailableValue(UnavailableValue.DEFAULT));
   }
 
   @Test

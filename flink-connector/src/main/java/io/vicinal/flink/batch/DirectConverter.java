@@ -2,6 +2,7 @@ package io.vicinal.flink.batch;
 
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
+import io.vicinal.formats.UnavailableValue;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
 /**
@@ -20,6 +21,9 @@ public interface DirectConverter<T> {
    * @throws VicinalException if it has found what the long way would
    */
   long measure(T element);
+
+  /** Whether the element that was just measured has Debezium's placeholder. */
+  boolean holds(T element, UnavailableValue placeholder);
 
   /** Writes the element that was just measured to the next row of a batch of writes. */
   void write(T element, VectorSchemaRoot batch, int row);

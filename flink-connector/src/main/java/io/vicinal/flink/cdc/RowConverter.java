@@ -3,21 +3,26 @@ package io.vicinal.flink.cdc;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.Condition;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.PrimaryKey;
+import io.vicinal.api.Printable;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.internal.TombstoneRules;
 import io.vicinal.flink.MutationConverter;
+import io.vicinal.flink.documents.DocumentConverter;
 import io.vicinal.protocol.json.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.flink.cdc.common.data.RecordData;
 import org.apache.flink.cdc.common.event.DataChangeEvent;
@@ -25,21 +30,34 @@ import org.apache.flink.cdc.common.event.OperationType;
 import org.apache.flink.cdc.common.schema.Column;
 import org.apache.flink.cdc.common.types.DataType;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The rows of a table, while it has one shape, as changes of its collection. */
-final class RowConverter implements MutationConverter<RowConverter.Change> {
+final class RowConverter implements MutationConverter<RowConverter.Change>, DocumentConverter {
   private static final long serialVersionUID = 1L;
+  private static final Logger LOG = LoggerFactory.getLogger(RowConverter.class);
 
   private final TableShape table;
   private final RecordData.FieldGetter[] key;
   private transient @Nullable Binding binding;
 
+  /** The nullable column that is chunked, if rows are documents. */
+  private transient @Nullable String text;
+
+  private transient boolean warnedOfText;
+
   /**
    * A row that the table has now, or has no more.
    *
    * @param gone whether it has it no more
+   * @param before the row of the same key that an update has changed
    */
-  record Change(RecordData row, boolean gone) {}
+  record Change(RecordData row, boolean gone, @Nullable RecordData before) {
+    Change(RecordData row, boolean gone) {
+      this(row, gone, null);
+    }
+  }
 
   private record BoundColumn(Column column, RecordData.FieldGetter getter, Placement.Place place) {}
 
@@ -65,9 +83,10 @@ final class RowConverter implements MutationConverter<RowConverter.Change> {
     if (event.op() == OperationType.DELETE) {
       return List.of(new Change(before, true));
     }
-    Change after = new Change(event.after(), false);
     boolean moved = before != null && !haveOneKey(before, event.after());
-    return moved ? List.of(new Change(before, true), after) : List.of(after);
+    return moved
+        ? List.of(new Change(before, true), new Change(event.after(), false))
+        : List.of(new Change(event.after(), false, before));
   }
 
   private boolean haveOneKey(RecordData first, RecordData second) {
@@ -106,12 +125,52 @@ final class RowConverter implements MutationConverter<RowConverter.Change> {
   }
 
   @Override
+  public void openForDocuments(CollectionSchema documents, String textColumn) {
+    open(documents);
+    text = documents.attribute(textColumn).nullable() ? textColumn : null;
+  }
+
+  @Override
+  public boolean lacksText(String textColumn) {
+    return table.table().getColumn(textColumn).isEmpty();
+  }
+
+  @Override
   public Mutation convert(Change change) {
     Binding bound = Objects.requireNonNull(binding, "convert was called before open");
     RecordId id = id(change.row(), bound);
     return change.gone()
         ? TombstoneRules.ofStream(bound.schema(), id, name -> value(name, change.row(), bound))
-        : write(id, change.row(), bound);
+        : keepingText(write(id, change.row(), bound), change.before(), bound);
+  }
+
+  /**
+   * A lenient pipeline gives a renamed or dropped column nulls, before and after each update. Where
+   * those nulls are real, the document has no text to lose.
+   */
+  private Mutation keepingText(Mutation change, @Nullable RecordData before, Binding bound) {
+    String column = text;
+    if (column == null
+        || before == null
+        || !(change instanceof Mutation.Upsert upsert)
+        || upsert.record().attributes().containsKey(column)
+        || value(column, before, bound) != null) {
+      return change;
+    }
+    if (!warnedOfText) {
+      warnedOfText = true;
+      LOG.warn(
+          "An update of document {} has no text in '{}', before or after; any stored text stays. If"
+              + " the source has renamed the column, load a new collection, and set"
+              + " 'schema.change.behavior' to 'evolve'",
+          Printable.of(change.id().toString()),
+          Printable.of(column));
+    }
+    Set<String> nulls = new HashSet<>(bound.schema().fieldNames());
+    nulls.removeAll(bound.schema().key().names());
+    nulls.removeAll(new Mutation.Patch(upsert.record()).fields());
+    nulls.remove(column);
+    return new Mutation.Patch(upsert.record(), nulls, Condition.NONE);
   }
 
   private static @Nullable Object value(String name, RecordData row, Binding bound) {

@@ -12,6 +12,7 @@ import io.vicinal.api.SparseVector;
 import io.vicinal.api.VectorField;
 import io.vicinal.arrow.ColumnValues;
 import io.vicinal.client.MutationSize;
+import io.vicinal.formats.UnavailableValue;
 import java.util.function.Function;
 import org.apache.arrow.vector.BigIntVector;
 import org.apache.arrow.vector.BitVector;
@@ -34,6 +35,11 @@ interface DirectColumn {
   long measure(RowData row, int position);
 
   void write(RowData row, int position, FieldVector column, int index);
+
+  /** Whether the value that was just measured has Debezium's placeholder. */
+  default boolean holds(UnavailableValue placeholder) {
+    return false;
+  }
 
   static DirectColumn ofId(IdType type) {
     return type == IdType.INT64
@@ -86,6 +92,11 @@ interface DirectColumn {
       boolean wellFormed = scratch.take(row.getString(position));
       int length = scratch.length();
       return wellFormed && length >= least && length <= most ? length : NOT_DIRECT;
+    }
+
+    @Override
+    public boolean holds(UnavailableValue placeholder) {
+      return scratch.holds(placeholder);
     }
 
     @Override
@@ -196,6 +207,11 @@ interface DirectColumn {
     public long measure(RowData row, int position) {
       value = reader.apply(row);
       return type.accepts(value) ? MutationSize.ofValue(value) : NOT_DIRECT;
+    }
+
+    @Override
+    public boolean holds(UnavailableValue placeholder) {
+      return placeholder.isPartOf(value);
     }
 
     @Override

@@ -20,6 +20,7 @@ import io.vicinal.flink.MutationConverter;
 import io.vicinal.flink.batch.DirectConverter;
 import io.vicinal.flink.columns.TableColumns.Column;
 import io.vicinal.flink.documents.DocumentConverter;
+import io.vicinal.formats.UnavailableValue;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -161,6 +162,12 @@ public final class RowMutations
     binding = binding(documents, textColumn);
   }
 
+  @Override
+  public boolean lacksText(String textColumn) {
+    return mode == WriteMode.UPSERT
+        && (!table.names().contains(textColumn) || unlisted.contains(textColumn));
+  }
+
   private Binding binding(CollectionSchema schema, @Nullable String text) {
     TableBinding columns = bind(schema);
     RowKey key = new RowKey(columns, table.columns());
@@ -195,7 +202,8 @@ public final class RowMutations
             DirectColumn.ofAttribute(
                 column.type(), type, row -> Objects.requireNonNull(value.read(row, key)));
       }
-      sources.add(new RowUpserts.Source(i, target.name(), !target.nullable(), direct));
+      boolean isVersion = schema.versionField().equals(Optional.of(target.name()));
+      sources.add(new RowUpserts.Source(i, target.name(), isVersion || !target.nullable(), direct));
     }
     return new Binding(schema, text, key, vectors, sparse, attributes, new RowUpserts(sources));
   }
@@ -225,6 +233,11 @@ public final class RowMutations
   @Override
   public long measure(RowData row) {
     return mode == WriteMode.UPSERT ? bound().upserts().measure(row) : NOT_DIRECT;
+  }
+
+  @Override
+  public boolean holds(RowData row, UnavailableValue placeholder) {
+    return bound().upserts().holds(row, placeholder);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.vicinal.flink.columns;
 
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.flink.batch.DirectConverter;
+import io.vicinal.formats.UnavailableValue;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.arrow.vector.FieldVector;
@@ -24,7 +25,7 @@ final class RowUpserts implements DirectConverter<RowData> {
    * The way of a column.
    *
    * @param field its name in a batch
-   * @param required whether a null is an error
+   * @param required whether a null is an error, or draws a warning
    */
   record Source(int position, String field, boolean required, DirectColumn column) {}
 
@@ -53,6 +54,16 @@ final class RowUpserts implements DirectConverter<RowData> {
       return source.required() ? NOT_DIRECT : 0;
     }
     return source.column().measure(row, source.position());
+  }
+
+  @Override
+  public boolean holds(RowData row, UnavailableValue placeholder) {
+    for (Source source : sources) {
+      if (!row.isNullAt(source.position()) && source.column().holds(placeholder)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.vicinal.flink.columns;
 
+import io.vicinal.formats.UnavailableValue;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
@@ -33,6 +34,10 @@ final class Utf8Scratch {
 
   int length() {
     return length;
+  }
+
+  boolean holds(UnavailableValue placeholder) {
+    return placeholder.isPartOf(bytes, length);
   }
 
   void writeTo(FieldVector column, int row) {

@@ -11,4 +11,7 @@ public interface DocumentConverter {
    * @param documents as {@link Chunking#documents} gives it
    */
   void openForDocuments(CollectionSchema documents, String textColumn);
+
+  /** Whether it writes whole documents from rows that have no such column. */
+  boolean lacksText(String textColumn);
 }

@@ -11,6 +11,7 @@ import io.vicinal.flink.connection.ConnectorClassLoader;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.Retries;
 import io.vicinal.flink.connection.Target;
+import io.vicinal.formats.UnavailableValue;
 import java.io.Serializable;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
 final class Embedders implements Serializable {
   private static final long serialVersionUID = 1L;
   private static final Logger LOG = LoggerFactory.getLogger(Embedders.class);
-  private static final String PLACEHOLDER = "__debezium_unavailable_value";
+  private static final String PLACEHOLDER = UnavailableValue.DEFAULT;
 
   private record Opened(SharedEmbedder share, Function<List<String>, List<float[]>> embed) {}
 

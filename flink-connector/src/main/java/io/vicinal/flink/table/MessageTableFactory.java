@@ -9,6 +9,7 @@ import io.vicinal.flink.kafka.KafkaMessages;
 import io.vicinal.formats.Message;
 import io.vicinal.formats.MessageFormat;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -74,7 +75,12 @@ public final class MessageTableFactory implements DynamicTableSinkFactory {
 
   @Override
   public Set<ConfigOption<?>> optionalOptions() {
-    return VicinalTableOptions.ofTableSink(FORMAT, DEAD_LETTER_TOPIC, BOOTSTRAP_SERVERS);
+    Set<ConfigOption<?>> options =
+        new HashSet<>(
+            VicinalTableOptions.ofTableSink(FORMAT, DEAD_LETTER_TOPIC, BOOTSTRAP_SERVERS));
+    // The format has an option of its own for that.
+    options.remove(VicinalTableOptions.UNAVAILABLE_VALUE);
+    return options;
   }
 
   @Override

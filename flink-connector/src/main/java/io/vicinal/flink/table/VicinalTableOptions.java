@@ -9,6 +9,7 @@ import io.vicinal.flink.columns.WriteMode;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.documents.DocumentOptions;
 import io.vicinal.flink.transaction.TransactionOptions;
+import io.vicinal.formats.UnavailableValue;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashSet;
@@ -178,6 +179,14 @@ public final class VicinalTableOptions {
           .defaultValue(DocumentOptions.BUILT_IN_MODEL)
           .withDescription("Folder of the model or endpoint that embeds the chunks of documents.");
 
+  /** See {@link VicinalSinkBuilder#setUnavailableValue}. */
+  public static final ConfigOption<String> UNAVAILABLE_VALUE =
+      ConfigOptions.key("sink.unavailable-value")
+          .stringType()
+          .defaultValue(UnavailableValue.DEFAULT)
+          .withDescription(
+              "Debezium's placeholder for an unchanged value; a row with it is invalid.");
+
   /** The column of a table whose rows are documents that are cut already. */
   public static final ConfigOption<String> CHUNKS_COLUMN =
       ConfigOptions.key("sink.chunks-column")
@@ -220,7 +229,8 @@ public final class VicinalTableOptions {
           REQUEST_TIMEOUT,
           INVALID_RECORDS,
           ON_REPLACED_COLLECTION,
-          EMBEDDING_MODEL);
+          EMBEDDING_MODEL,
+          UNAVAILABLE_VALUE);
 
   static final Set<ConfigOption<?>> OPTIONAL =
       ofTableSink(
@@ -257,6 +267,7 @@ public final class VicinalTableOptions {
             .setUri(options.get(URI))
             .setOnReplacedCollection(options.get(ON_REPLACED_COLLECTION))
             .setEmbeddingModel(options.get(EMBEDDING_MODEL))
+            .setUnavailableValue(options.get(UNAVAILABLE_VALUE))
             .setBatchRows(options.get(MAX_ROWS))
             .setBatchBytes(options.get(MAX_BYTES).getBytes())
             .setFlushInterval(options.get(INTERVAL))

@@ -18,6 +18,7 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.flink.Manuals;
 import io.vicinal.flink.SmallCluster;
 import io.vicinal.flink.TestNode;
+import io.vicinal.flink.Warnings;
 import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -139,6 +140,40 @@ final class PipelineTest {
         .containsExactly(
             List.of("[\"a\",0]", Map.of("content", Manuals.paragraph(2), "lang", "de")),
             List.of("[\"moved\",0]", Map.of("content", "new", "lang", "fr")));
+  }
+
+  @Test
+  void aLenientRenameOfTheTextRemovesNoDocument(@TempDir Path model) throws Exception {
+    node.create(CollectionSpec.of("leaflets", Manuals.SCHEMA));
+    Rows before =
+        new Rows(
+            TableId.tableId("shop", "leaflets"),
+            Schema.newBuilder()
+                .physicalColumn("doc", DataTypes.STRING().notNull())
+                .physicalColumn("title", DataTypes.STRING())
+                .physicalColumn("body", DataTypes.STRING())
+                .primaryKey("doc")
+                .build());
+    RenameColumnEvent rename = new RenameColumnEvent(before.table(), Map.of("body", "prose"));
+    Rows after = before.after(rename);
+    List<Event> events =
+        List.of(
+            before.create(),
+            before.insert("a", "old", "Oil it."),
+            before.insert("b", "old", "Drain it."),
+            before.update(before.row("b", "old", "Drain it."), "b", "old", null),
+            rename,
+            after.update(after.row("a", "old", "Oil it."), "a", "new", "Oil it."));
+
+    try (MockEndpoint endpoint = MockEndpoint.start();
+        Warnings warnings = Warnings.of("io.vicinal.flink.cdc")) {
+      Map<String, String> options =
+          Map.of("sink.embedding-model", endpoint.folder(model).toString());
+      Pipeline.run(sink(options), SchemaChangeBehavior.LENIENT, events);
+
+      assertThat(warnings.containing("document a has no text in 'body'")).hasSize(1);
+    }
+    Manuals.assertHas(node, "leaflets", Manuals.chunk("a", 0, "new", "Oil it."));
   }
 
   @Test

@@ -1,0 +1,161 @@
+package io.vicinal.flink.table;
+
+import static io.vicinal.flink.Manuals.assertHas;
+import static io.vicinal.flink.Manuals.chunk;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.flink.Manuals;
+import io.vicinal.flink.SmallCluster;
+import io.vicinal.flink.TestNode;
+import io.vicinal.flink.Warnings;
+import io.vicinal.formats.UnavailableValue;
+import io.vicinal.testkit.MockEndpoint;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+import org.apache.flink.table.api.bridge.java.StreamTableEnvironment;
+import org.apache.flink.test.junit5.MiniClusterExtension;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Rows and messages that lack a value which their source has. */
+final class LackingValuesTest {
+  @RegisterExtension static final MiniClusterExtension CLUSTER = SmallCluster.create();
+
+  private static final String UNCHANGED = "'" + UnavailableValue.DEFAULT + "'";
+
+  private static TestNode node;
+  private static MockEndpoint endpoint;
+  private static Path model;
+
+  private StreamExecutionEnvironment env;
+  private StreamTableEnvironment sql;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws IOException {
+    node = TestNode.start(directory.resolve("node"));
+    endpoint = MockEndpoint.start();
+    model = endpoint.folder(directory.resolve("model"));
+  }
+
+  @AfterAll
+  static void stop() {
+    endpoint.close();
+    node.close();
+  }
+
+  @BeforeEach
+  void createTheSession() {
+    env = StreamExecutionEnvironment.getExecutionEnvironment().setParallelism(1);
+    sql = StreamTableEnvironment.create(env);
+  }
+
+  @Test
+  void aDocumentKeepsItsTextIfARowHasThePlaceholderOrNoSuchColumn() throws Exception {
+    node.create(CollectionSpec.of("guides", Manuals.SCHEMA));
+    declare("guides", "vicinal", "doc STRING PRIMARY KEY NOT ENFORCED, title STRING, body STRING");
+    String mention = "See " + UnavailableValue.DEFAULT + " there.";
+    run("INSERT INTO guides VALUES ('a', 'old', '%s')".formatted(mention));
+
+    assertThatThrownBy(() -> run("INSERT INTO guides VALUES ('a', 'new', " + UNCHANGED + ")"))
+        .rootCause()
+        .hasMessageContainingAll("record a: 'body'", "REPLICA IDENTITY FULL");
+    assertThatThrownBy(() -> run("INSERT INTO guides (doc, title) VALUES ('a', 'new')"))
+        .rootCause()
+        .hasMessageContaining("no column 'body'");
+    assertHas(node, "guides", chunk("a", 0, "old", mention));
+
+    run(
+        "INSERT INTO guides /*+ OPTIONS('sink.unavailable-value' = '?') */ VALUES ('a', 'new', %s)"
+            .formatted(UNCHANGED));
+    assertHas(node, "guides", chunk("a", 0, "new", UnavailableValue.DEFAULT));
+  }
+
+  @Test
+  void noFormOfThePlaceholderIsStoredAndAMissingVersionIsNamed() throws Exception {
+    sql.executeSql(
+        """
+        CREATE TABLE items (id INT PRIMARY KEY NOT ENFORCED, v ARRAY<FLOAT>, rev INT, note STRING,
+          scan BYTES, tags ARRAY<STRING>, counts ARRAY<INT>)
+        WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = 'items',
+          'sink.create-collection' = 'true', 'vector.v.dimension' = '1', 'version-field' = 'rev',
+          'sink.invalid-records' = 'skip')"""
+            .formatted(node.uri()));
+    String numbers =
+        UnavailableValue.DEFAULT.chars().mapToObj("%d"::formatted).collect(joining(","));
+
+    try (Warnings warnings = Warnings.of("io.vicinal.flink")) {
+      run(
+          """
+          INSERT INTO items SELECT id, ARRAY[1], NULLIF(id, 7),
+            CASE id WHEN 1 THEN %1$s WHEN 2 THEN 'Title: ' || %1$s ELSE 'plain' END,
+            CAST(CASE id WHEN 3 THEN %1$s ELSE 'plain' END AS BYTES),
+            ARRAY[CASE id WHEN 4 THEN %1$s ELSE 'plain' END],
+            CASE id WHEN 5 THEN ARRAY[%2$s] ELSE ARRAY[1] END
+          FROM (VALUES 1, 2, 3, 4, 5, 6, 7) AS ids (id)"""
+              .formatted(UNCHANGED, numbers));
+
+      assertThat(warnings.containing("Record 7 has no value in the version column 'rev'"))
+          .hasSize(1);
+    }
+    assertThat(node.records("items")).containsOnlyKeys("6", "7");
+  }
+
+  @Test
+  void messagesStopAtARenamedTextAndAtATruncateUntilTheyHaveTheirOptions() throws Exception {
+    node.create(CollectionSpec.of("leaflets", Manuals.SCHEMA));
+    declare(
+        "leaflets",
+        "vicinal-messages",
+        "topic STRING, `partition` INT, `offset` BIGINT, `key` BYTES, `value` BYTES,"
+            + " headers MAP<STRING, BYTES>");
+    List<byte[]> events =
+        Stream.of(
+                "{'op': 'c', 'after': {'doc': 'a', 'title': 'old', 'body': 'Oil it.'}}",
+                "{'op': 't'}",
+                "{'op': 'c', 'after': {'doc': 'b', 'title': 'old', 'prose': 'Drain it.'}}",
+                "{'op': 'u', 'after': {'doc': 'b', 'title': 'new', 'prose': " + UNCHANGED + "}}")
+            .map(event -> event.replace('\'', '"').getBytes(StandardCharsets.UTF_8))
+            .toList();
+    sql.createTemporaryView("events", env.fromData(events));
+    String insert =
+        """
+        INSERT INTO leaflets /*+ OPTIONS('format' = 'debezium-json', 'format.id-field' = 'doc',
+          'format.unknown-fields' = 'ignore', 'format.absent-records' = 'fail'%s) */
+        SELECT 't', 0, 0, CAST(NULL AS BYTES), f0, CAST(NULL AS MAP<STRING, BYTES>) FROM events""";
+    String apply = ", 'format.truncate' = 'apply'";
+    String rename = ", 'format.rename.prose' = 'body', 'format.rename.body' = 'body'";
+
+    assertThatThrownBy(() -> run(insert.formatted(", 'sink.invalid-records' = 'skip'")))
+        .rootCause()
+        .hasMessageContaining("'truncate' to be 'apply'");
+    assertThatThrownBy(() -> run(insert.formatted(apply)))
+        .rootCause()
+        .hasMessageContaining("'rename.prose' to be 'body'");
+    run(insert.formatted(apply + rename));
+
+    assertHas(node, "leaflets", chunk("b", 0, "new", "Drain it."));
+  }
+
+  private void declare(String collection, String connector, String columns) {
+    sql.executeSql(
+        """
+        CREATE TABLE %s (%s) WITH ('connector' = '%s', 'uri' = '%s', 'collection' = '%1$s',
+          'sink.embedding-model' = '%s')"""
+            .formatted(collection, columns, connector, node.uri(), model));
+  }
+
+  private void run(String statement) throws Exception {
+    sql.executeSql(statement).await();
+  }
+}
