@@ -159,13 +159,28 @@ public final class VicinalCatalog extends Spark42Catalog
   /** {@code VERSION AS OF}: the snapshot of a name, or the newest up to a sequence number. */
   @Override
   public Table loadTable(Identifier table, String version) throws NoSuchTableException {
-    return find(table).at(version);
+    return travelling(table).at(version);
   }
 
   /** {@code TIMESTAMP AS OF}: the newest snapshot that there was then. */
   @Override
   public Table loadTable(Identifier table, long micros) throws NoSuchTableException {
-    return find(table).at(DateTimeUtils.microsToInstant(micros).toString());
+    return travelling(table).at(DateTimeUtils.microsToInstant(micros).toString());
+  }
+
+  private VicinalTable travelling(Identifier table) throws NoSuchTableException {
+    Table found = loadTable(table);
+    if (found instanceof VicinalTable records) {
+      return records;
+    }
+    throw new VicinalException(
+        ErrorCode.INVALID_ARGUMENT,
+        "Cannot read %s as of a version or a time; %s"
+            .formatted(
+                found.name(),
+                found instanceof ChangesTable
+                    ? "start its stream with the option 'stream-start' = '@SNAPSHOT', or use vicinal_changes(TABLE, FROM, TO)"
+                    : "it has only its present rows"));
   }
 
   @Override

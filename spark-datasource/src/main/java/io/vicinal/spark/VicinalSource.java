@@ -3,6 +3,7 @@ package io.vicinal.spark;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.connection.ConnectionSettings;
+import io.vicinal.spark.connection.PositionOptions;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.directory.DirectoryTable;
 import io.vicinal.spark.directory.DirectoryWrite;
@@ -113,8 +114,11 @@ public final class VicinalSource
     String collection = name.replaceFirst("^([^@]+)\\." + ChangesTable.NAME + "$", "$1");
     VicinalTable table =
         VicinalTable.load(collection, collection, ConnectionSettings.of(options), options);
+    if (!collection.equals(name)) {
+      return new ChangesTable(table);
+    }
     // Spark does not say whether it is about to read or to write.
-    return collection.equals(name) ? table.forWrite() : new ChangesTable(table);
+    return PositionOptions.in(options).asOf().map(table::at).orElse(table).forWrite();
   }
 
   private static void refuseShuffle(CaseInsensitiveStringMap options) {

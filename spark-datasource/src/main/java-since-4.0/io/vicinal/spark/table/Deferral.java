@@ -1,5 +1,6 @@
 package io.vicinal.spark.table;
 
+import io.vicinal.spark.connection.PositionOptions;
 import io.vicinal.spark.interop.CaseClasses;
 import io.vicinal.spark.interop.Functions;
 import java.util.Set;
@@ -46,6 +47,13 @@ final class Deferral extends Rule<LogicalPlan> {
   }
 
   private LogicalPlan defer(LogicalPlan plan) {
+    // Spark would fail an assertion of its own, before it asks the table.
+    if (plan instanceof UnresolvedRelation named
+        && named.isStreaming()
+        && isOfOurCatalog(named)
+        && PositionOptions.in(named.options()).asOf().isPresent()) {
+      PositionOptions.in(named.options()).checkStream();
+    }
     // The target of a MERGE, UPDATE or DELETE, which is a child of its statement.
     if (plan instanceof UnresolvedRelation named
         && named.options().containsKey(UnresolvedRelation.REQUIRED_WRITE_PRIVILEGES())

@@ -8,6 +8,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.client.ChangeFollower;
 import io.vicinal.client.ChangeFollower.Step;
 import io.vicinal.spark.changes.StreamSettings.Start;
+import io.vicinal.spark.connection.PositionOptions;
 import io.vicinal.spark.connection.TableOption;
 import java.util.Optional;
 import java.util.UUID;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class ChangeStream implements MicroBatchStream, SupportsTriggerAvailableNow {
   private final ChangeTasks tasks;
   private final StreamSettings settings;
+  private final CaseInsensitiveStringMap options;
   private @Nullable ChangeFollower follower;
   private long rangesLeft = Long.MAX_VALUE;
 
@@ -43,6 +45,8 @@ public final class ChangeStream implements MicroBatchStream, SupportsTriggerAvai
   public ChangeStream(ChangeTasks tasks, CaseInsensitiveStringMap options) {
     this.tasks = tasks;
     this.settings = StreamSettings.of(options);
+    this.options = options;
+    PositionOptions.in(options).checkStream();
   }
 
   @Override
@@ -94,7 +98,10 @@ public final class ChangeStream implements MicroBatchStream, SupportsTriggerAvai
     return step.map(found -> Progress.before(name, found.range(), parts(found.counts(), limit)));
   }
 
+  /** Only a query without a checkpoint comes here, so another start cannot stop one that runs. */
   private Optional<Step> first(ChangeFollower positions) {
+    PositionOptions.in(options)
+        .checkStreamStart(TableOption.STREAM_START.require(options, "all").trim());
     if (settings.start() instanceof Start.After after) {
       return positions.next(after.snapshot());
     } else if (settings.start() instanceof Start.New) {

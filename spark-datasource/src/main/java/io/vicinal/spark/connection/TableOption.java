@@ -3,12 +3,12 @@ package io.vicinal.spark.connection;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +62,7 @@ public enum TableOption {
   REPLACE_DOCUMENTS("replace-documents", "false"),
   /** Whether the rows of a write are shuffled, so that each task has those of one shard. */
   DISTRIBUTION_MODE("distribution-mode", "none"),
-  /** How many tasks the rows of a write are shuffled to; as many as can run at once unless set. */
+  /** How many tasks the rows of a write are shuffled to; one for each slot unless set. */
   WRITE_TASKS("write-tasks", null),
   /** How many threads of a task build a segment; the processors of the task unless set. */
   WRITE_THREADS("write-threads", null),
@@ -152,7 +152,8 @@ public enum TableOption {
   /** The options of a table with those of a read or a write, which win however they are spelled. */
   public static CaseInsensitiveStringMap merge(
       CaseInsensitiveStringMap defaults, CaseInsensitiveStringMap overriding) {
-    Map<String, String> all = new HashMap<>(defaults);
+    Map<String, String> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    all.putAll(defaults.asCaseSensitiveMap());
     for (TableOption option : values()) {
       if (option.spellings().stream().anyMatch(overriding::containsKey)) {
         option.spellings().forEach(all::remove);
@@ -161,7 +162,7 @@ public enum TableOption {
     if (API_KEY.find(overriding).or(() -> API_KEY_FILE.find(overriding)).isPresent()) {
       all.keySet().removeIf(name -> API_KEY.isNamed(name) || API_KEY_FILE.isNamed(name));
     }
-    all.putAll(overriding);
+    all.putAll(overriding.asCaseSensitiveMap());
     return new CaseInsensitiveStringMap(all);
   }
 

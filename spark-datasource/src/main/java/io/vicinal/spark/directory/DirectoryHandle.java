@@ -6,6 +6,7 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.Edition;
+import io.vicinal.spark.connection.PositionOptions;
 import io.vicinal.spark.connection.SerialSpec;
 import io.vicinal.spark.table.ForeignOptions;
 import java.util.HashMap;
@@ -69,7 +70,7 @@ record DirectoryHandle(HadoopDirectory files, long version, DirectoryManifest ma
         .read()
         .format("vicinal")
         .options(ofHadoop)
-        .option(DirectoryTable.VERSION_AS_OF, version)
+        .option(PositionOptions.VERSION_AS_OF, version)
         .load(files.toString());
   }
 

@@ -1,10 +1,9 @@
 package io.vicinal.spark.directory;
 
-import io.vicinal.api.ErrorCode;
-import io.vicinal.api.VicinalException;
 import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.spark.columns.DistanceColumn;
 import io.vicinal.spark.columns.SparkTypes;
+import io.vicinal.spark.connection.PositionOptions;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.interop.ColumnTable;
 import io.vicinal.spark.interop.Seqs;
@@ -13,6 +12,7 @@ import io.vicinal.spark.table.TableProperties;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.connector.catalog.Column;
@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  * that it need not exist: Spark makes a table to learn how a write is done. Thread safe.
  */
 public final class DirectoryTable implements ColumnTable, SupportsRead, SupportsMetadataColumns {
-  static final String VERSION_AS_OF = "versionAsOf";
 
   private final CaseInsensitiveStringMap defaults;
   private @Nullable DirectoryHandle found;
@@ -45,7 +44,7 @@ public final class DirectoryTable implements ColumnTable, SupportsRead, Supports
     List<DirectoryManifest> read = new ArrayList<>();
     if (plan instanceof DataSourceV2Relation relation
         && relation.table() instanceof DirectoryTable table
-        && !table.defaults.containsKey(VERSION_AS_OF)
+        && PositionOptions.in(table.defaults).directoryVersion().isEmpty()
         && table.directory().files().root().equals(files.root())) {
       read.add(table.directory().manifest());
     }
@@ -82,19 +81,25 @@ public final class DirectoryTable implements ColumnTable, SupportsRead, Supports
   @Override
   public ScanBuilder newScanBuilder(CaseInsensitiveStringMap options) {
     new ForeignOptions("directory " + name()).warn(options);
-    return new DirectoryScanBuilder(directory(), TableOption.merge(defaults, options));
+    CaseInsensitiveStringMap all = TableOption.merge(defaults, options);
+    PositionOptions position = PositionOptions.in(all);
+    // A table of the session's catalog gets the options of a read after it was loaded.
+    if (!position.directoryVersion().equals(PositionOptions.in(defaults).directoryVersion())) {
+      throw position.refusalOfAsOf(
+          "a table of the directory " + name(),
+          "read its path with the format 'vicinal' and this option");
+    }
+    return new DirectoryScanBuilder(directory(), all);
   }
 
   private synchronized DirectoryHandle directory() {
     if (found == null) {
-      if (defaults.containsKey("timestampAsOf")) {
-        throw new VicinalException(
-            ErrorCode.INVALID_CONFIGURATION,
-            "option 'timestampAsOf' for directory " + name() + "; expected 'versionAsOf'");
-      }
+      Optional<String> version = PositionOptions.in(defaults).directoryVersion();
       HadoopDirectory files = HadoopDirectory.at(name(), defaults.asCaseSensitiveMap());
-      String version = defaults.get(VERSION_AS_OF);
-      found = version == null ? DirectoryHandle.find(files) : DirectoryHandle.find(files, version);
+      found =
+          version
+              .map(each -> DirectoryHandle.find(files, each))
+              .orElseGet(() -> DirectoryHandle.find(files));
     }
     return found;
   }

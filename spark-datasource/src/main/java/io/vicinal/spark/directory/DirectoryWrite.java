@@ -125,8 +125,10 @@ public final class DirectoryWrite {
   }
 
   private static void checkOptions(CaseInsensitiveStringMap options, String path) {
-    new ForeignOptions("directory " + path).warn(options);
+    ForeignOptions foreign = new ForeignOptions("directory " + path);
+    foreign.warn(options);
     ForeignOptions.refuseInWrite(options);
+    foreign.warnInWrite(options);
     ForeignOptions.refuseExpiry(options);
     if (TableOption.REPLACE_DOCUMENTS.isTrue(options)) {
       throw ForeignOptions.refusal(

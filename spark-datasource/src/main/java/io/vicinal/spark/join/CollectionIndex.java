@@ -7,6 +7,7 @@ import io.vicinal.api.filter.Filter;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.ScanEndpoint;
 import io.vicinal.spark.connection.ConnectionSettings;
+import io.vicinal.spark.connection.PositionOptions;
 import io.vicinal.spark.neighbors.NodeIndex;
 import io.vicinal.spark.read.VicinalScan;
 import java.util.List;
@@ -19,6 +20,11 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 record CollectionIndex(VicinalScan scan) implements TargetIndex {
   /** A second of a node counts as so many of an executor: others wait for its answers, too. */
   private static final double NODE_WEIGHT = 2;
+
+  CollectionIndex {
+    // The index stands in for the batch read, which Spark then never asks for.
+    PositionOptions.in(scan.options()).checkBatch();
+  }
 
   @Override
   public CollectionSchema schema() {

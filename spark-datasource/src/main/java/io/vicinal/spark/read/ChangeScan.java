@@ -10,6 +10,7 @@ import io.vicinal.spark.changes.ChangeTasks;
 import io.vicinal.spark.columns.ArrowColumns;
 import io.vicinal.spark.columns.DistanceColumn;
 import io.vicinal.spark.connection.CollectionHandle;
+import io.vicinal.spark.connection.PositionOptions;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.spark.sql.connector.metric.CustomMetric;
@@ -59,6 +60,7 @@ public record ChangeScan(
       CollectionHandle collection, StructType columns, CaseInsensitiveStringMap options) {
     DistanceColumn.of(collection.schema())
         .refuseIn(columns, "collection '" + collection.name() + "'");
+    PositionOptions.in(options).checkStreamOfRecords(collection.spec().name());
     Set<ChangeType> written = Set.of(ChangeType.INSERT, ChangeType.UPDATE_POSTIMAGE);
     return new ChangeStream(tasks(collection, columns, ChangeSelection.ALL.only(written)), options);
   }
@@ -87,12 +89,19 @@ public record ChangeScan(
 
   @Override
   public Batch toBatch() {
+    PositionOptions.in(options).checkChangeRange();
     return this;
   }
 
   @Override
   public InputPartition[] planInputPartitions() {
-    return tasks().of(range.orElseThrow(() -> invalid("a batch without bounds", "FROM and TO")));
+    return tasks()
+        .of(
+            range.orElseThrow(
+                () ->
+                    invalid(
+                        "a batch without bounds",
+                        "FROM and TO, vicinal_changes(TABLE, FROM, TO), or a stream")));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.vicinal.spark.read;
 
 import io.vicinal.spark.columns.ArrowColumns;
+import io.vicinal.spark.connection.PositionOptions;
 import org.apache.spark.sql.connector.metric.CustomMetric;
 import org.apache.spark.sql.connector.read.Batch;
 import org.apache.spark.sql.connector.read.PartitionReaderFactory;
@@ -13,6 +14,7 @@ interface NodeScan extends Scan, Batch {
 
   @Override
   default Batch toBatch() {
+    PositionOptions.in(records().options()).checkBatch();
     return this;
   }
 

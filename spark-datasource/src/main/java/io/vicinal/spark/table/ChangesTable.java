@@ -42,8 +42,8 @@ public record ChangesTable(VicinalTable table, Optional<ChangeRange> range)
 
   @Override
   public Set<TableCapability> capabilities() {
-    return Set.of(
-        range.isPresent() ? TableCapability.BATCH_READ : TableCapability.MICRO_BATCH_READ);
+    // The scan refuses the other kind of read, and says what to write instead.
+    return Set.of(TableCapability.BATCH_READ, TableCapability.MICRO_BATCH_READ);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.TableSettings;
+import io.vicinal.spark.connection.PositionOptions;
 import io.vicinal.spark.connection.Spelling;
 import io.vicinal.spark.connection.TableOption;
 import java.util.Arrays;
@@ -31,10 +32,8 @@ public final class ForeignOptions {
   /** What Spark reads or sets itself. */
   private static final Pattern OF_SPARK =
       Pattern.compile(
-          "(?i)__.*|paths|comment|checkpointLocation|queryName|"
-              + "defaultDatabase|(version|timestamp)AsOf"
-              + "|(starting|ending)(Version|Timestamp|BoundInclusive)|"
-              + "deduplicationMode|computeUpdates");
+          "(?i)__.*|paths|comment|checkpointLocation|queryName|defaultDatabase|"
+              + "(starting|ending)BoundInclusive|deduplicationMode|computeUpdates");
 
   /** What Hadoop may read, where there is a path. */
   private static final Pattern OF_HADOOP =
@@ -89,6 +88,18 @@ public final class ForeignOptions {
     }
   }
 
+  /** Warns of options of time travel and of start positions, which mean nothing to a write. */
+  public void warnInWrite(CaseInsensitiveStringMap options) {
+    for (String name : PositionOptions.in(options).names()) {
+      if (warned.add(name)) {
+        logger.warn(
+            "{}: option '{}' is for reads, and has no effect on a write",
+            Printable.of(owner),
+            Printable.of(name));
+      }
+    }
+  }
+
   /**
    * Refuses what a write must not ignore.
    *
@@ -134,6 +145,7 @@ public final class ForeignOptions {
         || TableProperties.isDefining(name)
         || TableSettings.isSetting(name)
         || REFUSED.containsKey(plain(name))
+        || PositionOptions.isOption(name)
         || OF_SPARK.matcher(name).matches()
         || OF_HADOOP.matcher(name).matches();
   }

@@ -4,6 +4,7 @@ import io.vicinal.client.RemoteCollection;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.connection.CollectionTable;
+import io.vicinal.spark.connection.PositionOptions;
 import io.vicinal.spark.interop.ColumnTable;
 import java.util.Set;
 import org.apache.spark.sql.connector.catalog.Column;
@@ -38,6 +39,7 @@ public record MetadataTable(VicinalTable table, Metadata kind)
 
   @Override
   public ScanBuilder newScanBuilder(CaseInsensitiveStringMap options) {
+    PositionOptions.in(options).checkNone("table " + name());
     return this::scan;
   }
 

@@ -3,6 +3,7 @@ package io.vicinal.spark.table;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Printable;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
@@ -17,6 +18,7 @@ import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.connection.CollectionTable;
 import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.connection.Connections;
+import io.vicinal.spark.connection.PositionOptions;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.interop.ColumnTable;
 import io.vicinal.spark.interop.Spark41;
@@ -77,6 +79,9 @@ public sealed class VicinalTable
 
   private final boolean showsSparseFields;
 
+  /** Whether {@link #at} has made it, so that no option of time travel is left to apply. */
+  private final boolean hasTravelled;
+
   /** A stream builds a write for each epoch, and is warned only at the first. */
   private final AtomicBoolean isFirstWrite = new AtomicBoolean(true);
 
@@ -85,19 +90,21 @@ public sealed class VicinalTable
 
   /** The table of a collection, under the name that plans show. */
   public VicinalTable(String name, CollectionHandle collection, CaseInsensitiveStringMap defaults) {
-    this(name, collection, defaults, SparseColumns.areShown(collection.schema(), defaults));
+    this(name, collection, defaults, SparseColumns.areShown(collection.schema(), defaults), false);
   }
 
   /** The same table, for a subclass. */
   VicinalTable(VicinalTable table) {
-    this(table.name, table.collection, table.defaults, table.showsSparseFields);
+    this(table.name, table.collection, table.defaults, table.showsSparseFields, table.hasTravelled);
   }
 
   private VicinalTable(
       String name,
       CollectionHandle collection,
       CaseInsensitiveStringMap defaults,
-      boolean showsSparseFields) {
+      boolean showsSparseFields,
+      boolean hasTravelled) {
+    this.hasTravelled = hasTravelled;
     this.showsSparseFields = showsSparseFields;
     this.name = name;
     this.collection = collection;
@@ -188,7 +195,26 @@ public sealed class VicinalTable
 
   @Override
   public ScanBuilder newScanBuilder(CaseInsensitiveStringMap options) {
-    return new VicinalScanBuilder(collection, shown(), merged(options));
+    CaseInsensitiveStringMap all = merged(options);
+    return new VicinalScanBuilder(readAt(PositionOptions.in(all)), shown(), all);
+  }
+
+  /**
+   * Applies an option of time travel that Spark has not: any on Spark 3.5, and that of a catalog.
+   * The query is planned by then, so the snapshot must have the present columns.
+   */
+  private CollectionHandle readAt(PositionOptions position) {
+    Optional<String> wanted = position.asOf();
+    if (wanted.isEmpty() || hasTravelled) {
+      return collection;
+    }
+    VicinalTable earlier = at(wanted.get());
+    if (!earlier.shown().sameType(shown())) {
+      throw position.refusalOfAsOf(
+          "table " + name + ", whose columns have changed since",
+          "read it in SQL, with VERSION AS OF or TIMESTAMP AS OF");
+    }
+    return earlier.collection;
   }
 
   @Override
@@ -214,7 +240,19 @@ public sealed class VicinalTable
   WriteSettings writeSettings(LogicalWriteInfo info) {
     ForeignOptions.refuseInWrite(defaults);
     ForeignOptions.refuseInWrite(info.options());
+    checkPositionOfWrite(merged(info.options()));
     return WriteSettings.of(merged(info.options()));
+  }
+
+  /**
+   * Where time travel is the table's own, a write would go to a snapshot, or read one to update.
+   */
+  private void checkPositionOfWrite(CaseInsensitiveStringMap options) {
+    PositionOptions position = PositionOptions.in(hasTravelled ? options : defaults);
+    if (position.asOf().isPresent()) {
+      throw position.refusalOfAsOf("a write", "a snapshot never changes, so leave the option out");
+    }
+    foreign.warnInWrite(options);
   }
 
   @Override
@@ -224,6 +262,7 @@ public sealed class VicinalTable
 
   @Override
   public void deleteWhere(Predicate[] predicates) {
+    checkPositionOfWrite(defaults);
     PredicateTranslation.Translated condition =
         new PredicateTranslation(collection.schema())
             .translateAll(predicates)
@@ -251,6 +290,12 @@ public sealed class VicinalTable
    * @param wanted its name, a sequence number or a moment; see {@link SnapshotAddress}
    */
   public VicinalTable at(String wanted) {
+    if (SnapshotAddress.parse(collection.name()).isPresent()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "Cannot read the snapshot '%s' as of '%s'; name either the snapshot or its collection and a version"
+              .formatted(collection.name(), Printable.of(wanted)));
+    }
     RemoteDatabase database = Connections.to(collection.connection());
     SnapshotAddress asked = new SnapshotAddress(collection.name(), wanted);
     String resolved = database.resolve(asked.toString());
@@ -263,7 +308,9 @@ public sealed class VicinalTable
     return new VicinalTable(
         new SnapshotAddress(name, version).toString(),
         CollectionHandle.of(collection.connection(), address, found),
-        defaults);
+        defaults,
+        SparseColumns.areShown(found.schema(), defaults),
+        true);
   }
 
   /** The name of the newest snapshot that {@link #at} may read. */
