@@ -282,6 +282,33 @@ interface DocumentContract extends DatabaseUnderTest {
         "chunking.vector");
   }
 
+  /** The columns have ids: a name that moves to another column takes no vectors along. */
+  @Test
+  default void followsTheChunkedColumnThroughASwapOfNames() {
+    List<Attribute> texts =
+        List.of(
+            new Attribute("body", ScalarType.STRING), new Attribute("title", ScalarType.STRING));
+    create("chunks", CHUNKS.withAttributes(texts));
+    setProperty(EmbeddingModel.property("v"), "model");
+    setProperty("chunking.text", "body");
+    List<SchemaChange> swap =
+        List.of(
+            new SchemaChange.Rename(List.of("title"), "x"),
+            new SchemaChange.Rename(List.of("body"), "title"),
+            new SchemaChange.Rename(List.of("x"), "body"));
+    List<SchemaChange> keepingTheName = new ArrayList<>(swap);
+    keepingTheName.add(new SchemaChange.SetProperty("chunking.text", Optional.of("body")));
+
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT,
+        () -> database().updateSchema("chunks", keepingTheName),
+        "the vectors of 'body'");
+    database().updateSchema("chunks", swap);
+
+    assertThat(database().collection("chunks").schema().layout().properties())
+        .containsEntry("chunking.text", "title");
+  }
+
   private void setProperty(String name, String value) {
     database()
         .updateSchema("chunks", List.of(new SchemaChange.SetProperty(name, Optional.of(value))));

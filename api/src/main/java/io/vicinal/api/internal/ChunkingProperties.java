@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Maps a {@link Chunking} to the properties of a table. Earlier releases kept any property, so
@@ -108,10 +109,12 @@ public final class ChunkingProperties {
    * Refuses a change of a schema that would stop the writers of its documents, or {@linkplain
    * #checkVectorsStayValid outdate its vectors}.
    *
+   * @param nextName the name that a column has after the change, unless it is dropped
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT}
    */
-  public static void checkChange(CollectionSchema before, CollectionSchema next) {
-    checkVectorsStayValid(before, next);
+  public static void checkChange(
+      CollectionSchema before, CollectionSchema next, Function<String, Optional<String>> nextName) {
+    checkVectorsStayValid(before, next, nextName);
     if (isInUse(before)) {
       read(next);
     }
@@ -151,10 +154,14 @@ public final class ChunkingProperties {
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT}
    */
-  private static void checkVectorsStayValid(CollectionSchema before, CollectionSchema next) {
+  private static void checkVectorsStayValid(
+      CollectionSchema before, CollectionSchema next, Function<String, Optional<String>> nextName) {
     Optional<String> field =
-        vectorName(next).filter(name -> vectorName(before).equals(Optional.of(name)));
-    Optional<String> model = field.flatMap(name -> EmbeddingModel.nameIn(before, name));
+        vectorName(before)
+            .flatMap(nextName)
+            .filter(name -> vectorName(next).equals(Optional.of(name)));
+    Optional<String> model =
+        field.flatMap(any -> EmbeddingModel.nameIn(before, vectorName(before).orElseThrow()));
     if (model.isEmpty()) {
       return;
     }
@@ -165,10 +172,11 @@ public final class ChunkingProperties {
     }
     String former = before.layout().properties().getOrDefault(TEXT, "");
     String text = next.layout().properties().getOrDefault(TEXT, "");
-    // After a rename, or with a misspelled name, only one of the two is a column.
-    if (!text.equals(former)
-        && attributes(before, Set.of(ScalarType.STRING)).containsAll(List.of(former, text))
-        && next.findAttribute(former).isPresent()) {
+    // A misspelled name is no column, and may be corrected.
+    List<String> texts = attributes(before, Set.of(ScalarType.STRING));
+    if (texts.contains(former)
+        && nextName.apply(former).filter(name -> !name.equals(text)).isPresent()
+        && texts.stream().map(nextName).anyMatch(Optional.of(text)::equals)) {
       throw staleVectors(TEXT, former, "column");
     }
   }

@@ -92,7 +92,7 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
         schema.layout().properties().get(TombstoneRules.PROPERTY))) {
       TombstoneRules.checkProperty(next);
     }
-    ChunkingProperties.checkChange(schema, next);
+    ChunkingProperties.checkChange(schema, next, column -> nameIn(next, nextIds, column));
     PurgeRules.checkChange(schema, next);
     if (!expirySettings(next).equals(expirySettings(schema))) {
       Expiry.in(next);
@@ -105,6 +105,14 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
     return hasSameColumns
         ? new SchemaVersion(ref, next, ids, origin)
         : new SchemaVersion(SchemaRef.of(id() + 1), next, nextIds, cause);
+  }
+
+  /** What another schema calls a column of this version, if it has that column. */
+  private Optional<String> nameIn(CollectionSchema other, ColumnIds otherIds, String column) {
+    Integer id = ids.byPath().get(List.of(column));
+    return other.layout().order().stream()
+        .filter(name -> id != null && id.equals(otherIds.byPath().get(List.of(name))))
+        .findFirst();
   }
 
   private TableLayout layoutWithoutProperties() {
