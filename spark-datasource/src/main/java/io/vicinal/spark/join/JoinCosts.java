@@ -76,6 +76,13 @@ record JoinCosts(OptionalDouble queries, OptionalDouble targets, int dimension) 
         dimension);
   }
 
+  /** The rows of the larger side, if both are known. */
+  OptionalDouble largerSide() {
+    return queries.isPresent() && targets.isPresent()
+        ? OptionalDouble.of(Math.max(queries.getAsDouble(), targets.getAsDouble()))
+        : OptionalDouble.empty();
+  }
+
   /** Those of an IVF join of the estimated sides. */
   IvfCosts estimated() {
     return new IvfCosts(queries.orElse(MANY), targets.orElse(MANY), dimension);

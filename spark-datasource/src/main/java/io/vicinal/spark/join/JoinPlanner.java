@@ -51,9 +51,10 @@ final class JoinPlanner {
     }
     this.join = join;
     this.later = later;
-    this.tasks = NearestSettings.tasks(session);
+
     this.access = IndexAccess.of(join);
     this.costs = JoinCosts.of(join, access);
+    this.tasks = NearestSettings.tasks(session, costs.largerSide());
     this.choice = Choice.of(join, access, costs, tasks);
   }
 

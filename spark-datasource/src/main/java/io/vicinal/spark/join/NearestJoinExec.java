@@ -16,6 +16,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import org.apache.spark.rdd.RDD;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
@@ -122,7 +123,7 @@ public final class NearestJoinExec extends PhysicalNode {
       IvfSettings settings =
           new IvfSettings(
               Objects.requireNonNull(parts.spec().recallTarget()),
-              NearestSettings.tasks(session()),
+              NearestSettings.tasks(session(), OptionalDouble.empty()),
               NearestSettings.broadcastBytes(conf()),
               choice.hint());
       planned =

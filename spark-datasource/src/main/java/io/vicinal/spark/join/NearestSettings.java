@@ -10,10 +10,12 @@ import io.vicinal.spark.columns.ArrowColumns;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.interop.Spark40;
+import io.vicinal.spark.interop.TaskSlots;
 import io.vicinal.spark.neighbors.IndexSettings;
 import io.vicinal.spark.neighbors.NearestSpec;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.internal.SQLConf;
@@ -25,7 +27,7 @@ public final class NearestSettings {
   /** Whether NEAREST BY joins are taken over; true unless set. */
   public static final String ENABLED = "spark.vicinal.nearestBy.enabled";
 
-  /** How many tasks share a join that executors compute; Spark's default parallelism unless set. */
+  /** How many tasks share a join that executors compute; one for each slot unless set. */
   public static final String TASKS = "spark.vicinal.nearestBy.tasks";
 
   /**
@@ -55,8 +57,15 @@ public final class NearestSettings {
     throw invalid(ENABLED, text, "true or false");
   }
 
-  static int tasks(SparkSession session) {
-    return positive(session.sessionState().conf(), TASKS, Spark40.parallelism(session));
+  /** The tasks of a join whose larger side has about so many rows. */
+  static int tasks(SparkSession session, OptionalDouble rows) {
+
+    boolean isSet = session.sessionState().conf().contains("spark.sql.leafNodeDefaultParallelism");
+    int least = Spark40.parallelism(session);
+    return positive(
+        session.sessionState().conf(),
+        TASKS,
+        isSet ? least : Math.max(least, TaskSlots.of(session).forEstimate(rows)));
   }
 
   static int blockMegabytes(SQLConf session, JoinStrategy strategy) {

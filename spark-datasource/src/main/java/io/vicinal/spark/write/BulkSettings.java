@@ -2,10 +2,13 @@ package io.vicinal.spark.write;
 
 import io.vicinal.api.Staging;
 import io.vicinal.spark.connection.TableOption;
+import io.vicinal.spark.interop.TaskSlots;
 import java.io.Serializable;
 import java.util.List;
-import org.apache.spark.SparkContext;
+import java.util.OptionalDouble;
 import org.apache.spark.TaskContext;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * How the work of building segments is spread.
  *
  * @param isShuffled whether the rows for a collection go to the tasks of their shards
- * @param tasks how many there are at least after a shuffle; null for as many as can run at once
+ * @param tasks how many there are at least after a shuffle; null for the {@link TaskSlots}
  * @param threads of a task; null for the processors that Spark has given it
  */
 public record BulkSettings(boolean isShuffled, @Nullable Integer tasks, @Nullable Integer threads)
@@ -30,14 +33,23 @@ public record BulkSettings(boolean isShuffled, @Nullable Integer tasks, @Nullabl
         TableOption.WRITE_THREADS.findPositive(options, MAX_THREADS).orElse(null));
   }
 
-  /** The tasks after a shuffle, of which each shard has equally many. On the driver. */
-  int tasksFor(int shards) {
-    int least = tasks == null ? slots(SparkSession.active().sparkContext()) : tasks;
-    return (least + shards - 1) / shards * shards;
+  /** The tasks after a shuffle of some rows, of which each shard has equally many. */
+  int tasksFor(int shards, Dataset<Row> rows) {
+    return roundedUp(
+        tasks == null ? TaskSlots.of(rows.sparkSession()).forRowsOf(rows) : tasks, shards);
   }
 
-  private static int slots(SparkContext context) {
-    return Math.max(1, context.defaultParallelism() / context.conf().getInt("spark.task.cpus", 1));
+  /** The same for rows of which nothing is known. On the driver. */
+  int tasksFor(int shards) {
+    return roundedUp(
+        tasks == null
+            ? TaskSlots.of(SparkSession.active()).forEstimate(OptionalDouble.empty())
+            : tasks,
+        shards);
+  }
+
+  private static int roundedUp(int least, int shards) {
+    return (least + shards - 1) / shards * shards;
   }
 
   /** The threads that build a segment. On an executor. */

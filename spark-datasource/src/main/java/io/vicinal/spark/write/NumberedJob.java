@@ -136,7 +136,7 @@ public record NumberedJob(
     if (!settings.bulk().isShuffled()) {
       return rows;
     }
-    int tasks = settings.bulk().tasksFor(collection.spec().shards());
+    int tasks = settings.bulk().tasksFor(collection.spec().shards(), rows);
     CollectionSchema schema = collection.schema();
     List<String> key = schema.partitionKey().map(List::of).orElse(schema.key().names());
     return rows.repartition(tasks, ShuffleKeyFunction.column(rows, key, tasks));

@@ -113,7 +113,9 @@ public final class SegmentJob {
   public static Dataset<Row> sorted(
       Dataset<Row> rows, CollectionSpec spec, WriteSettings settings) {
     return sorted(
-        asStored(rows, spec.schema()), spec.schema(), settings.bulk().tasksFor(spec.shards()));
+        asStored(rows, spec.schema()),
+        spec.schema(),
+        settings.bulk().tasksFor(spec.shards(), rows));
   }
 
   /** Rows are shuffled by their keys, so a UUID must have its one spelling before that. */
