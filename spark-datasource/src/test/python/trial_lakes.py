@@ -319,6 +319,21 @@ def test_syncs_continuously_and_reports_its_lag(lakes: Lakes) -> None:
     lake.module.sync(lake.spark, lake.table, lake.collection, every="1 hour", reload=True).stop()
 
 
+def test_a_continuous_sync_fails_once_its_collection_is_renamed(lakes: Lakes) -> None:
+    lake = lakes("delta_cow")
+    lake.create()
+    renamed = f"{lake.collection}_old"
+    query = lake.module.sync(lake.spark, lake.table, lake.collection, every="1 second")
+    try:
+        lake.spark.sql(f"ALTER TABLE {lake.collection} RENAME TO {renamed}")
+        with pytest.raises(Exception, match=lake.collection.split(".")[-1]):
+            query.awaitTermination(START_SECONDS)
+    finally:
+        query.stop()
+    assert not lake.spark.catalog.tableExists(lake.collection)
+    assert lake.module.sync(lake.spark, lake.table, renamed).action == "none"
+
+
 @contextmanager
 def doomed_driver(*arguments: object) -> Iterator[subprocess.Popen[str]]:
     command = [sys.executable, HERE / "lakes.py", *map(str, arguments)]

@@ -202,7 +202,10 @@ public final class TableSync {
    *     ErrorCode#WRITER_REPLACED} if another sync has taken over
    */
   public Row run() {
-    SyncOptions parsed = target.parse(options);
+    return run(target.parse(options));
+  }
+
+  private Row run(SyncOptions parsed) {
     Supplier<SyncOutcome> sync = () -> target.sync(() -> LakeTables.open(session, source), parsed);
     return session
         .withActive(() -> SyncMetrics.of(target.group(), target.label()).measure(sync))
@@ -212,7 +215,8 @@ public final class TableSync {
   /**
    * Syncs once, and then starts a streaming query that syncs again and again until it is stopped or
    * a sync fails for good. The query needs no checkpoint directory. {@code reload} and table
-   * properties hold for the first sync.
+   * properties hold for the first sync. Only that creates the target: the query fails once the
+   * target is renamed or dropped.
    *
    * @param interval between the starts of two syncs, as in {@code "1 minute"}; at least a second
    *     passes
@@ -284,7 +288,7 @@ public final class TableSync {
 
   private void runOrPostpone() {
     try {
-      withRememberedColumns().run();
+      run(target.parse(withRememberedColumns().options).forExistingTarget());
     } catch (Exception e) {
       if (Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
           .noneMatch(

@@ -287,6 +287,112 @@ final class DocumentSyncTest {
   }
 
   @Test
+  void followsASwapOfTheChunkedColumnsName() {
+    put("a", paragraphs(3, "whale"));
+    lake.commit(frame().selectExpr("*", "'A heading' AS heading"));
+    load();
+
+    lake.rename("heading", "spare");
+    lake.rename("body", "heading");
+    lake.rename("spare", "body");
+    lake.commit(lake.latest());
+
+    assertThat(sync())
+        .extracting(SyncOutcome::action, SyncOutcome::embedded)
+        .containsExactly("update", 0L);
+    assertThat(read().where("body = 'A heading' AND embedding[1] = length(heading)").count())
+        .isGreaterThan(1)
+        .isEqualTo(read().count());
+  }
+
+  @Test
+  void keepsTheEmbeddingsOfRenamedColumnsThroughAReloadAndAReplacement() {
+    put("a", paragraphs(3, "whale"));
+    commit();
+    load();
+
+    lake.rename("body", "content");
+    lake.commit(lake.latest());
+    lake.expireHistory();
+    assertThat(sync())
+        .extracting(SyncOutcome::action, SyncOutcome::embedded)
+        .containsExactly("reload", 0L);
+
+    lake.rename("content", "prose");
+    lake.rename("Doc", "url");
+    lake.commit(lake.latest().selectExpr("url", "prose", "string(revision) AS revision"));
+    SyncOutcome replaced = sync();
+    assertThat(replaced.reason()).contains("the collection was replaced");
+    assertThat(replaced.embedded()).isZero();
+    assertChunked(32);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void findsAnInvalidRowBeforeItEmbedsAny(Target kind) {
+    target = kind;
+    String rows =
+        "SELECT string(id) AS Doc, concat('Text ', id) AS body, %s AS note FROM range(0, %s, 1, 1)";
+    lake.commit(session.sql(rows.formatted("IF(id = 299, CAST(X'C3' AS STRING), 'fine')", 300)));
+    assertThatThrownBy(this::load).hasMessageContainingAll("299", "'note'");
+    assertThat(embeddedTexts()).isZero();
+
+    lake.commit(session.sql(rows.formatted("'fine'", 1)));
+    load();
+    lake.commit(session.sql(rows.formatted("IF(id = 299, CAST(X'C3' AS STRING), 'fine')", 300)));
+    assertThatThrownBy(this::sync).hasMessageContainingAll("299", "'note'");
+    assertThat(embeddedTexts()).isOne();
+  }
+
+  private long embeddedTexts() {
+    return endpoint.inputs().stream()
+        .flatMap(List::stream)
+        .filter(text -> text.startsWith("Text "))
+        .count();
+  }
+
+  @Test
+  void embedsTheRowsOfOnePartitionInSeveralTasks() {
+    session.conf().set("spark.sql.shuffle.partitions", 1);
+    session.conf().set("spark.sql.adaptive.enabled", true);
+    String rows = "SELECT string(id) AS Doc, concat('%s', id) AS body FROM range(0, 300, 1, 1)";
+    for (String text : List.of("First ", "Second ")) {
+      lake.commit(session.sql(rows.formatted(text)));
+      int before = endpoint.inputs().size();
+
+      assertThat(sync("primary-key", "doc", "embed", "body").embedded()).isEqualTo(300);
+
+      // One task would send the texts in the order of the rows, or in that of their keys.
+      List<String> sent =
+          endpoint.inputs().stream()
+              .skip(before)
+              .flatMap(List::stream)
+              .filter(each -> each.startsWith(text))
+              .toList();
+      List<String> byRow = IntStream.range(0, 300).mapToObj(i -> text + i).toList();
+      assertThat(sent)
+          .containsExactlyInAnyOrderElementsOf(byRow)
+          .isNotEqualTo(byRow)
+          .isNotEqualTo(byRow.stream().sorted().toList());
+    }
+  }
+
+  @Test
+  void aLaterSyncOfAQueryCreatesNoTarget() {
+    put("a", "Cats purr.");
+    commit();
+    SyncOptions later =
+        SyncOptions.of(Map.of(), CaseInsensitiveStringMap.empty()).forExistingTarget();
+    ConnectionSettings node = new ConnectionSettings(spark.uri(), null, 30, 10);
+
+    assertThatThrownBy(() -> CollectionSync.run(lake::open, node, name, later))
+        .hasMessageContainingAll(name, "renamed", "its new name");
+    assertThatThrownBy(() -> DirectorySync.run(lake::open, path(), later))
+        .hasMessageContaining("moved");
+    assertThat(spark.database().collectionNames()).doesNotContain(name);
+  }
+
+  @Test
   void refusesOrRepairsAnUpdateOfAChunksText() {
     put("a", "Cats purr.");
     commit();

@@ -91,8 +91,14 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
     CollectionSpec spec = source.wanted(collection, options).create();
     source.warnOfArrays(collection, spec.schema(), List.of());
     source.warnOfRounding(collection, spec.schema());
+    checkRows(spec);
+    return run.loaded(null, loadBeside(spec, Optional.empty()).upserted());
+  }
+
+  private void checkRows(CollectionSpec spec) {
     source.requireUniqueKeys();
-    return run.loaded(null, loadBeside(spec, Optional.empty(), tasks(null)).upserted());
+    run.embeddingStage()
+        .checkLoad(source.all(), spec.withSchema(source.withChunking(spec.schema())));
   }
 
   /** Nodes of 0.2.0 can only add columns, so other changes replace the collection there. */
@@ -146,8 +152,11 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
       // The collection cannot reveal the duplicate of a row that was left out.
       source.requireUniqueKeys();
     }
-    Dataset<Row> changes = source.changes(since);
-    RecordBatches.Settings tasks = tasks(collection);
+    Dataset<Row> changes =
+        run.embeddingStage()
+            .prepareUpdate(source.changes(since), target.collection().spec().withSchema(schema));
+    RecordBatches.Settings tasks =
+        run.tasks(new Earlier.InCollection(connection, collection), null);
     SyncPosition next = next(target, target.position().commit() + 1);
     WriteResult result =
         claim(target, schema)
@@ -188,23 +197,26 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
       target.requireSettingsIn(present.schema(), spec.schema());
     }
     source.warnOfRounding(collection, spec.schema());
-    source.requireUniqueKeys();
-    RecordBatches.Settings tasks = tasks(hasEmbeddings(target, spec.schema()) ? collection : null);
+    checkRows(spec);
     if (spec.equals(kept)
         && spec.schema().isIdenticalTo(kept.schema())
         && !target.position().isExhausted()
         && !source.outdatesChunksOf(present.schema())) {
-      return run.loaded(reason, loadInPlace(target, kept.schema(), tasks).upserted());
+      return run.loaded(reason, loadInPlace(target, kept.schema()).upserted());
     }
     List<String> snapshots = target.warnOfSnapshots();
-    WriteResult result = loadBeside(spec, Optional.of(target), tasks);
+    WriteResult result = loadBeside(spec, Optional.of(target));
     String replaced =
         "; the collection was replaced" + (snapshots.isEmpty() ? "" : ", without its snapshots");
     return run.loaded(reason == null ? null : reason + replaced, result.upserted());
   }
 
-  private WriteResult loadInPlace(
-      SyncedCollection target, CollectionSchema columns, RecordBatches.Settings tasks) {
+  private WriteResult loadInPlace(SyncedCollection target, CollectionSchema columns) {
+    Earlier earlier =
+        keepsEmbeddings(target)
+            ? new Earlier.InCollection(connection, collection)
+            : new Earlier.None();
+    KeptEmbeddings none = KeptEmbeddings.none(source);
     SyncState state = target.state();
     long commit = Math.max(target.position().commit() + 1, state.firstCommit());
     CollectionSchema schema = source.describedIn(columns, state.writer(), state.firstCommit());
@@ -215,11 +227,11 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
     }
     SyncPosition next = next(target, commit);
     if (target.follows(table) || !options.reloads()) {
-      return load(claim(target, schema), Optional.of(target), next, tasks);
+      return load(claim(target, schema), Optional.of(target), next, earlier, none);
     }
     // A takeover names its source only once it has succeeded.
     CollectionSchema meanwhile = SyncState.invalidBefore(commit + 1, source.withChunking(columns));
-    WriteResult result = load(claim(target, meanwhile), Optional.of(target), next, tasks);
+    WriteResult result = load(claim(target, meanwhile), Optional.of(target), next, earlier, none);
     claim(target.after(meanwhile, next), schema);
     return result;
   }
@@ -232,21 +244,24 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
     return target.claim(followed(target).continuedAs(schema), source.stored(), options.write());
   }
 
-  /** Whether a reload can take the vectors of unchanged texts from the collection. */
-  private boolean hasEmbeddings(SyncedCollection target, CollectionSchema next) {
-    ColumnMapping mapping = source.mapping();
-    CollectionSchema present = target.collection().schema();
-    return mapping.embedsLike(target.mapping())
+  /** Whether the collection, once it is altered, has the vectors of the texts that it has. */
+  private boolean keepsEmbeddings(SyncedCollection target) {
+    return source.mapping().embedsLike(target.mappingIn(table))
         && ColumnChanges.of(target, source).keepsEmbeddings(target.mapping())
         && !options.reloads()
-        && target.state().holdsAt(target.position())
-        && present.layout().order().contains(mapping.textColumn(source.copied()).name())
-        && present.key().equals(next.key());
+        && target.state().holdsAt(target.position());
   }
 
-  /** Loads a staged collection, which then takes the name. */
-  private WriteResult loadBeside(
-      CollectionSpec spec, Optional<SyncedCollection> replaced, RecordBatches.Settings tasks) {
+  /**
+   * Loads a staged collection, which then takes the name. The one that it replaces is not altered,
+   * so its embeddings are joined to the rows under the names that they have there.
+   */
+  private WriteResult loadBeside(CollectionSpec spec, Optional<SyncedCollection> replaced) {
+    KeptEmbeddings kept =
+        replaced
+            .filter(target -> target.state().holdsAt(target.position()))
+            .map(target -> KeptEmbeddings.in(target, target.rows(), source, options))
+            .orElse(KeptEmbeddings.none(source));
     RemoteDatabase database = Connections.to(connection);
     // No claim on the collection that it replaces is valid for this writer.
     String writer = "spark-sync-" + UUID.randomUUID();
@@ -255,8 +270,8 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
     try {
       CollectionHandle handle = CollectionHandle.find(connection, staged);
       NumberedJob job = NumberedJob.claim(handle, options.write(), source.stored(), writer);
-      WriteResult result =
-          load(job, replaced, SyncPosition.NONE.next(1, table.commitId(), handle.open()), tasks);
+      SyncPosition first = SyncPosition.NONE.next(1, table.commitId(), handle.open());
+      WriteResult result = load(job, replaced, first, new Earlier.InRows(), kept);
       // Fails if another sync has committed meanwhile, and fences those that have not.
       replaced.ifPresent(
           target ->
@@ -279,17 +294,14 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
       NumberedJob job,
       Optional<SyncedCollection> replaced,
       SyncPosition next,
-      RecordBatches.Settings tasks) {
+      Earlier earlier,
+      KeptEmbeddings kept) {
     return job.run(
-        job.distribute(source.all()),
-        tasks::open,
+        job.distribute(run.embeddingStage().spread(kept)),
+        run.tasks(earlier, null)::open,
         next.number(),
         next.properties(),
         CommitMode.REPLACE,
         rows -> run.skipInLoad(rows, replaced, job.collection().schema()));
-  }
-
-  private RecordBatches.Settings tasks(@Nullable String earlier) {
-    return run.tasks(earlier == null ? null : new RecordBatches.Earlier(connection, earlier), null);
   }
 }

@@ -92,11 +92,11 @@ public final class DirectorySync implements SyncRun.Steps<SyncedDirectory> {
       source.requireUniqueKeys();
     }
     CollectionSpec spec = directory.base().orElseThrow().spec();
-    Dataset<Row> changes =
-        SegmentJob.asStored(source.unsortedChanges(since), ofRows(spec).schema());
-    RecordBatches.Settings tasks = run.tasks(null, growth);
+    Dataset<Row> changes = SegmentJob.asStored(source.changes(since), ofRows(spec).schema());
+    RecordBatches.Settings tasks = run.tasks(new Earlier.InRows(), growth);
     SegmentJob.run(
-        NetChanges.sorted(embeddings(target).forChanges(changes).addTo(changes), source.key()),
+        run.embeddingStage()
+            .prepareUpdate(embeddings(target).forChanges(changes).addTo(changes), spec),
         new Translation(
             source.stored(),
             output -> new NetChanges(tasks.open(output)),
@@ -135,7 +135,8 @@ public final class DirectorySync implements SyncRun.Steps<SyncedDirectory> {
     spec.checkNew();
     source.warnOfRounding(directory.toString(), spec.schema());
     source.requireUniqueKeys();
-    RecordBatches.Settings tasks = run.tasks(null, growth);
+    run.embeddingStage().checkLoad(SegmentJob.asStored(source.all(), ofRows(spec).schema()), spec);
+    RecordBatches.Settings tasks = run.tasks(new Earlier.InRows(), growth);
     KeptEmbeddings kept = replaced.map(this::embeddings).orElse(KeptEmbeddings.none(source));
     SegmentJob.run(
         SegmentJob.sorted(kept.addTo(source.all()), ofRows(spec), options.write()),
@@ -158,10 +159,8 @@ public final class DirectorySync implements SyncRun.Steps<SyncedDirectory> {
   }
 
   private KeptEmbeddings embeddings(SyncedDirectory target) {
-    boolean hasSameModel =
-        source.mapping().embeds() && source.mapping().model().equals(target.mapping().model());
-    return hasSameModel && !options.reloads()
-        ? KeptEmbeddings.in(target, directory.rows(), source)
+    return source.mapping().embeds()
+        ? KeptEmbeddings.in(target, directory.rows(), source, options)
         : KeptEmbeddings.none(source);
   }
 }

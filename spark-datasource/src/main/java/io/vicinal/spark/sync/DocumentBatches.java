@@ -80,11 +80,11 @@ final class DocumentBatches implements SyncTask {
     return new DocumentBatch("the target", schema, stored, settings.model().tokenCounter());
   }
 
-  /** The chunks of a directory come with the rows of their documents. */
+  /** The chunks that {@link KeptEmbeddings} has brought with the rows of their documents. */
   private void scanRows(ScanRequest unused, Consumer<VectorRecord> each) {
     int column = settings.copied().size();
     for (Pending document : pending) {
-      if (settings.isForDirectory() && !document.row().isNullAt(column)) {
+      if (settings.hasKept(document.row())) {
         ArrayData chunks = document.row().getArray(column);
         KeptEmbeddings.chunksIn(chunks, number -> key.chunk(document.id(), number), chunking)
             .forEach(each);

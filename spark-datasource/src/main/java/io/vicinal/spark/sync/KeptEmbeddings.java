@@ -25,11 +25,11 @@ import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 
 /**
- * Gives the rows of a source the embeddings that a directory has of their keys and texts. They come
- * as one more column, which is null where a text has to be embedded. For a document, it lists the
+ * Gives the rows of a source the embeddings that a target has of their keys and texts. They come as
+ * one more column, which is null where a text has to be embedded. For a document, it lists the
  * number, text, embedding and digest of each of its stored chunks.
  *
- * @param stored the directory's records; empty if it has no embeddings of this model
+ * @param stored the target's records; empty if it has no embeddings of this model
  */
 record KeptEmbeddings(SourceRows source, Optional<Dataset<Row>> stored) {
   private static final String PREFIX = "__vicinal_kept_";
@@ -38,11 +38,19 @@ record KeptEmbeddings(SourceRows source, Optional<Dataset<Row>> stored) {
   /** Up to so many keys make a filter, with which a scan reads only their texts and vectors. */
   private static final int MOST_LISTED_KEYS = 10_000;
 
-  /** Those of a directory, under the names that its columns have had so far. */
-  static KeptEmbeddings in(SyncTarget directory, Dataset<Row> records, SourceRows source) {
-    ColumnMapping earlier = directory.mapping();
+  /** Those of a target, under the names that its columns have had so far. */
+  static KeptEmbeddings in(
+      SyncTarget target, Dataset<Row> records, SourceRows source, SyncOptions options) {
+    ColumnMapping earlier = target.mapping();
+    if (options.reloads()
+        || !source.mapping().embeds()
+        || !source.mapping().model().equals(earlier.model())
+        || !Stream.of(earlier.text(), earlier.vector())
+            .allMatch(name -> ColumnNames.find(records.schema(), name).isPresent())) {
+      return none(source);
+    }
     String text = earlier.textColumn(records.schema()).name();
-    List<String> had = new ArrayList<>(directory.schema().key().names());
+    List<String> had = new ArrayList<>(target.schema().key().names());
     Column kept = functions.col(ColumnNames.quoted(earlier.vector())).cast(SparkTypes.VECTOR);
     Dataset<Row> stored;
     if (earlier.hasChunks()) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
@@ -69,8 +70,12 @@ final class NetChanges implements NumberedJob.Task {
     return rows;
   }
 
-  /** Digested changes by key and digest. The digest and the sign become the last columns. */
-  static Dataset<Row> sorted(Dataset<Row> rows, List<String> key) {
+  /**
+   * Digested changes by key and digest. The digest and the sign become the last columns.
+   *
+   * @param partitions empty to have Spark choose them by their bytes
+   */
+  static Dataset<Row> sorted(Dataset<Row> rows, List<String> key, OptionalInt partitions) {
     List<String> last = List.of(DIGEST, LakeTable.SIGN);
     List<String> columns =
         Stream.concat(Stream.of(rows.columns()).filter(name -> !last.contains(name)), last.stream())
@@ -79,9 +84,13 @@ final class NetChanges implements NumberedJob.Task {
     List<Column> order = new ArrayList<>();
     key.forEach(name -> order.add(ColumnNames.uncollated(types.apply(name))));
     order.add(functions.col(DIGEST));
-    return rows.select(ColumnNames.columns(columns))
-        .repartition(ColumnNames.columns(key))
-        .sortWithinPartitions(order.toArray(Column[]::new));
+    Dataset<Row> selected = rows.select(ColumnNames.columns(columns));
+    Column[] byKey = ColumnNames.columns(key);
+    Dataset<Row> shuffled =
+        partitions.isPresent()
+            ? selected.repartition(partitions.getAsInt(), byKey)
+            : selected.repartition(byKey);
+    return shuffled.sortWithinPartitions(order.toArray(Column[]::new));
   }
 
   private static Dataset<Row> withDigests(

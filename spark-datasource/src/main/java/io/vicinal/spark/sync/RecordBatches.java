@@ -6,7 +6,6 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.TextVectors;
 import io.vicinal.client.RemoteCollection;
-import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.connection.Connections;
 import io.vicinal.spark.write.NumberedJob;
 import io.vicinal.spark.write.RefusedRowException;
@@ -47,14 +46,14 @@ final class RecordBatches implements SyncTask {
   /**
    * What the tasks of a job share.
    *
-   * @param earlier the collection in which ids are looked up, if any
+   * @param earlier where stored embeddings are found
    * @param copied the first columns of each row
    * @param stored the columns of the records
    * @param embedded counts the texts that the model is given
    * @param growth for a directory: counts inserts less deletes
    */
   record Settings(
-      @Nullable Earlier earlier,
+      Earlier earlier,
       StructType copied,
       StructType stored,
       ColumnMapping mapping,
@@ -64,8 +63,9 @@ final class RecordBatches implements SyncTask {
       implements Serializable {
     private static final long serialVersionUID = 1L;
 
-    boolean isForDirectory() {
-      return growth != null;
+    /** Whether a row has something in the column of {@link KeptEmbeddings}. */
+    boolean hasKept(InternalRow row) {
+      return earlier instanceof Earlier.InRows && !row.isNullAt(copied.size());
     }
 
     SyncTask open(NumberedJob.Output output) {
@@ -75,8 +75,9 @@ final class RecordBatches implements SyncTask {
     }
 
     Optional<RemoteCollection> openEarlier() {
-      return Optional.ofNullable(earlier)
-          .map(found -> Connections.to(found.connection()).collection(found.collection()));
+      return earlier instanceof Earlier.InCollection found
+          ? Optional.of(Connections.to(found.connection()).collection(found.collection()))
+          : Optional.empty();
     }
 
     void grow(int records) {
@@ -84,11 +85,6 @@ final class RecordBatches implements SyncTask {
         growth.add(records);
       }
     }
-  }
-
-  /** A collection, as tasks reach it. */
-  record Earlier(ConnectionSettings connection, String collection) implements Serializable {
-    private static final long serialVersionUID = 1L;
   }
 
   private record Pending(InternalRow row, Optional<RecordId> id, boolean isNew) {}
@@ -229,7 +225,7 @@ final class RecordBatches implements SyncTask {
 
   private Optional<ArrayData> keptEmbedding(
       InternalRow row, UTF8String text, Optional<VectorRecord> stored) {
-    if (settings.isForDirectory() && !row.isNullAt(settings.copied().size())) {
+    if (settings.hasKept(row)) {
       return Optional.of(row.getArray(settings.copied().size()));
     }
     return stored

@@ -141,12 +141,8 @@ record SourceRows(
     return asPlanned(table.rows().select(ColumnNames.columns(names())));
   }
 
-  Dataset<Row> changes(long since) {
-    return NetChanges.sorted(unsortedChanges(since), key);
-  }
-
   /** See {@link NetChanges#digested}. */
-  Dataset<Row> unsortedChanges(long since) {
+  Dataset<Row> changes(long since) {
     return asPlanned(NetChanges.digested(table.changes(since), names(), key));
   }
 

@@ -8,6 +8,7 @@ import io.vicinal.api.internal.document.TokenCounter;
 import io.vicinal.spark.functions.Embed;
 import io.vicinal.spark.functions.FolderModel;
 import java.io.Serializable;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.apache.spark.unsafe.types.UTF8String;
@@ -18,9 +19,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param folder null for the model on the class path. Only the call names it: a target's properties
  *     must not choose where texts are sent
+ * @param standIn if above 0, the dimension of the one vector that all texts get without a model
  */
-record SyncModel(@Nullable FolderModel folder) implements Serializable {
+record SyncModel(@Nullable FolderModel folder, int standIn) implements Serializable {
   private static final long serialVersionUID = 1L;
+
+  SyncModel(@Nullable FolderModel folder) {
+    this(folder, 0);
+  }
 
   static SyncModel of(SyncOptions options) {
     String folder = options.given().get(SyncOptions.EMBED_MODEL);
@@ -30,6 +36,11 @@ record SyncModel(@Nullable FolderModel folder) implements Serializable {
   /** The model of chunks, which has to count their tokens as no {@code TextEmbedding} can. */
   SyncModel forChunks() {
     return folder == null ? new SyncModel(FolderModel.BUILT_IN) : this;
+  }
+
+  /** The same for a rehearsal: it counts tokens, and embeds nothing. */
+  SyncModel rehearsing(int dimension) {
+    return new SyncModel(folder, dimension);
   }
 
   TokenCounter tokenCounter() {
@@ -65,6 +76,11 @@ record SyncModel(@Nullable FolderModel folder) implements Serializable {
 
   /** Embeds in a task, with the model of the {@link #identity} that the driver has found. */
   TextVectors embed(List<String> texts, String identity) {
+    if (standIn > 0) {
+      float[] unit = new float[standIn];
+      unit[0] = 1;
+      return TextVectors.of(texts, all -> Collections.nCopies(all.size(), unit));
+    }
     if (folder == null) {
       return TextVectors.of(texts, all -> all.stream().map(SyncModel::embedByDefault).toList());
     }

@@ -19,8 +19,9 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  *
  * @param given those of the call: its own, table properties, and options of writes
  * @param write with the defaults of the catalog
+ * @param mayCreate whether a target that does not exist is created
  */
-public record SyncOptions(CaseInsensitiveStringMap given, WriteSettings write) {
+public record SyncOptions(CaseInsensitiveStringMap given, WriteSettings write, boolean mayCreate) {
   static final String COLUMNS = "columns";
   static final String EMBED = "embed";
   static final String EMBED_INTO = "embed-into";
@@ -82,7 +83,12 @@ public record SyncOptions(CaseInsensitiveStringMap given, WriteSettings write) {
           ErrorCode.INVALID_CONFIGURATION,
           "option 'reload' is '" + Printable.of(reload) + "'; expected true or false");
     }
-    return new SyncOptions(given, WriteSettings.of(TableOption.merge(catalog, given)));
+    return new SyncOptions(given, WriteSettings.of(TableOption.merge(catalog, given)), true);
+  }
+
+  /** The same for a target that an earlier sync of the same query has found or created. */
+  public SyncOptions forExistingTarget() {
+    return new SyncOptions(given, write, false);
   }
 
   /** Whether an option names columns, which the collection remembers through their renames. */

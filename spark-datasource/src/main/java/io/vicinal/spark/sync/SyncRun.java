@@ -1,7 +1,9 @@
 package io.vicinal.spark.sync;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
+import io.vicinal.api.VicinalException;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -62,6 +64,13 @@ final class SyncRun {
       String subject,
       SyncOptions options,
       Function<SyncRun, SyncOutcome> work) {
+    if (target.isEmpty() && !options.mayCreate()) {
+      throw new VicinalException(
+          ErrorCode.UNKNOWN_COLLECTION,
+          ("Cannot go on syncing %s: it was renamed, moved or dropped. Start a sync with its new name;"
+                  + " one with the old name would load and embed all rows again")
+              .formatted(subject));
+    }
     try (LakeTable table = latest.get()) {
       target.ifPresent(found -> found.check(table, options));
       return work.apply(new SyncRun(options, SourceRows.of(table, target, options)));
@@ -74,6 +83,10 @@ final class SyncRun {
 
   SourceRows source() {
     return source;
+  }
+
+  EmbeddingStage embeddingStage() {
+    return new EmbeddingStage(source, options);
   }
 
   /** Updates the target if the source's changes make it equal to the source, or else reloads. */
@@ -109,8 +122,7 @@ final class SyncRun {
   }
 
   /** What the tasks need; see {@link RecordBatches.Settings}. */
-  RecordBatches.Settings tasks(
-      RecordBatches.@Nullable Earlier earlier, @Nullable LongAccumulator growth) {
+  RecordBatches.Settings tasks(Earlier earlier, @Nullable LongAccumulator growth) {
     return new RecordBatches.Settings(
         earlier,
         source.copied(),

@@ -8,15 +8,23 @@ import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.connection.ConnectionSettings;
+import io.vicinal.spark.interop.Spark40;
 import io.vicinal.spark.table.SchemaPlan;
+import io.vicinal.spark.table.VicinalTable;
 import io.vicinal.spark.write.NumberedJob;
 import io.vicinal.spark.write.WriteSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import org.apache.spark.sql.types.StructType;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import scala.Option;
 
 /** A collection, as a sync has found it at its start. */
 record SyncedCollection(
@@ -59,6 +67,13 @@ record SyncedCollection(
   @Override
   public long records() {
     return collection.open().statistics().records();
+  }
+
+  /** Its records, in the columns that it had when it was found. */
+  Dataset<Row> rows() {
+    VicinalTable table = new VicinalTable(name(), collection, CaseInsensitiveStringMap.empty());
+    return Spark40.rows(
+        SparkSession.active(), DataSourceV2Relation.create(table, Option.empty(), Option.empty()));
   }
 
   /** Warns that the collection is about to be replaced, and returns the snapshots that will go. */

@@ -1,0 +1,85 @@
+package io.vicinal.spark.sync;
+
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.VectorField;
+import io.vicinal.spark.columns.ColumnNames;
+import io.vicinal.spark.interop.Spark40;
+import io.vicinal.spark.interop.TaskSlots;
+import io.vicinal.spark.write.OnError;
+import io.vicinal.spark.write.Rehearsal;
+import java.util.OptionalInt;
+import org.apache.spark.rdd.RDD;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.InternalRow;
+
+/**
+ * Prepares the rows of a sync that embeds, which costs far more than reading them twice. On the
+ * driver.
+ *
+ * <p>Spark sizes tasks by bytes, and would leave an hour of embedding to the one task of a small
+ * file. So the rows are spread by their number. They are also checked first: Spark runs a failing
+ * task four times, and each attempt would pay for the rows before the invalid one.
+ */
+record EmbeddingStage(SourceRows source, SyncOptions options) {
+  /** Fails as a load of these rows would, if one is invalid, without embedding any. */
+  void checkLoad(Dataset<Row> rows, CollectionSpec spec) {
+    if (isChecked()) {
+      Rehearsal.run(rows, spec, source.stored(), rehearsal(spec)::open);
+    }
+  }
+
+  /** All rows with their kept embeddings, in at least as many partitions as are worth a task. */
+  Dataset<Row> spread(KeptEmbeddings kept) {
+    Dataset<Row> rows = source.all();
+    if (!source.mapping().embeds() || options.write().bulk().isShuffled()) {
+      return kept.addTo(rows);
+    }
+    int partitions = rows.queryExecution().toRdd().getNumPartitions();
+    int tasks = Math.max(partitions, TaskSlots.of(rows.sparkSession()).forCount(rows.count()));
+    // The join with kept embeddings leaves partitions that are sized by their bytes.
+    return tasks == partitions && kept.stored().isEmpty()
+        ? kept.addTo(rows)
+        : kept.addTo(rows).repartition(tasks, ColumnNames.columns(source.key()));
+  }
+
+  /** Some digested changes, {@linkplain NetChanges#sorted sorted}, spread and checked. */
+  Dataset<Row> prepareUpdate(Dataset<Row> changes, CollectionSpec spec) {
+    Dataset<Row> sorted = NetChanges.sorted(changes, source.key(), OptionalInt.empty());
+    if (!source.mapping().embeds()) {
+      return sorted;
+    }
+    // Further jobs on this RDD read its shuffle files, and not the source.
+    RDD<InternalRow> shuffled = sorted.queryExecution().toRdd();
+    Dataset<Row> rows = Spark40.rows(sorted.sparkSession(), shuffled, sorted.schema());
+    if (isChecked()) {
+      RecordBatches.Settings tasks = rehearsal(spec);
+      Rehearsal.run(rows, spec, source.stored(), output -> new NetChanges(tasks.open(output)));
+    }
+    int tasks = TaskSlots.of(rows.sparkSession()).forCount(shuffled.count());
+    return tasks > shuffled.getNumPartitions()
+        ? NetChanges.sorted(rows, source.key(), OptionalInt.of(tasks))
+        : rows;
+  }
+
+  private boolean isChecked() {
+    return source.mapping().embeds() && options.write().onError() instanceof OnError.Fail;
+  }
+
+  private RecordBatches.Settings rehearsal(CollectionSpec spec) {
+    int dimension =
+        spec.schema()
+            .findVectorField(source.mapping().vector())
+            .map(VectorField::dimension)
+            .orElseGet(() -> source.model(options).dimension());
+    return new RecordBatches.Settings(
+        new Earlier.None(),
+        source.copied(),
+        source.stored(),
+        source.mapping(),
+        source.model(options).rehearsing(dimension),
+        SparkSession.active().sparkContext().longAccumulator(),
+        null);
+  }
+}
