@@ -117,7 +117,8 @@ final class JoinStrategiesTest {
     String condition = "(t.id + q.id) % 5 = 0";
     Dataset<Row> joined = join(collection().as("t")).where(condition).join();
 
-    assertThat(SparkFixture.plan(joined)).contains("cannot evaluate the condition for each query");
+    assertThat(SparkFixture.plan(joined))
+        .containsPattern("cannot evaluate .*q.id.* for each query");
     assertThat(pairs(joined)).containsExactlyInAnyOrderElementsOf(expected(condition, "inner"));
   }
 

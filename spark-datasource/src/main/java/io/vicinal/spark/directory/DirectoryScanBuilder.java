@@ -2,23 +2,23 @@ package io.vicinal.spark.directory;
 
 import io.vicinal.api.filter.Filter;
 import io.vicinal.spark.columns.SparkTypes;
+import io.vicinal.spark.interop.FilterPushdown;
+import io.vicinal.spark.read.FilterTemplate;
 import io.vicinal.spark.read.PredicateTranslation;
 import java.util.List;
 import java.util.Optional;
-import org.apache.spark.sql.connector.expressions.filter.Predicate;
+import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.connector.read.Scan;
 import org.apache.spark.sql.connector.read.SupportsPushDownRequiredColumns;
-import org.apache.spark.sql.connector.read.SupportsPushDownV2Filters;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /** Collects what of a query the readers of segments do themselves: columns and filters. */
-final class DirectoryScanBuilder
-    implements SupportsPushDownV2Filters, SupportsPushDownRequiredColumns {
+final class DirectoryScanBuilder implements FilterPushdown, SupportsPushDownRequiredColumns {
   private final DirectoryHandle directory;
   private final CaseInsensitiveStringMap options;
   private StructType columns;
-  private List<Predicate> pushed = List.of();
+
   private Optional<Filter> filter = Optional.empty();
 
   DirectoryScanBuilder(DirectoryHandle directory, CaseInsensitiveStringMap options) {
@@ -28,17 +28,11 @@ final class DirectoryScanBuilder
   }
 
   @Override
-  public Predicate[] pushPredicates(Predicate[] predicates) {
-    PredicateTranslation.Divided divided =
-        new PredicateTranslation(directory.schema()).divide(predicates);
-    pushed = divided.done();
+  public List<Expression> push(List<Expression> conjuncts) {
+    PredicateTranslation.Divided<Expression> divided =
+        FilterTemplate.divide(conjuncts, directory.schema());
     filter = divided.filter();
-    return divided.left().toArray(Predicate[]::new);
-  }
-
-  @Override
-  public Predicate[] pushedPredicates() {
-    return pushed.toArray(Predicate[]::new);
+    return divided.left();
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.internal.TextProperties;
 import io.vicinal.protocol.KeywordOptions;
 import io.vicinal.spark.interop.Seqs;
+import io.vicinal.spark.interop.Substitution;
 import io.vicinal.spark.neighbors.JoinParts;
 import io.vicinal.spark.neighbors.NearestSpec;
 import io.vicinal.spark.neighbors.QueryConditions;
@@ -52,13 +53,16 @@ sealed interface IndexAccess {
 
   private static IndexAccess of(NearestJoin join, TargetIndex index, JoinParts parts) {
     Optional<String> obstacle =
-        textObstacle(index.schema(), parts).or(() -> vectorObstacle(index.schema(), parts));
+        textObstacle(index.schema(), parts)
+            .or(() -> vectorObstacle(index.schema(), parts))
+            .or(
+                () ->
+                    QueryConditions.of(parts, join.queryColumns(), index.schema())
+                        .obstacle(parts.spec()));
     if (obstacle.isPresent()) {
       return new Closed(obstacle.get());
     }
-    if (QueryConditions.of(parts, join.queryColumns(), index.schema()).isEmpty()) {
-      return new Closed("the store cannot evaluate the condition for each query");
-    }
+
     NearestSpec spec = NearestSettings.withEffort(parts.spec(), index.options());
     KeywordOptions keywords = spec.keywords();
     if (keywords != null) {

@@ -4,6 +4,7 @@ import io.vicinal.spark.functions.VectorConversions;
 import io.vicinal.spark.interop.Aliases;
 import io.vicinal.spark.interop.Functions;
 import io.vicinal.spark.interop.Seqs;
+import io.vicinal.spark.interop.Substitution;
 import io.vicinal.spark.neighbors.JoinParts;
 import java.util.ArrayList;
 import java.util.HashMap;

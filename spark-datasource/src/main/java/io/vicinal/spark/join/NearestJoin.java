@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.AttributeReference;
@@ -83,6 +84,14 @@ public final class NearestJoin extends LogicalNode {
     Division division =
         Division.of(condition, part -> part.references().subsetOf(targets.outputSet()));
     division.others().forEach(part -> requirePlain(part, queries, targets));
+    // In a plain join, Spark evaluates what the queries decide alone before it pairs any rows.
+    Division ofQueries =
+        Division.of(
+            Conjunctions.join(division.others()),
+            part -> part.references().subsetOf(queries.outputSet()));
+    Expression perQuery =
+        Conjunctions.join(
+            Stream.concat(ofQueries.own().stream(), ofQueries.others().stream()).toList());
     LogicalPlan side = division.isEmpty() ? targets : division.filter(targets);
     Expression vector = VectorConversions.strip(compared.get(0).target());
     if (!(vector instanceof Attribute)) {
@@ -99,9 +108,7 @@ public final class NearestJoin extends LogicalNode {
             Metadata.empty(),
             NamedExpression.newExprId(),
             Seqs.of());
-    List<Expression> operands =
-        new ArrayList<>(
-            List.of(compared.get(0).query(), vector, Conjunctions.join(division.others())));
+    List<Expression> operands = new ArrayList<>(List.of(compared.get(0).query(), vector, perQuery));
     if (spec.isHybrid()) {
       operands.addAll(List.of(compared.get(1).query(), compared.get(1).target()));
     }

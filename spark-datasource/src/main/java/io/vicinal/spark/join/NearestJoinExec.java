@@ -1,5 +1,6 @@
 package io.vicinal.spark.join;
 
+import io.vicinal.spark.interop.PhysicalNode;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.ivf.IvfPlanner;
 import io.vicinal.spark.ivf.IvfSettings;
@@ -193,7 +194,7 @@ public final class NearestJoinExec extends PhysicalNode {
   }
 
   @Override
-  SparkPlan withChildren(List<SparkPlan> children) {
+  protected SparkPlan withChildren(List<SparkPlan> children) {
     return new NearestJoinExec(
         Seqs.of(children),
         parts.operands(),
@@ -223,7 +224,7 @@ public final class NearestJoinExec extends PhysicalNode {
   }
 
   @Override
-  List<Object> elements() {
+  protected List<Object> elements() {
     return List.of(
         sides, parts.operands(), parts.neighbor(), parts.spec(), source, choice, partial);
   }

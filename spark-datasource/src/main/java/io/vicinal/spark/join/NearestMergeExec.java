@@ -1,6 +1,7 @@
 package io.vicinal.spark.join;
 
 import io.vicinal.spark.interop.CaseClasses;
+import io.vicinal.spark.interop.PhysicalNode;
 import io.vicinal.spark.interop.Plans;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.neighbors.JoinParts;
@@ -101,7 +102,7 @@ public final class NearestMergeExec extends PhysicalNode {
   }
 
   @Override
-  SparkPlan withChildren(List<SparkPlan> children) {
+  protected SparkPlan withChildren(List<SparkPlan> children) {
     return new NearestMergeExec(children.get(0), queries, parts.neighbor(), parts.spec());
   }
 
@@ -116,7 +117,7 @@ public final class NearestMergeExec extends PhysicalNode {
   }
 
   @Override
-  List<Object> elements() {
+  protected List<Object> elements() {
     return List.of(child, queries, parts.neighbor(), parts.spec());
   }
 }

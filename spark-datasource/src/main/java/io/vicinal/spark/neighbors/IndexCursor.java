@@ -45,9 +45,7 @@ final class IndexCursor implements NeighborCursor {
     this.metrics = task.metrics();
     this.channel = channel;
     this.settings = settings;
-    this.conditions =
-        QueryConditions.of(parts, task.queries(), channel.schema())
-            .orElseThrow(() -> new IllegalStateException("no filter for " + parts.condition()));
+    this.conditions = QueryConditions.of(parts, task.queries(), channel.schema());
     this.options = settings.toOptions(parts.spec(), conditions.mostExcluded());
     NearestSpec spec = parts.spec();
     this.dimension = spec.hasVectors() ? options.vectorField(channel.schema()).dimension() : 0;

@@ -8,6 +8,8 @@ import org.apache.spark.sql.catalyst.expressions.BinaryComparison;
 import org.apache.spark.sql.catalyst.expressions.EqualNullSafe;
 import org.apache.spark.sql.catalyst.expressions.EqualTo;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.If;
+import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.DatetimeType;
@@ -27,20 +29,32 @@ public record JoinKeys(List<Expression> queries, List<Expression> targets) {
     QuerySide side = new QuerySide(queryColumns);
     List<Expression> queries = new ArrayList<>();
     List<Expression> targets = new ArrayList<>();
+    List<Expression> guards = new ArrayList<>();
     for (Expression part : Conjunctions.split(condition)) {
-      if ((part instanceof EqualTo || part instanceof EqualNullSafe)
+      if (side.gives(part)) {
+        guards.add(part);
+      } else if ((part instanceof EqualTo || part instanceof EqualNullSafe)
           && part instanceof BinaryComparison equal
           && isEqualAsBytes(equal.left().dataType())) {
         boolean reversed = side.gives(equal.right());
         Expression query = reversed ? equal.right() : equal.left();
         Expression target = reversed ? equal.left() : equal.right();
         if (side.gives(query) && !side.isUsedBy(target)) {
-          queries.add(query);
+          queries.add(guarded(query, guards));
           targets.add(target);
         }
       }
     }
     return new JoinKeys(queries, targets);
+  }
+
+  /**
+   * A key is computed before the condition, and may fail for a query that the condition rejects.
+   */
+  private static Expression guarded(Expression key, List<Expression> guards) {
+    return guards.isEmpty() || key instanceof Attribute
+        ? key
+        : new If(Conjunctions.join(guards), key, new Literal(null, key.dataType()));
   }
 
   /** Whether the condition has no equality across the sides. */

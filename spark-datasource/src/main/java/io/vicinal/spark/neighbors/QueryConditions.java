@@ -6,19 +6,24 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IdType;
 import io.vicinal.api.LogicalType;
 import io.vicinal.api.PrimaryKey;
+import io.vicinal.api.Printable;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterText;
 import io.vicinal.protocol.NearestQuery;
 import io.vicinal.spark.interop.Conjunctions;
+import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.interop.Spark40;
-import io.vicinal.spark.read.PredicateTranslation;
+import io.vicinal.spark.read.FilterTemplate;
+import io.vicinal.spark.read.Filters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.spark.sql.catalyst.CatalystTypeConverters;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.EqualTo;
@@ -26,8 +31,6 @@ import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Not;
 import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
-import org.apache.spark.sql.connector.expressions.filter.AlwaysFalse;
-import org.apache.spark.sql.connector.expressions.filter.Predicate;
 import org.apache.spark.unsafe.types.UTF8String;
 import org.jspecify.annotations.Nullable;
 import scala.collection.immutable.Seq;
@@ -41,28 +44,30 @@ import scala.collection.immutable.Seq;
  * does filter by it, since the excluded record would change the fused scores of the others.
  */
 public final class QueryConditions {
-  private final PredicateTranslation translation;
+  /** Characters of a condition or of a value in an error. */
+  private static final int MOST_SHOWN = 300;
+
+  private final QuerySide side;
   private final List<Expression> exclusions;
   private final UnsafeProjection excludedIds;
-  private final PredicateTemplate.@Nullable Filling template;
+  private final Expression filtered;
+  private final FilterTemplate template;
 
   private QueryConditions(
-      PredicateTranslation translation,
-      List<Expression> exclusions,
-      Seq<Attribute> queries,
-      PredicateTemplate.@Nullable Filling template) {
-    this.translation = translation;
+      QuerySide side, List<Expression> exclusions, Expression filtered, CollectionSchema schema) {
+    this.side = side;
     this.exclusions = exclusions;
-    this.excludedIds = Projections.of(exclusions, queries);
-    this.template = template;
+    this.excludedIds = Projections.of(exclusions, side.columns());
+    this.filtered = filtered;
+    this.template = new FilterTemplate(filtered, side, schema);
   }
 
   /**
-   * The condition, if the store can evaluate it for each query.
+   * The condition of a join, which may have an {@link #obstacle}.
    *
    * @param join whose condition is over the queries, and over columns named as the collection's
    */
-  public static Optional<QueryConditions> of(
+  public static QueryConditions of(
       JoinParts join, Seq<Attribute> queries, CollectionSchema schema) {
     QuerySide side = new QuerySide(queries);
     List<Expression> exclusions = new ArrayList<>();
@@ -72,12 +77,19 @@ public final class QueryConditions {
           .filter(id -> !join.spec().isHybrid())
           .ifPresentOrElse(exclusions::add, () -> others.add(part));
     }
-    PredicateTranslation translation = new PredicateTranslation(schema);
-    if (others.isEmpty()) {
-      return Optional.of(new QueryConditions(translation, exclusions, queries, null));
-    }
-    return PredicateTemplate.of(Conjunctions.join(others), side, translation)
-        .map(template -> new QueryConditions(translation, exclusions, queries, template));
+    return new QueryConditions(side, exclusions, Conjunctions.join(others), schema);
+  }
+
+  /**
+   * Why the index is not to answer the join. A join by vectors has a scan to fall back on, so it
+   * avoids a filter that some ordinary values would fail.
+   */
+  public Optional<String> obstacle(NearestSpec spec) {
+    return template
+        .obstacle()
+        .map(part -> part.sql() + " for each query")
+        .or(() -> template.gap().filter(any -> spec.keywords() == null))
+        .map(part -> "the store cannot evaluate " + part);
   }
 
   private static Optional<Expression> excludedId(
@@ -104,7 +116,7 @@ public final class QueryConditions {
 
   /** Whether queries may have filters. */
   public boolean hasFilters() {
-    return template != null;
+    return !Conjunctions.split(filtered).isEmpty();
   }
 
   /** How many ids are {@link #excluded} at most. */
@@ -118,20 +130,14 @@ public final class QueryConditions {
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if its values fit into no filter
    */
   @Nullable NearestQuery question(InternalRow query, DenseVector vector, @Nullable String text) {
-    // No id is known to differ from null.
-    if (excludedIds.apply(query).anyNull()) {
+    Filter filter =
+        hasFilters() ? template.fill(query).orElseThrow(() -> unfit(query)) : Filters.ALL;
+    // The filter may guard the ids against an error. No id is known to differ from null.
+    if (filter.equals(Filters.NONE) || excludedIds.apply(query).anyNull()) {
       return null;
     }
-    if (template == null) {
-      return new NearestQuery(vector, null, text);
-    }
-    Predicate predicate = template.of(query);
-    if (predicate instanceof AlwaysFalse) {
-      return null;
-    }
-    PredicateTranslation.Translated translated =
-        translation.translateAll(new Predicate[] {predicate}).orElseThrow(() -> unfit(predicate));
-    return new NearestQuery(vector, translated.filter().map(FilterText::toSql).orElse(null), text);
+    return new NearestQuery(
+        vector, filter.equals(Filters.ALL) ? null : FilterText.toSql(filter), text);
   }
 
   /** The ids, as text, that are no neighbours of a query that has a question. */
@@ -147,13 +153,31 @@ public final class QueryConditions {
         .collect(Collectors.toSet());
   }
 
-  private static VicinalException unfit(Predicate predicate) {
-    String text = predicate.toString();
+  private VicinalException unfit(InternalRow query) {
+    List<String> values = new ArrayList<>();
+    List<Attribute> columns = Seqs.toList(side.columns());
+    for (int i = 0; i < columns.size(); i++) {
+      Attribute column = columns.get(i);
+      if (filtered.references().contains(column)) {
+        Object value =
+            CatalystTypeConverters.convertToScala(
+                query.get(i, column.dataType()), column.dataType());
+        values.add(column.name() + " = " + shortened(String.valueOf(value)));
+      }
+    }
     return new VicinalException(
         ErrorCode.INVALID_ARGUMENT,
-        "the condition of a query of a k-NN join is "
-            + text.substring(0, Math.min(200, text.length()))
-            + "; expected one that a filter can say, in UTF-8 and not too long, or for vectors the"
-            + " hint KNN_SCAN");
+        "Cannot filter by %s for the query with %s; expected values that a filter can say, in UTF-8 and not too long, or for vectors the hint KNN_SCAN%s"
+            .formatted(
+                shortened(filtered.sql()),
+                values,
+                template
+                    .gap()
+                    .map(gap -> ". The store cannot evaluate " + shortened(gap))
+                    .orElse("")));
+  }
+
+  private static String shortened(String text) {
+    return Printable.of(text.substring(0, Math.min(MOST_SHOWN, text.length())));
   }
 }

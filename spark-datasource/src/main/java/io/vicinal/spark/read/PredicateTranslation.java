@@ -9,6 +9,7 @@ import io.vicinal.api.filter.FilterBinding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.spark.sql.connector.expressions.Expression;
 import org.apache.spark.sql.connector.expressions.Literal;
 import org.apache.spark.sql.connector.expressions.NamedReference;
@@ -35,29 +36,33 @@ public final class PredicateTranslation {
   }
 
   /**
-   * Predicates of a conjunction, divided.
+   * The conjuncts of a condition, divided.
    *
    * @param done what the store evaluates
    * @param left what stays in Spark
    * @param filter those that are done, together; none if every record passes
    */
-  public record Divided(List<Predicate> done, List<Predicate> left, Optional<Filter> filter) {}
+  public record Divided<T>(List<T> done, List<T> left, Optional<Filter> filter) {}
 
   /** The conjunction of all predicates, if the store can evaluate them together. */
   public Optional<Translated> translateAll(Predicate[] predicates) {
-    Divided divided = divide(predicates);
+    Divided<Predicate> divided = divide(predicates);
     return divided.left().isEmpty()
         ? Optional.of(new Translated(divided.filter()))
         : Optional.empty();
   }
 
   /** What the store evaluates together, and what it does not. */
-  public Divided divide(Predicate[] predicates) {
-    List<Predicate> done = new ArrayList<>();
-    List<Predicate> left = new ArrayList<>();
+  public Divided<Predicate> divide(Predicate[] predicates) {
+    return divide(List.of(predicates), this::translate);
+  }
+
+  <T> Divided<T> divide(List<T> conjuncts, Function<T, Optional<Translated>> translation) {
+    List<T> done = new ArrayList<>();
+    List<T> left = new ArrayList<>();
     List<Translated> translations = new ArrayList<>();
-    for (Predicate predicate : predicates) {
-      Optional<Translated> translated = translate(predicate);
+    for (T predicate : conjuncts) {
+      Optional<Translated> translated = translation.apply(predicate);
       translated.ifPresent(translations::add);
       (translated.isPresent() ? done : left).add(predicate);
     }
@@ -68,11 +73,11 @@ public final class PredicateTranslation {
       translations.remove(translations.size() - 1);
       all = conjunction(translations);
     }
-    return new Divided(done, left, all);
+    return new Divided<>(done, left, all);
   }
 
   /** The predicate as a filter that the store accepts, if there is one. */
-  private Optional<Translated> translate(Predicate predicate) {
+  Optional<Translated> translate(Predicate predicate) {
     if (isAlwaysTrue(predicate)) {
       return Optional.of(Translated.EVERYTHING);
     }
@@ -105,6 +110,7 @@ public final class PredicateTranslation {
     Filter other = filter instanceof Filter.Not not ? not.operand() : filter;
     return (other instanceof Filter.Comparison comparison && comparison.field().equals(field))
         || (other instanceof Filter.In in && in.field().equals(field))
+        || (other instanceof Filter.ArrayContains contains && contains.field().equals(field))
         || (other instanceof Filter.StartsWith starts && starts.field().equals(field));
   }
 
@@ -167,7 +173,7 @@ public final class PredicateTranslation {
                 field.literal(right).map(value -> compare(field.reference(), operator, value)));
   }
 
-  private static Filter compare(FieldReference field, Operator operator, Object value) {
+  static Filter compare(FieldReference field, Operator operator, Object value) {
     if (!isNaN(value)) {
       return new Filter.Comparison(field, operator, value);
     }

@@ -57,6 +57,13 @@ record StoredField(FieldReference reference, AttributeType type) {
         : Optional.empty();
   }
 
+  /** The elements of this field, if it is a list. */
+  Optional<StoredField> elements() {
+    return type instanceof AttributeType.Array list
+        ? Optional.of(new StoredField(reference, list.element()))
+        : Optional.empty();
+  }
+
   /** Whether it is a column of the table, and not inside one. */
   boolean isColumn() {
     return reference.path().isEmpty();

@@ -4,18 +4,18 @@ import io.vicinal.api.filter.Filter;
 import io.vicinal.protocol.AggregateDocument;
 import io.vicinal.spark.columns.DistanceColumn;
 import io.vicinal.spark.connection.CollectionHandle;
+import io.vicinal.spark.interop.FilterPushdown;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.connector.expressions.SortOrder;
 import org.apache.spark.sql.connector.expressions.aggregate.Aggregation;
-import org.apache.spark.sql.connector.expressions.filter.Predicate;
 import org.apache.spark.sql.connector.read.Scan;
 import org.apache.spark.sql.connector.read.SupportsPushDownAggregates;
 import org.apache.spark.sql.connector.read.SupportsPushDownLimit;
 import org.apache.spark.sql.connector.read.SupportsPushDownRequiredColumns;
 import org.apache.spark.sql.connector.read.SupportsPushDownTopN;
-import org.apache.spark.sql.connector.read.SupportsPushDownV2Filters;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
@@ -24,7 +24,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * without an order, or aggregates.
  */
 public final class VicinalScanBuilder
-    implements SupportsPushDownV2Filters,
+    implements FilterPushdown,
         SupportsPushDownRequiredColumns,
         SupportsPushDownLimit,
         SupportsPushDownTopN,
@@ -32,7 +32,7 @@ public final class VicinalScanBuilder
   private final CollectionHandle collection;
   private final CaseInsensitiveStringMap options;
   private StructType columns;
-  private List<Predicate> pushed = List.of();
+
   private Optional<Filter> filter = Optional.empty();
   private OptionalLong limit = OptionalLong.empty();
   private List<SortOrder> order = List.of();
@@ -46,17 +46,11 @@ public final class VicinalScanBuilder
   }
 
   @Override
-  public Predicate[] pushPredicates(Predicate[] predicates) {
-    PredicateTranslation.Divided divided =
-        new PredicateTranslation(collection.schema()).divide(predicates);
-    pushed = divided.done();
+  public List<Expression> push(List<Expression> conjuncts) {
+    PredicateTranslation.Divided<Expression> divided =
+        FilterTemplate.divide(conjuncts, collection.schema());
     filter = divided.filter();
-    return divided.left().toArray(Predicate[]::new);
-  }
-
-  @Override
-  public Predicate[] pushedPredicates() {
-    return pushed.toArray(Predicate[]::new);
+    return divided.left();
   }
 
   @Override

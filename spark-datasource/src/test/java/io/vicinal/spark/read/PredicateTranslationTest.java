@@ -64,7 +64,7 @@ final class PredicateTranslationTest {
   }
 
   private void assertDivided(List<Predicate> done, List<Predicate> left, Predicate... predicates) {
-    PredicateTranslation.Divided divided = translation.divide(predicates);
+    PredicateTranslation.Divided<Predicate> divided = translation.divide(predicates);
     assertThat(divided.done()).isEqualTo(done);
     assertThat(divided.left()).isEqualTo(left);
     assertThat(divided.filter().isPresent()).isEqualTo(!done.isEmpty());

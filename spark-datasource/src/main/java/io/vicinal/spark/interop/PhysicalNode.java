@@ -1,6 +1,5 @@
-package io.vicinal.spark.join;
+package io.vicinal.spark.interop;
 
-import io.vicinal.spark.interop.Seqs;
 import java.util.List;
 import org.apache.spark.sql.execution.SparkPlan;
 import org.jspecify.annotations.Nullable;
@@ -11,14 +10,14 @@ import scala.collection.immutable.IndexedSeq;
  * children among the {@link #elements}, and makes copies by the one public constructor, which takes
  * them in that order.
  */
-abstract class PhysicalNode extends SparkPlan {
+public abstract class PhysicalNode extends SparkPlan {
   private static final long serialVersionUID = 1L;
 
   /** The arguments of the public constructor. */
-  abstract List<Object> elements();
+  protected abstract List<Object> elements();
 
   /** A copy with other children. */
-  abstract SparkPlan withChildren(List<SparkPlan> children);
+  protected abstract SparkPlan withChildren(List<SparkPlan> children);
 
   @SuppressWarnings("MissingOverride") // Overrides in Scala 2.12 only.
   public final SparkPlan withNewChildrenInternal(scala.collection.IndexedSeq<SparkPlan> children) {

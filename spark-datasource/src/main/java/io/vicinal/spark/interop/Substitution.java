@@ -1,6 +1,5 @@
-package io.vicinal.spark.join;
+package io.vicinal.spark.interop;
 
-import io.vicinal.spark.interop.Functions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,11 +9,11 @@ import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 
 /** Puts other expressions in the place of columns. */
-final class Substitution {
+public final class Substitution {
   private Substitution() {}
 
   /** The expression with the values of the columns of some identities. */
-  static Expression of(Expression expression, Map<ExprId, ? extends Expression> values) {
+  public static Expression of(Expression expression, Map<ExprId, ? extends Expression> values) {
     return expression.transformUp(
         Functions.<Expression, Attribute>partial(
             Attribute.class,
@@ -22,7 +21,7 @@ final class Substitution {
   }
 
   /** The expression with its columns as a plan shows them: as nullable, and spelled as there. */
-  static Expression by(Expression expression, List<? extends Attribute> shown) {
+  public static Expression by(Expression expression, List<? extends Attribute> shown) {
     Map<ExprId, Attribute> columns = new HashMap<>();
     shown.forEach(column -> columns.put(column.exprId(), column));
     return of(expression, columns);
