@@ -12,6 +12,8 @@ import io.vicinal.spark.join.NearestStrategy;
 import io.vicinal.spark.join.PushIntoJoin;
 import io.vicinal.spark.join.SearchFunction;
 import io.vicinal.spark.join.VectorSearchRule;
+import io.vicinal.spark.merge.KeyLookup;
+import io.vicinal.spark.merge.LookUpMergedKeys;
 import io.vicinal.spark.table.FormatAlterations;
 import io.vicinal.spark.table.ProcedureCall;
 import io.vicinal.spark.table.RankingLabels;
@@ -61,6 +63,8 @@ public final class VicinalSparkExtensions implements SparkSessionExtensionsProvi
     extensions.injectOptimizerRule(Functions.of(session -> new LiftTargetColumns()));
     extensions.injectPreCBORule(Functions.of(session -> new JoinResult.Insertion()));
     extensions.injectPlannerStrategy(Functions.of(NearestStrategy::new));
+    extensions.injectPreCBORule(Functions.of(session -> new LookUpMergedKeys()));
+    extensions.injectPlannerStrategy(Functions.of(session -> new KeyLookup.Strategy()));
     return BoxedUnit.UNIT;
   }
 

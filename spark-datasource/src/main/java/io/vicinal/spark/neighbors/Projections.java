@@ -12,7 +12,8 @@ public final class Projections {
   private Projections() {}
 
   /** Computes some expressions of rows with the given columns. */
-  static UnsafeProjection of(List<? extends Expression> expressions, Seq<Attribute> columns) {
+  public static UnsafeProjection of(
+      List<? extends Expression> expressions, Seq<Attribute> columns) {
     return UnsafeProjection.create(Seqs.<Expression>of(expressions), columns);
   }
 
