@@ -11,6 +11,7 @@ import io.vicinal.spark.connection.Connections;
 import io.vicinal.testkit.NodeKeys;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -61,6 +62,30 @@ final class LostNodeTest {
       assertThat(count("away.t")).isZero();
       insert("away.t", () -> {});
       assertThat(count("away.t")).isEqualTo(90);
+    }
+  }
+
+  @Test
+  void aKeyThatMayOnlyReadFailsAWriteBeforeItsFirstStage(@TempDir Path data) {
+    try (Node node = Node.start(SparkFixture.configuration(data))) {
+      NodeKeys keys = NodeKeys.introduce(node.restUri());
+      spark.catalog("owner", node.flightUri(), Map.of("api-key", keys.create("owner", "admin")));
+      spark.catalog("guest", node.flightUri(), Map.of("api-key", keys.create("guest", "read")));
+      spark.sql(
+          "CREATE TABLE owner.t (id BIGINT, v ARRAY<FLOAT>) TBLPROPERTIES ('vector.v.dimension' = '1')");
+      String rows =
+          "SELECT /*+ REPARTITION(2) */ IF(id >= 0, raise_error('a stage has run'), id) AS id, array(1F) AS v FROM range(-1, 3)";
+
+      for (String statement :
+          List.of(
+              "INSERT INTO guest.t " + rows,
+              "MERGE INTO guest.t t USING ("
+                  + rows
+                  + ") s ON t.id = s.id WHEN MATCHED THEN DELETE")) {
+        assertThatThrownBy(() -> spark.sql(statement))
+            .isInstanceOfSatisfying(
+                VicinalException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.FORBIDDEN));
+      }
     }
   }
 

@@ -74,7 +74,7 @@ final class MergeLookupTest {
   @Test
   void computesItsSourceOnceAndFindsTwoRowsForOneRecord() {
     NumberedRows table = NumberedRows.create(spark, "looked_up_twice");
-    table.append(table.rows(0, 4500, "0"));
+    table.append(table.rows(0, 2200, "0"));
     LongAccumulator computed = spark.session().sparkContext().longAccumulator();
     MapFunction<Long, Long> counting =
         id -> {
@@ -91,12 +91,13 @@ final class MergeLookupTest {
             + table
             + " t USING %s s ON t.id = s.value WHEN MATCHED AND s.value > 2 THEN DELETE WHEN MATCHED THEN UPDATE SET n = 1";
 
-    assertThat(plan(merge.formatted("(SELECT 7 AS value)"))).doesNotContain("BatchScan");
+    assertThat(plan(merge.formatted("(SELECT 0 AS value)"))).doesNotContain("BatchScan");
+    spark.sql(merge.formatted("(SELECT 0 AS value)"));
     assertThat(plan(merge.formatted("counted_keys"))).doesNotContain("BatchScan");
     spark.sql(merge.formatted("counted_keys"));
 
     assertThat(computed.sum()).isEqualTo(4500);
-    assertThat(table.content()).isEqualTo("[[0,0], [1,1], [2,1]]");
+    assertThat(table.content()).isEqualTo("[[0,1], [1,1], [2,1]]");
     assertThatThrownBy(
             () -> spark.sql(merge.formatted("(SELECT id % 2 AS value FROM range(0, 3, 1, 3))")))
         .hasStackTraceContaining("MERGE_CARDINALITY_VIOLATION");

@@ -124,7 +124,10 @@ final class PartitionedTableTest {
     session.conf().set("spark.sql.sources.partitionOverwriteMode", "dynamic");
     assertThatThrownBy(
             () -> session.sql("INSERT OVERWRITE vec.tenants_kept VALUES (5, array(1f), 1, 1)"))
-        .hasMessageContaining("dynamic overwrite");
+        .hasMessageContainingAll(
+            "dynamic overwrite",
+            "spark.sql.sources.partitionOverwriteMode",
+            "REPLACE WHERE tenant IN");
     assertThatThrownBy(
             () ->
                 session.sql(

@@ -14,10 +14,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.spark.SparkContext;
+import org.apache.spark.executor.OutputMetrics;
+import org.apache.spark.scheduler.SparkListener;
+import org.apache.spark.scheduler.SparkListenerTaskEnd;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.analysis.NoSuchTableException;
 import org.apache.spark.sql.execution.CommandResultExec;
 import org.apache.spark.sql.functions;
@@ -68,6 +74,60 @@ final class WriteOptionsTest {
         .hasStackTraceContaining("{\"id\":51} is outside of replaceWhere 'n = 0'");
 
     assertThat(table.content()).isEqualTo("[[1,1], [20,0], [40,4]]");
+  }
+
+  @Test
+  void aDynamicOverwriteReplacesATableWithoutPartitionsUnlessItHasNoRows() {
+    NumberedRows table = NumberedRows.create(spark, "dynamic_overwrite");
+    table.append(table.rows(0, 4, "1"));
+    SparkSession dynamic = spark.interpretingSession();
+    dynamic.conf().set("spark.sql.sources.partitionOverwriteMode", "dynamic");
+    String overwrite =
+        "INSERT OVERWRITE " + table + " SELECT id, array(1F, 1F), 2 FROM range(3, %d)";
+
+    dynamic.sql(overwrite.formatted(5));
+    dynamic.sql(overwrite.formatted(3));
+
+    assertThat(table.content()).isEqualTo("[[3,2], [4,2]]");
+  }
+
+  @Test
+  void tasksReportTheRecordsAndBytesThatTheyWrite(@TempDir Path folder) throws Exception {
+    NumberedRows table = NumberedRows.create(spark, "reported_output");
+    Dataset<Row> rows = table.rows(0, 7, "1");
+    AtomicLong records = new AtomicLong();
+    AtomicLong bytes = new AtomicLong();
+    SparkListener listener =
+        new SparkListener() {
+          @Override
+          public void onTaskEnd(SparkListenerTaskEnd task) {
+            OutputMetrics output = task.taskMetrics().outputMetrics();
+            records.addAndGet(output.recordsWritten());
+            bytes.addAndGet(output.bytesWritten());
+          }
+        };
+    SparkContext context = spark.session().sparkContext();
+    context.listenerBus().waitUntilEmpty();
+    context.addSparkListener(listener);
+    try {
+      for (Runnable write :
+          List.<Runnable>of(
+              () -> table.append(rows),
+              () ->
+                  rows.write()
+                      .mode("append")
+                      .option("write-mode", "direct")
+                      .saveAsTable("" + table),
+              () -> rows.write().format("vicinal").save(folder.resolve("index").toString()))) {
+        write.run();
+        context.listenerBus().waitUntilEmpty();
+
+        assertThat(records.getAndSet(0)).isEqualTo(7);
+        assertThat(bytes.getAndSet(0)).isGreaterThanOrEqualTo(7 * 2 * Float.BYTES);
+      }
+    } finally {
+      context.removeSparkListener(listener);
+    }
   }
 
   @Test

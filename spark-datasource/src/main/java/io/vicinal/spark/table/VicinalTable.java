@@ -180,7 +180,8 @@ public sealed class VicinalTable
             TableCapability.MICRO_BATCH_READ,
             TableCapability.BATCH_WRITE,
             TableCapability.STREAMING_WRITE,
-            TableCapability.TRUNCATE);
+            TableCapability.TRUNCATE,
+            TableCapability.OVERWRITE_DYNAMIC);
     all.addAll(Spark41.SCHEMA_EVOLUTION);
     if (awaitsRules()) {
       all.addAll(Deferral.capabilities());

@@ -35,6 +35,7 @@ final class InvalidRowWriter implements DeltaWriter<InternalRow> {
   /** The name of the finished file of letters. */
   private @Nullable String file;
 
+  private long written;
   private long refused;
 
   /**
@@ -64,6 +65,7 @@ final class InvalidRowWriter implements DeltaWriter<InternalRow> {
   public void insert(InternalRow row) throws IOException {
     try {
       writer.write(row);
+      written++;
     } catch (RefusedRowException e) {
       refuse(row, e);
     }
@@ -73,6 +75,7 @@ final class InvalidRowWriter implements DeltaWriter<InternalRow> {
   public void update(InternalRow metadata, InternalRow id, InternalRow row) throws IOException {
     try {
       ((DeltaWriter<InternalRow>) writer).update(metadata, id, row);
+      written++;
     } catch (RefusedRowException e) {
       refuse(row, e);
     }
@@ -114,6 +117,7 @@ final class InvalidRowWriter implements DeltaWriter<InternalRow> {
   @Override
   public WriterCommitMessage commit() throws IOException {
     finishLetters();
+    WriteMetrics.reportOutput(written, writer.currentMetricsValues());
     return new Sifted(writer.commit(), refused, file);
   }
 

@@ -50,6 +50,22 @@ public record JobParts(PinnedCollection collection, String owner) implements Ser
   }
 
   /**
+   * Fails if the API key may not write to the collection. Listing the parts of a job needs the same
+   * role as staging one, and changes nothing.
+   */
+  void requirePermission() {
+    try {
+      List<StagedPart> unused = open().staging().partsOf(new PartOwner(owner));
+    } catch (VicinalException e) {
+      // An older node cannot list parts. Any other failure is for the write to meet, or to outlast.
+      if (e.code() == ErrorCode.FORBIDDEN) {
+        throw e;
+      }
+      logger.debug("cannot list the staged parts of {}", collection.name(), e);
+    }
+  }
+
+  /**
    * Gives up the parts of a job that has failed. Also after a commit of unknown outcome: parts that
    * a commit has taken cannot be discarded.
    */

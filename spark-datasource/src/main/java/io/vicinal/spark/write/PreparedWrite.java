@@ -18,11 +18,13 @@ import org.apache.spark.sql.connector.write.streaming.StreamingWrite;
  * cancellation by an abort, which takes them back.
  */
 public sealed class PreparedWrite implements MeteredWrite {
+  private final WriteDestination destination;
   private final Supplier<Evolution> preparation;
   private final MeteredWrite write;
 
   /** The preparation checks the write and finds its columns, when the job begins. */
-  PreparedWrite(Supplier<Evolution> preparation, MeteredWrite write) {
+  PreparedWrite(WriteDestination destination, Supplier<Evolution> preparation, MeteredWrite write) {
+    this.destination = destination;
     this.preparation = preparation;
     this.write = write;
   }
@@ -34,13 +36,13 @@ public sealed class PreparedWrite implements MeteredWrite {
 
   @Override
   public BatchWrite toBatch() {
-    Evolution evolution = preparation.get();
+    Evolution evolution = prepare();
     return new Job(evolution, (DeltaBatchWrite) write.toBatch());
   }
 
   @Override
   public StreamingWrite toStreaming() {
-    Evolution evolution = preparation.get();
+    Evolution evolution = prepare();
     return new Epochs(evolution, write.toStreaming());
   }
 
@@ -64,6 +66,12 @@ public sealed class PreparedWrite implements MeteredWrite {
     return description();
   }
 
+  /** Spark has run no stage of the query yet. */
+  private Evolution prepare() {
+    JobParts.of(destination.collection()).requirePermission();
+    return preparation.get();
+  }
+
   /** The writers need the id of the new schema. Spark does not abort if making them fails. */
   private static <T> T evolved(Evolution evolution, Supplier<T> writers) {
     evolution.apply();
@@ -77,7 +85,7 @@ public sealed class PreparedWrite implements MeteredWrite {
 
   private static final class OfChanges extends PreparedWrite implements DeltaWrite {
     OfChanges(Supplier<Evolution> preparation, AtomicWrite write) {
-      super(preparation, write);
+      super(write.destination(), preparation, write);
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.connector.metric.CustomTaskMetric;
 import org.apache.spark.sql.connector.write.DataWriter;
 import org.apache.spark.sql.connector.write.WriterCommitMessage;
 import org.apache.spark.sql.types.StructType;
@@ -27,6 +28,7 @@ final class RecordWriter implements DataWriter<InternalRow> {
   private @Nullable BatchWriter writer;
   private RowBatch current;
   private long rows;
+  private long bytes;
   private final IdSample ids;
 
   private record Sent(RowBatch batch, CompletableFuture<WriteResult> outcome) {}
@@ -41,12 +43,19 @@ final class RecordWriter implements DataWriter<InternalRow> {
 
   @Override
   public void write(InternalRow row) {
+    long before = current.bytes();
     ids.add(current.add(row));
+    bytes += current.bytes() - before;
     rows++;
     if (current.isFull()) {
       send();
       current = nextBatch();
     }
+  }
+
+  @Override
+  public CustomTaskMetric[] currentMetricsValues() {
+    return WriteMetrics.values(bytes);
   }
 
   @Override

@@ -9,7 +9,7 @@ public sealed interface Replacement {
   Replacement NONE = new None();
 
   /** Of an overwrite. */
-  Replacement ALL = new All();
+  Replacement ALL = new All(true);
 
   /** No other. */
   record None() implements Replacement {}
@@ -17,8 +17,12 @@ public sealed interface Replacement {
   /** The other chunks of the documents of the rows, which must have {@link DistinctKeys}. */
   record Documents() implements Replacement {}
 
-  /** All that the collection has. */
-  record All() implements Replacement {}
+  /**
+   * All that the collection has.
+   *
+   * @param evenWithoutRows false for a dynamic overwrite, which replaces only what it has rows for
+   */
+  record All(boolean evenWithoutRows) implements Replacement {}
 
   /**
    * Those that pass a condition just before the commit.

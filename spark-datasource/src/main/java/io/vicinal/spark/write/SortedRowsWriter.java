@@ -14,6 +14,7 @@ import java.util.List;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.connector.metric.CustomTaskMetric;
 import org.apache.spark.sql.connector.write.DeltaWriter;
 import org.apache.spark.sql.connector.write.WriterCommitMessage;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ final class SortedRowsWriter<T extends Serializable> implements DeltaWriter<Inte
   private final int mostDeletes;
   private final boolean hasTextIds;
   private @Nullable RecordId lastId;
+  private long spilledBytes;
 
   /** What the keeper has said of the segments of a task. */
   @DefaultSerializer(JavaSerializer.class) // Spark's Kryo cannot serialize a record.
@@ -94,6 +96,11 @@ final class SortedRowsWriter<T extends Serializable> implements DeltaWriter<Inte
   }
 
   @Override
+  public CustomTaskMetric[] currentMetricsValues() {
+    return WriteMetrics.values(spilledBytes + rows.bytes());
+  }
+
+  @Override
   public WriterCommitMessage commit() {
     spill();
     return new Kept<>(segments.finish(), IdList.of(removed), ids.finish());
@@ -101,6 +108,7 @@ final class SortedRowsWriter<T extends Serializable> implements DeltaWriter<Inte
 
   private void spill() {
     segments.add(rows.batches());
+    spilledBytes += rows.bytes();
     rows.clear();
   }
 

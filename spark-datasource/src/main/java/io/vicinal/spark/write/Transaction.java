@@ -1,6 +1,7 @@
 package io.vicinal.spark.write;
 
 import io.vicinal.api.CommitMode;
+import io.vicinal.api.StagedPart;
 import io.vicinal.spark.connection.CachedReads;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -66,9 +67,12 @@ record Transaction(AtomicWrite write, JobParts parts) implements BatchWrite, Str
     if (write.replacement() instanceof Replacement.Matching matching) {
       tasks.addAll(stageDeletions(matching.ids()));
     }
-    CommitMode mode =
-        write.replacement() instanceof Replacement.All ? CommitMode.REPLACE : CommitMode.APPEND;
-    Commit commit = new Commit(parts.open(), TaskParts.inOrder(tasks), mode);
+    List<StagedPart> staged = TaskParts.inOrder(tasks);
+    boolean replaces =
+        write.replacement() instanceof Replacement.All all
+            && (all.evenWithoutRows() || !staged.isEmpty());
+    Commit commit =
+        new Commit(parts.open(), staged, replaces ? CommitMode.REPLACE : CommitMode.APPEND);
     publication.accept(commit);
     if (!commit.changesNothing()) {
       CachedReads.refresh(write.collection().connection(), write.collection().name());

@@ -3,11 +3,14 @@ package io.vicinal.spark.write;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DocumentKey;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.connection.TableOption;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.spark.sql.connector.write.LogicalWriteInfo;
+import org.apache.spark.sql.connector.write.SupportsDynamicOverwrite;
 import org.apache.spark.sql.connector.write.SupportsTruncate;
 import org.apache.spark.sql.connector.write.Write;
 import org.apache.spark.sql.connector.write.WriteBuilder;
@@ -19,7 +22,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * of its id.
  */
 public final class VicinalWriteBuilder
-    implements SupportsTruncate, SupportsStreamingUpdateAsAppend {
+    implements SupportsTruncate, SupportsDynamicOverwrite, SupportsStreamingUpdateAsAppend {
   private final WriteDestination destination;
   private final LogicalWriteInfo info;
   private final CaseInsensitiveStringMap options;
@@ -55,6 +58,22 @@ public final class VicinalWriteBuilder
     return this;
   }
 
+  /** A table without a partition key is one partition, as in Iceberg. */
+  @Override
+  public WriteBuilder overwriteDynamicPartitions() {
+    CollectionHandle collection = destination.collection();
+    Optional<String> key = collection.schema().partitionKey();
+    if (key.isPresent()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_CONFIGURATION,
+          ("Cannot do a dynamic overwrite of collection '%s', which has a partition key. Name the records to replace, as in INSERT INTO … REPLACE WHERE %s IN (…)."
+                  + " If spark.sql.sources.partitionOverwriteMode is static, INSERT OVERWRITE replaces the PARTITION that it names, or else all records")
+              .formatted(collection.name(), Printable.of(key.get())));
+    }
+    replacement = new Replacement.All(false);
+    return this;
+  }
+
   @Override
   public Write build() {
     // The rows of a stream have passed no rule of the analyzer.
@@ -78,6 +97,7 @@ public final class VicinalWriteBuilder
   private MeteredWrite write(Replacement replaced) {
     AtomicWrite atomic = AtomicWrite.of(destination, settings, info, options, replaced);
     return new PreparedWrite(
+        destination,
         preparation,
         settings.isDirect() && replaced instanceof Replacement.None
             ? new DirectWrite(destination.collection(), settings, info.schema(), atomic)

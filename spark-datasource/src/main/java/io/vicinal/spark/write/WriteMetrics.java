@@ -1,5 +1,8 @@
 package io.vicinal.spark.write;
 
+import java.util.stream.Stream;
+import org.apache.spark.TaskContext;
+import org.apache.spark.executor.OutputMetrics;
 import org.apache.spark.sql.connector.metric.CustomMetric;
 import org.apache.spark.sql.connector.metric.CustomSumMetric;
 import org.apache.spark.sql.connector.metric.CustomTaskMetric;
@@ -17,6 +20,30 @@ final class WriteMetrics {
 
   static CustomTaskMetric[] values(long bytes, long segments) {
     return new CustomTaskMetric[] {new Value(BYTES, bytes), new Value(SEGMENTS, segments)};
+  }
+
+  /** The one metric of a writer that stages no segments. */
+  static CustomTaskMetric[] values(long bytes) {
+    return new CustomTaskMetric[] {new Value(BYTES, bytes)};
+  }
+
+  /**
+   * Sets the output of this task, which the stages of the UI and the history server show. Spark
+   * would take it from custom metrics, but reads those before a sync writes its last rows.
+   *
+   * @param values of the task's writer
+   */
+  static void reportOutput(long records, CustomTaskMetric[] values) {
+    TaskContext task = TaskContext.get();
+    if (task != null) {
+      OutputMetrics output = task.taskMetrics().outputMetrics();
+      output.setRecordsWritten(records);
+      output.setBytesWritten(
+          Stream.of(values)
+              .filter(each -> each.name().equals(BYTES))
+              .mapToLong(CustomTaskMetric::value)
+              .sum());
+    }
   }
 
   record Value(String name, long value) implements CustomTaskMetric {}
