@@ -59,6 +59,11 @@ record Destination(Configuration options, ZoneId zone) implements Serializable {
           .enumType(UnannouncedColumns.class)
           .defaultValue(UnannouncedColumns.FAIL);
 
+  static final ConfigOption<Truncation.Reaction> TRUNCATE =
+      ConfigOptions.key("sink.truncate")
+          .enumType(Truncation.Reaction.class)
+          .defaultValue(Truncation.Reaction.FAIL);
+
   static final ConfigOption<InvalidRecords> INVALID_RECORDS =
       ConfigOptions.key(VicinalTableOptions.INVALID_RECORDS.key())
           .enumType(InvalidRecords.class)
@@ -68,7 +73,7 @@ record Destination(Configuration options, ZoneId zone) implements Serializable {
   static final List<String> OPTIONAL =
       Stream.concat(
               VicinalTableOptions.OF_EVERY_SINK.stream(),
-              Stream.of(EXTRA_COLUMNS, NULL_VECTORS, TYPES, UNANNOUNCED_COLUMNS))
+              Stream.of(EXTRA_COLUMNS, NULL_VECTORS, TYPES, UNANNOUNCED_COLUMNS, TRUNCATE))
           .map(ConfigOption::key)
           .toList();
 
@@ -108,6 +113,7 @@ record Destination(Configuration options, ZoneId zone) implements Serializable {
     destination.unannouncedColumns();
     destination.nullVectors();
     destination.types();
+    destination.truncate();
     destination.extraColumns();
     destination.builder("any", row -> new Mutation.Delete(RecordId.of(0))).build();
     return destination;
@@ -144,6 +150,10 @@ record Destination(Configuration options, ZoneId zone) implements Serializable {
 
   UnannouncedColumns unannouncedColumns() {
     return options.get(UNANNOUNCED_COLUMNS);
+  }
+
+  Truncation.Reaction truncate() {
+    return options.get(TRUNCATE);
   }
 
   Types types() {

@@ -223,6 +223,10 @@ final class EventWriter implements StatefulSinkWriter<Event, KnownCollection> {
       if (isOwn() && (change instanceof DropColumnEvent || change instanceof RenameColumnEvent)) {
         replay.settle(change);
       }
+      if (isOwn() && Truncation.EVENTS.contains(change.getType())) {
+        flush();
+        new Truncation(destination).follow(change);
+      }
     }
 
     void reshape(Schema next) throws IOException, InterruptedException {

@@ -11,6 +11,7 @@ import io.vicinal.client.RemoteDatabase;
 import io.vicinal.flink.connection.CollectionWatch;
 import io.vicinal.flink.connection.PatientCalls;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -45,9 +46,17 @@ record SchemaChanges(
     return new SchemaChanges(destination, behavior, Set.copyOf(types));
   }
 
+  /**
+   * Under {@code lenient}, Flink CDC leaves out both events of a {@link Truncation} unasked. So
+   * there, and where the sink's own option is set, that option decides.
+   */
   @Override
   public boolean acceptsSchemaEvolutionType(SchemaChangeEventType type) {
-    return accepted.contains(type);
+    boolean optionDecides =
+        destination.options().contains(Destination.TRUNCATE)
+            || (behavior == SchemaChangeBehavior.LENIENT
+                && Collections.disjoint(accepted, Truncation.EVENTS));
+    return accepted.contains(type) || (Truncation.EVENTS.contains(type) && optionDecides);
   }
 
   @Override
@@ -60,6 +69,8 @@ record SchemaChanges(
             "DROP_COLUMN",
             "RENAME_COLUMN",
             "ALTER_COLUMN_TYPE",
+            "TRUNCATE_TABLE",
+            "DROP_TABLE",
             "ALTER_TABLE_COMMENT");
     Set<SchemaChangeEventType> types = EnumSet.allOf(SchemaChangeEventType.class);
     types.removeIf(type -> !names.contains(type.name()));
@@ -78,6 +89,10 @@ record SchemaChanges(
           change,
           "collection '%s' cannot follow '%s'; expected it in the sink's 'exclude.schema.changes'"
               .formatted(Destination.collection(change.tableId()), change.getType().getTag()));
+    }
+    if (Truncation.EVENTS.contains(change.getType())) {
+      // The collection's writer gets the event next.
+      return;
     }
     try {
       follow(change);

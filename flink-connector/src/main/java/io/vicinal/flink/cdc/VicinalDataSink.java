@@ -19,6 +19,8 @@ import org.apache.flink.cdc.common.sink.EventSinkProvider;
 import org.apache.flink.cdc.common.sink.FlinkSinkProvider;
 import org.apache.flink.cdc.common.sink.MetadataApplier;
 import org.apache.flink.core.io.SimpleVersionedSerializer;
+import org.apache.flink.streaming.api.connector.sink2.SupportsPreWriteTopology;
+import org.apache.flink.streaming.api.datastream.DataStream;
 
 /** What a pipeline is composed of: who writes its rows, and who follows its schemas. */
 record VicinalDataSink(Destination destination, SchemaChangeBehavior behavior) implements DataSink {
@@ -42,7 +44,16 @@ record VicinalDataSink(Destination destination, SchemaChangeBehavior behavior) i
   }
 
   private record EventSink(Destination destination)
-      implements WriterSink<Event>, SupportsWriterState<Event, KnownCollection> {
+      implements WriterSink<Event>,
+          SupportsWriterState<Event, KnownCollection>,
+          SupportsPreWriteTopology<Event> {
+    /** Checks the source, and adds no operator. */
+    @Override
+    public DataStream<Event> addPreWriteTopology(DataStream<Event> events) {
+      new Truncation(destination).checkSource(events.getTransformation());
+      return events;
+    }
+
     @Override
     public SinkWriter<Event> createWriter(WriterInitContext context) throws IOException {
       return restoreWriter(context, List.of());

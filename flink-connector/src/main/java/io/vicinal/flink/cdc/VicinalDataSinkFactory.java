@@ -13,6 +13,7 @@ import org.apache.flink.cdc.common.configuration.ConfigOptions;
 import org.apache.flink.cdc.common.factories.DataSinkFactory;
 import org.apache.flink.cdc.common.factories.FactoryHelper;
 import org.apache.flink.cdc.common.pipeline.PipelineOptions;
+import org.apache.flink.cdc.common.pipeline.SchemaChangeBehavior;
 import org.apache.flink.cdc.common.sink.DataSink;
 
 /** Sinks with {@code type: vicinal} in a pipeline of Flink CDC, which finds this class. */
@@ -41,11 +42,14 @@ public final class VicinalDataSinkFactory implements DataSinkFactory {
     FactoryHelper.createFactoryHelper(this, context).validateExcept(VectorOptions.PREFIX);
     String zone = context.getPipelineConfiguration().get(PipelineOptions.PIPELINE_LOCAL_TIME_ZONE);
     boolean chosen = !zone.equals(PipelineOptions.PIPELINE_LOCAL_TIME_ZONE.defaultValue());
-    return new VicinalDataSink(
+    Destination destination =
         Destination.of(
             context.getFactoryConfiguration().toMap(),
-            chosen ? ZoneId.of(zone) : ZoneId.systemDefault()),
-        context.getPipelineConfiguration().get(PipelineOptions.PIPELINE_SCHEMA_CHANGE_BEHAVIOR));
+            chosen ? ZoneId.of(zone) : ZoneId.systemDefault());
+    SchemaChangeBehavior behavior =
+        context.getPipelineConfiguration().get(PipelineOptions.PIPELINE_SCHEMA_CHANGE_BEHAVIOR);
+    new Truncation(destination).checkBehavior(behavior);
+    return new VicinalDataSink(destination, behavior);
   }
 
   /** Flink CDC checks the keys. The values are read as those of a SQL table are. */

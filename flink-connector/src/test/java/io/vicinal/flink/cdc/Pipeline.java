@@ -21,6 +21,7 @@ import org.apache.flink.cdc.runtime.typeutils.EventTypeInfo;
 import org.apache.flink.cdc.runtime.typeutils.PartitioningEventTypeInfo;
 import org.apache.flink.runtime.jobgraph.OperatorID;
 import org.apache.flink.streaming.api.connector.sink2.CommittableMessageTypeInfo;
+import org.apache.flink.streaming.api.connector.sink2.SupportsPreWriteTopology;
 import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
@@ -68,7 +69,10 @@ final class Pipeline {
     events.getExecutionEnvironment().setParallelism(parallelism);
     OperatorID schemaOperator = new OperatorID(CdcRuntime.hashOfUid(SCHEMA_OPERATOR));
     Sink<Event> writer = ((FlinkSinkProvider) sink.getEventSinkProvider()).getSink();
-    events
+    @SuppressWarnings("unchecked") // A sink of events takes a stream of events.
+    var checking = (SupportsPreWriteTopology<Event>) writer;
+    checking
+        .addPreWriteTopology(events)
         .partitionCustom((Integer key, int subtasks) -> key, event -> 0)
         .transform("schemas", new EventTypeInfo(), CdcRuntime.schemaOperator(sink, behavior))
         .uid(SCHEMA_OPERATOR)

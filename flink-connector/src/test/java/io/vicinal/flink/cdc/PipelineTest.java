@@ -26,11 +26,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.apache.flink.api.common.eventtime.WatermarkStrategy;
+import org.apache.flink.api.connector.source.lib.NumberSequenceSource;
 import org.apache.flink.cdc.common.event.AddColumnEvent;
 import org.apache.flink.cdc.common.event.AlterColumnTypeEvent;
 import org.apache.flink.cdc.common.event.CreateTableEvent;
@@ -49,6 +55,9 @@ import org.apache.flink.cdc.common.sink.DataSink;
 import org.apache.flink.cdc.common.sink.MetadataApplier;
 import org.apache.flink.cdc.common.types.DataType;
 import org.apache.flink.cdc.common.types.DataTypes;
+import org.apache.flink.cdc.runtime.typeutils.EventTypeInfo;
+import org.apache.flink.streaming.api.datastream.DataStream;
+import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.test.junit5.MiniClusterExtension;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -388,10 +397,6 @@ final class PipelineTest {
             "keeps a key's former name",
             new RenameColumnEvent(table, Map.of("title", "embedding")),
             "the collection has both",
-            new TruncateTableEvent(table),
-            "'truncate.table'",
-            new DropTableEvent(table),
-            "'drop.table'",
             new AlterColumnTypeEvent(table, Map.of("title", DataTypes.INT())),
             "from string to int32",
             docs.add("_op", DataTypes.INT()),
@@ -402,6 +407,81 @@ final class PipelineTest {
                     .isInstanceOfSatisfying(
                         UnsupportedSchemaChangeEventException.class,
                         e -> assertThat(e.getExceptionMessage()).contains(reason)));
+  }
+
+  @Test
+  void stopsAtATruncatedTableUntilItIsToldWhatToDo() throws Exception {
+    Rows docs = docs("emptied");
+    List<Event> events =
+        List.of(
+            docs.create(),
+            docs.insert(1, EAST, "before"),
+            new TruncateTableEvent(docs.table()),
+            docs.insert(2, NORTH, "after"));
+
+    assertThatThrownBy(() -> Pipeline.run(sink(Map.of()), SchemaChangeBehavior.TRY_EVOLVE, events))
+        .hasStackTraceContaining(
+            "table shop.emptied was truncated. Set 'sink.truncate' to 'apply'");
+    assertThat(node.records("emptied")).containsOnlyKeys("1");
+
+    Pipeline.run(sink(Map.of("sink.truncate", "ignore")), SchemaChangeBehavior.EVOLVE, events);
+    assertThat(node.records("emptied")).containsOnlyKeys("1", "2");
+
+    Rows other = docs("discarded");
+    List<Event> more = new ArrayList<>(events);
+    more.addAll(
+        List.of(other.create(), other.insert(3, EAST, null), new DropTableEvent(other.table())));
+    Pipeline.run(sink(Map.of("sink.truncate", "apply")), SchemaChangeBehavior.LENIENT, more);
+    assertThat(node.records("emptied")).containsOnlyKeys("2");
+    assertThat(node.records("discarded")).isEmpty();
+  }
+
+  @Test
+  void hearsOfATruncationUnlessTheUserHasExcludedIt() {
+    Set<SchemaChangeEventType> others = EnumSet.allOf(SchemaChangeEventType.class);
+    others.removeAll(Truncation.EVENTS);
+    BiPredicate<SchemaChangeBehavior, Map<String, String>> hears =
+        (behavior, options) ->
+            Pipeline.sink(options, behavior)
+                .getMetadataApplier()
+                .setAcceptedSchemaEvolutionTypes(others)
+                .acceptsSchemaEvolutionType(SchemaChangeEventType.TRUNCATE_TABLE);
+    Map<String, String> plain = Map.of("uri", node.uri());
+    Map<String, String> applying = Map.of("uri", node.uri(), "sink.truncate", "apply");
+
+    assertThat(hears.test(SchemaChangeBehavior.LENIENT, plain)).isTrue();
+    assertThat(hears.test(SchemaChangeBehavior.EVOLVE, applying)).isTrue();
+    assertThat(hears.test(SchemaChangeBehavior.EVOLVE, plain)).isFalse();
+    assertThatThrownBy(() -> Pipeline.sink(applying, SchemaChangeBehavior.IGNORE))
+        .hasMessageContaining("'schema.change.behavior' is 'ignore'");
+  }
+
+  @Test
+  void saysThatPostgresSendsNoTruncation() {
+    DataStream<Event> events =
+        StreamExecutionEnvironment.getExecutionEnvironment()
+            .fromSource(new PostgresIncrementalSource(), WatermarkStrategy.noWatermarks(), "any")
+            .map(number -> docs("unseen").create(), new EventTypeInfo());
+    Consumer<Map<String, String>> compose =
+        options -> Pipeline.attach(sink(options), SchemaChangeBehavior.EVOLVE, events, 1);
+
+    try (Warnings warnings = Warnings.of(Truncation.class.getName())) {
+      compose.accept(Map.of("sink.truncate", "ignore"));
+      assertThat(warnings.containing("TRUNCATE")).isEmpty();
+      compose.accept(Map.of());
+      assertThat(warnings.containing("BEFORE TRUNCATE trigger")).hasSize(1);
+    }
+    assertThatThrownBy(() -> compose.accept(Map.of("sink.truncate", "apply")))
+        .hasMessageContaining("PostgreSQL source does not send it");
+  }
+
+  /** Has the name of Flink CDC's class. */
+  private static final class PostgresIncrementalSource extends NumberSequenceSource {
+    private static final long serialVersionUID = 1L;
+
+    PostgresIncrementalSource() {
+      super(0, 0);
+    }
   }
 
   @Test
