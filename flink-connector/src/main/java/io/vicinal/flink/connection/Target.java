@@ -52,9 +52,25 @@ public record Target(
     return new Target(uri, apiKey, collection, null);
   }
 
+  /** Whether a collection or an alias has a name. A node lists no aliases. */
+  public static boolean exists(RemoteDatabase database, String name) {
+    if (database.collectionNames().contains(name)) {
+      return true;
+    }
+    try {
+      return name.indexOf('@') < 0 && database.collection(name).name().equals(name);
+    } catch (VicinalException e) {
+      return switch (e.code()) {
+        // The latter two are for a name that the key may not see, or that nothing can have.
+        case UNKNOWN_COLLECTION, FORBIDDEN, INVALID_ARGUMENT -> false;
+        default -> throw e;
+      };
+    }
+  }
+
   /** The collection, which is created first if it is to be. */
   RemoteCollection openIn(RemoteDatabase database) {
-    if (absent == null || database.collectionNames().contains(collection)) {
+    if (absent == null || exists(database, collection)) {
       return database.collection(collection);
     }
     byte[] document = absent.getBytes(StandardCharsets.UTF_8);

@@ -33,7 +33,7 @@ record PlannedCollection(
   /** Asks the node; none if that does not answer, or the collection is yet to be created. */
   static Optional<PlannedCollection> find(Target target) {
     try (RemoteDatabase database = RemoteDatabase.connect(target.connection(TIMEOUT, 1))) {
-      if (target.absent() == null || database.collectionNames().contains(target.collection())) {
+      if (target.absent() == null || Target.exists(database, target.collection())) {
         RemoteCollection found = database.collection(target.collection());
         return Optional.of(
             new PlannedCollection(target, found.schema(), found.knownUuid(), found.schemaId()));

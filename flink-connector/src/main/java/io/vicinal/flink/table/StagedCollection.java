@@ -46,7 +46,7 @@ final class StagedCollection implements StagedTable {
   static StagedCollection plan(Target target, StagingPurpose purpose) {
     StagedCollection planned = new StagedCollection(target, purpose);
     if (purpose == StagingPurpose.CREATE_TABLE_AS
-        && planned.ask(RemoteDatabase::collectionNames).contains(target.collection())) {
+        && planned.ask(database -> Target.exists(database, target.collection()))) {
       throw new ValidationException(
           target + " exists already; expected another name, or CREATE OR REPLACE TABLE");
     }

@@ -9,6 +9,7 @@ import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.flink.connection.ConnectorClassLoader;
+import io.vicinal.flink.connection.Target;
 import io.vicinal.flink.functions.EmbedFunctions;
 import java.time.Instant;
 import java.util.HashMap;
@@ -122,7 +123,7 @@ public final class VicinalCatalog implements Catalog {
   @Override
   public boolean tableExists(ObjectPath path) {
     return databaseExists(path.getDatabaseName())
-        && ask(RemoteDatabase::collectionNames).contains(path.getObjectName());
+        && ask(database -> Target.exists(database, path.getObjectName()));
   }
 
   @Override

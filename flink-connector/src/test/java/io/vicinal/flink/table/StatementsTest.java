@@ -13,6 +13,8 @@ import java.util.List;
 import org.apache.flink.table.api.EnvironmentSettings;
 import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.test.junit5.MiniClusterExtension;
+import org.apache.flink.types.Row;
+import org.apache.flink.util.CollectionUtil;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -198,6 +200,29 @@ final class StatementsTest {
           .satisfies(e -> assertThat(stringifyException(e)).doesNotContain("hush-hush"));
     }
     assertThat(sql.listCatalogs()).doesNotContain("c");
+  }
+
+  @Test
+  void readsAndWritesThroughAnAliasAndDropsNothingByIt() throws Exception {
+    TableEnvironment sql = session(EnvironmentSettings.inBatchMode());
+    create(sql, "books_1", COLUMNS, "'shards' = '1'");
+    node.setAlias("books_live", "books_1");
+    declare(
+        sql,
+        "books_live",
+        COLUMNS,
+        "'sink.create-collection' = 'true', 'vector.v.dimension' = '2'");
+
+    sql.executeSql("INSERT INTO t VALUES (4, ARRAY[1, 1])").await();
+
+    assertThat(CollectionUtil.iteratorToList(sql.executeSql("SELECT id FROM books_live").collect()))
+        .containsExactly(Row.of(4L));
+    assertThatThrownBy(() -> sql.executeSql("DROP TABLE books_live"))
+        .hasStackTraceContaining("'books_live' is an alias");
+    for (String absent : List.of("books_dead", "`no name!`", "`books_1@never`")) {
+      assertThatThrownBy(() -> sql.sqlQuery("SELECT id FROM " + absent))
+          .hasMessageContaining("not found");
+    }
   }
 
   private static TableEnvironment session(EnvironmentSettings mode) {
