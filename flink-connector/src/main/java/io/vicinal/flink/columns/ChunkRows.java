@@ -43,7 +43,7 @@ public final class ChunkRows implements MutationConverter<RowData> {
   private final TableColumns table;
   private final int position;
   private final LogicalType element;
-  private final boolean versionsDeletes;
+  private final Removals removals;
   private transient @Nullable Binding binding;
 
   /**
@@ -62,12 +62,11 @@ public final class ChunkRows implements MutationConverter<RowData> {
       List<Column> inner,
       int number) {}
 
-  private ChunkRows(
-      TableColumns table, int position, LogicalType element, boolean versionsDeletes) {
+  private ChunkRows(TableColumns table, int position, LogicalType element, Removals removals) {
     this.table = table;
     this.position = position;
     this.element = element;
-    this.versionsDeletes = versionsDeletes;
+    this.removals = removals;
   }
 
   /**
@@ -75,22 +74,17 @@ public final class ChunkRows implements MutationConverter<RowData> {
    *
    * @throws ValidationException unless that is an array of rows or of texts
    */
-  public static ChunkRows of(TableColumns table, String column) {
+  public static ChunkRows of(TableColumns table, String column, Removals removals) {
     int position = table.names().indexOf(column);
     if (position >= 0
         && table.columns().get(position).type() instanceof ArrayType array
         && (array.getElementType() instanceof RowType
             || array.getElementType().is(LogicalTypeFamily.CHARACTER_STRING))) {
-      return new ChunkRows(table, position, array.getElementType(), false);
+      return new ChunkRows(table, position, array.getElementType(), removals);
     }
     throw Misfits.of(
         "chunks in the column '%s'; expected an ARRAY<ROW<…>> or an ARRAY<STRING> among %s"
             .formatted(column, table.columns()));
-  }
-
-  /** As {@link RowMutations#withVersionedDeletes}. */
-  public ChunkRows withVersionedDeletes() {
-    return new ChunkRows(table, position, element, true);
   }
 
   @Override
@@ -118,8 +112,8 @@ public final class ChunkRows implements MutationConverter<RowData> {
     if (inner.stream().map(Column::name).noneMatch(number::equals)) {
       inner.add(new Column(number, new IntType()));
     }
-    RowMutations plain = new RowMutations(flattened(inner, schema), WriteMode.UPSERT, Set.of());
-    RowMutations chunks = versionsDeletes ? plain.withVersionedDeletes() : plain;
+    RowMutations chunks =
+        new RowMutations(flattened(inner, schema), WriteMode.UPSERT, Set.of(), removals);
     // The sink embeds chunks that come without their vector.
     chunks.open(
         chunking

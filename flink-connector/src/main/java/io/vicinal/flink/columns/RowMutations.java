@@ -15,7 +15,6 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.MergeRules;
-import io.vicinal.api.internal.TombstoneRules;
 import io.vicinal.flink.MutationConverter;
 import io.vicinal.flink.batch.DirectConverter;
 import io.vicinal.flink.columns.TableColumns.Column;
@@ -51,7 +50,7 @@ public final class RowMutations
   private final TableColumns table;
   private final WriteMode mode;
   private final Set<String> unlisted;
-  private final boolean versionsDeletes;
+  private final Removals removals;
   private transient @Nullable Binding binding;
 
   /**
@@ -104,20 +103,15 @@ public final class RowMutations
    *     or a merge leaves their fields alone
    */
   public RowMutations(TableColumns table, WriteMode mode, Set<String> unlisted) {
-    this(table, mode, unlisted, false);
+    this(table, mode, unlisted, new Removals(Set.of()));
   }
 
-  private RowMutations(
-      TableColumns table, WriteMode mode, Set<String> unlisted, boolean versionsDeletes) {
-    this.versionsDeletes = versionsDeletes;
+  /** The same, with deletes that may carry versions. */
+  public RowMutations(TableColumns table, WriteMode mode, Set<String> unlisted, Removals removals) {
+    this.removals = removals;
     this.table = table;
     this.mode = mode;
     this.unlisted = Set.copyOf(unlisted);
-  }
-
-  /** The same, where {@code -D} carries the version of its row. */
-  public RowMutations withVersionedDeletes() {
-    return new RowMutations(table, mode, unlisted, true);
   }
 
   @Override
@@ -135,7 +129,7 @@ public final class RowMutations
     if (mode == WriteMode.UPSERT) {
       TableBinding.warnIfUnversioned(schema, written);
     }
-    if (versionsDeletes && schema.tombstoneRetention().isEmpty()) {
+    if (removals.areVersioned() && schema.tombstoneRetention().isEmpty()) {
       throw Misfits.of(
           "sink.versioned-deletes, but the collection remembers no deletes; expected a version"
               + " field and the property 'tombstone-retention'");
@@ -224,7 +218,10 @@ public final class RowMutations
     Binding bound = bound();
     RecordId id = bound.key().id(row);
     return switch (row.getRowKind()) {
-      case INSERT, UPDATE_AFTER -> change(record(row, id, bound), bound);
+      case INSERT, UPDATE_AFTER -> {
+        removals.requireRaisedVersion(id, bound.schema(), column -> value(column, row, bound));
+        yield change(record(row, id, bound), bound);
+      }
       case UPDATE_BEFORE, DELETE ->
           mode == WriteMode.MERGE ? unmerge(row, id, bound) : retraction(row, id, bound);
     };
@@ -232,7 +229,9 @@ public final class RowMutations
 
   @Override
   public long measure(RowData row) {
-    return mode == WriteMode.UPSERT ? bound().upserts().measure(row) : NOT_DIRECT;
+    return mode == WriteMode.UPSERT && !removals.awaitsUpdate()
+        ? bound().upserts().measure(row)
+        : NOT_DIRECT;
   }
 
   @Override
@@ -306,11 +305,8 @@ public final class RowMutations
     return new Mutation.Patch(new VectorRecord(id, Map.of(), Map.of()), cleared, Condition.NONE);
   }
 
-  /** The first half of an update has no version: the second half may have the same. */
   private Mutation delete(RowData row, RecordId id, Binding bound) {
-    return versionsDeletes && row.getRowKind() == RowKind.DELETE
-        ? TombstoneRules.ofStream(bound.schema(), id, column -> value(column, row, bound))
-        : new Mutation.Delete(id);
+    return removals.of(row.getRowKind(), id, bound.schema(), column -> value(column, row, bound));
   }
 
   private static @Nullable Object value(String name, RowData row, Binding bound) {

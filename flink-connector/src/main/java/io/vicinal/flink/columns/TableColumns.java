@@ -87,12 +87,6 @@ public record TableColumns(
     return columns.stream().map(Column::name).toList();
   }
 
-  /** The columns of the key alone, in the table's order. */
-  public TableColumns onlyKey() {
-    return new TableColumns(
-        columns.stream().filter(column -> key.contains(column.name())).toList(), key, Map.of());
-  }
-
   /** The same with {@code STRING} for each {@code CHAR} and {@code VARCHAR}, at any depth. */
   public TableColumns withoutLengths() {
     LogicalTypeDuplicator unlimited =

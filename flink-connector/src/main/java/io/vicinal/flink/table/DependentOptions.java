@@ -29,6 +29,12 @@ record DependentOptions<T>(ConfigOption<T> mode, T value, List<ConfigOption<?>> 
           VicinalTableOptions.InvalidRecords.DEAD_LETTER,
           List.of(VicinalTableOptions.DEAD_LETTER_PATH));
 
+  static final DependentOptions<?> OF_VERSIONED_DELETES =
+      new DependentOptions<>(
+          VicinalTableOptions.VERSIONED_DELETES,
+          true,
+          List.of(VicinalTableOptions.VERSIONED_UPDATES));
+
   static final DependentOptions<?> OF_CHANGELOGS =
       new DependentOptions<>(
           ScanOptions.MODE, ScanOptions.Mode.CHANGELOG, List.of(ScanOptions.STARTUP_MODE));

@@ -159,6 +159,7 @@ public final class VicinalTableFactory
     ReadableConfig options = options(context);
     DependentOptions.OF_TRANSACTIONS.check(options);
     DependentOptions.OF_DEAD_LETTERS.check(options);
+    DependentOptions.OF_VERSIONED_DELETES.check(options);
     TableColumns table = columns(context.getCatalogTable());
     CollectionSchema absent =
         options.get(VicinalTableOptions.CREATE_COLLECTION)

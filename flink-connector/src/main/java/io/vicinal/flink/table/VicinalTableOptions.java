@@ -172,6 +172,15 @@ public final class VicinalTableOptions {
           .defaultValue(false)
           .withDescription("Whether a deleted row can come back only with a higher version.");
 
+  /** Off unless asked for: the tombstone of a -U would hide a +U of the same version. */
+  public static final ConfigOption<Boolean> VERSIONED_UPDATES =
+      ConfigOptions.key("sink.versioned-updates")
+          .booleanType()
+          .defaultValue(false)
+          .withDescription(
+              "Whether each update raises the version, so that a row which leaves a filter is"
+                  + " deleted with its version too.");
+
   /** The model of a sink of documents. */
   public static final ConfigOption<String> EMBEDDING_MODEL =
       ConfigOptions.key("sink.embedding-model")
@@ -240,6 +249,7 @@ public final class VicinalTableOptions {
           WRITE_MODE,
           CHUNKS_COLUMN,
           VERSIONED_DELETES,
+          VERSIONED_UPDATES,
           DEAD_LETTER_PATH,
           PARALLELISM);
 

@@ -1,5 +1,8 @@
 package io.vicinal.flink.table;
 
+import static org.apache.flink.table.types.logical.LogicalTypeFamily.BINARY_STRING;
+import static org.apache.flink.table.types.logical.LogicalTypeFamily.CHARACTER_STRING;
+
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
@@ -11,12 +14,14 @@ import io.vicinal.flink.columns.ChunkRows;
 import io.vicinal.flink.columns.DocumentTables;
 import io.vicinal.flink.columns.Misfits;
 import io.vicinal.flink.columns.PlainRows;
+import io.vicinal.flink.columns.Removals;
 import io.vicinal.flink.columns.RowDeletes;
 import io.vicinal.flink.columns.RowMutations;
 import io.vicinal.flink.columns.TableColumns;
 import io.vicinal.flink.columns.WriteMode;
 import io.vicinal.flink.compat.ColumnListSink;
 import io.vicinal.flink.functions.RetractionCheck;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -24,8 +29,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ReadableConfig;
+import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.api.config.ExecutionConfigOptions;
 import org.apache.flink.table.api.config.OptimizerConfigOptions;
@@ -41,6 +48,8 @@ import org.apache.flink.table.connector.sink.abilities.SupportsRowLevelDelete;
 import org.apache.flink.table.connector.sink.abilities.SupportsWritingMetadata;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.types.DataType;
+import org.apache.flink.table.types.logical.VarCharType;
+import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 import org.apache.flink.types.RowKind;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,6 +62,14 @@ final class VicinalTableSink
         SupportsRowLevelDelete,
         SupportsWritingMetadata {
   private static final Logger LOG = LoggerFactory.getLogger(VicinalTableSink.class);
+
+  /** Flink 1.20 has no name for this mode, as its deletes are always whole. */
+  private static final ChangelogMode UPSERTS_AND_WHOLE_DELETES =
+      ChangelogMode.newBuilder()
+          .addContainedKind(RowKind.INSERT)
+          .addContainedKind(RowKind.UPDATE_AFTER)
+          .addContainedKind(RowKind.DELETE)
+          .build();
 
   private final ReadableConfig options;
   private final TableColumns table;
@@ -90,7 +107,7 @@ final class VicinalTableSink
   }
 
   /**
-   * Upserts: a delete needs no more than the key, an update no more than the row after it.
+   * Upserts: an update needs no more than the row after it, and most deletes only the key.
    *
    * <p>A stream that only inserts stays one: each row replaces the one of its key. Calling it a
    * changelog would make the planner want an ON CONFLICT clause for every such statement.
@@ -110,7 +127,42 @@ final class VicinalTableSink
           "a query with updates for a table without a key; expected PRIMARY KEY (%s) NOT ENFORCED"
               .formatted(String.join(", ", table.key())));
     }
-    return ChangelogMode.upsert();
+    boolean needsWholeDeletes =
+        removals().areVersioned() || (PartialDeletes.areRejectedBy(table) && flinkAdjustsKeys());
+    return needsWholeDeletes ? UPSERTS_AND_WHOLE_DELETES : ChangelogMode.upsert();
+  }
+
+  /** Flink's check of constraints may trim or pad a key, so then no delete can pass it by. */
+  private boolean flinkAdjustsKeys() {
+    return session.get(ExecutionConfigOptions.TABLE_EXEC_SINK_TYPE_LENGTH_ENFORCER)
+            == ExecutionConfigOptions.TypeLengthEnforcer.TRIM_PAD
+        && table.columns().stream()
+            .filter(column -> table.key().contains(column.name()))
+            .map(TableColumns.Column::type)
+            .filter(type -> type.isAnyOf(CHARACTER_STRING, BINARY_STRING))
+            .anyMatch(type -> LogicalTypeChecks.getLength(type) < VarCharType.MAX_LENGTH);
+  }
+
+  private Removals removals() {
+    if (!options.get(VicinalTableOptions.VERSIONED_DELETES)) {
+      return new Removals(Set.of());
+    }
+    return new Removals(
+        options.get(VicinalTableOptions.VERSIONED_UPDATES)
+            ? Set.of(RowKind.DELETE, RowKind.UPDATE_BEFORE)
+            : Set.of(RowKind.DELETE));
+  }
+
+  private void warnOfUnversionedUpdates() {
+    if (removals().areVersioned()
+        && options.getOptional(VicinalTableOptions.VERSIONED_UPDATES).isEmpty()) {
+      LOG.warn(
+          "If an update takes a row out of the query for {}, as behind a WHERE, its record is"
+              + " deleted without a version, and a backfill can bring it back. Set '{}' to 'true' if"
+              + " each update raises the version, and otherwise to 'false'",
+          Printable.of(asSummaryString()),
+          VicinalTableOptions.VERSIONED_UPDATES.key());
+    }
   }
 
   /** A sink cannot see the query, and never gets the retractions that the materializer drops. */
@@ -131,14 +183,13 @@ final class VicinalTableSink
   @Override
   public RowLevelDeleteInfo applyRowLevelDelete(@Nullable RowLevelModificationScanContext scan) {
     deleting = true;
-    List<Column> key =
-        schema.getColumns().stream()
-            .filter(column -> table.key().contains(column.getName()))
-            .toList();
+    List<String> needed = RowDeletes.needed(table, removals()).names();
+    List<Column> columns =
+        schema.getColumns().stream().filter(column -> needed.contains(column.getName())).toList();
     return new RowLevelDeleteInfo() {
       @Override
       public Optional<List<Column>> requiredColumns() {
-        return Optional.of(key);
+        return Optional.of(columns);
       }
     };
   }
@@ -185,25 +236,45 @@ final class VicinalTableSink
     }
     if (queryChanges != null && !queryChanges.containsOnly(RowKind.INSERT)) {
       warnOfUncheckedRetractions();
+      warnOfUnversionedUpdates();
     }
     VicinalSink<RowData> sink = build(inserts());
     ChangelogMode changes = Objects.requireNonNullElse(queryChanges, ChangelogMode.all());
     sink.checkInputWith(input -> RetractionCheck.of(input, changes));
+    List<UnaryOperator<DataStream<RowData>>> edits = inputEdits(changes, parallelism);
+    String name = options.get(VicinalTableOptions.COLLECTION);
+    return edits.isEmpty()
+        ? SinkV2Provider.of(sink, parallelism)
+        : new SinkInput(sink, name, Optional.ofNullable(parallelism), edits);
+  }
+
+  private List<UnaryOperator<DataStream<RowData>>> inputEdits(
+      ChangelogMode changes, @Nullable Integer parallelism) {
+    List<UnaryOperator<DataStream<RowData>>> edits = new ArrayList<>();
+    if (!changes.containsOnly(RowKind.INSERT)
+        && PartialDeletes.areRejectedBy(table)
+        && !flinkAdjustsKeys()) {
+      edits.add(
+          rows ->
+              new DataStream<>(
+                  rows.getExecutionEnvironment(),
+                  PartialDeletes.allow(rows.getTransformation(), table)));
+    }
     boolean plannerShuffles =
         schema.getPrimaryKey().isPresent()
             && session.get(ExecutionConfigOptions.TABLE_EXEC_SINK_KEYED_SHUFFLE)
                 != ExecutionConfigOptions.SinkKeyedShuffle.NONE;
-    return parallelism == null || plannerShuffles
-        ? SinkV2Provider.of(sink, parallelism)
-        : new KeyedSinkProvider(
-            sink, options.get(VicinalTableOptions.COLLECTION), table, parallelism);
+    if (parallelism != null && !plannerShuffles) {
+      edits.add(new KeyShuffle(table, parallelism));
+    }
+    return edits;
   }
 
   /** Never transactional: the table's id belongs to its inserting job, which this would fence. */
   private VicinalSinkBuilder<RowData> deletes() {
     return VicinalTableOptions.<RowData>sinkBuilder(options)
         .setCollection(options.get(VicinalTableOptions.COLLECTION))
-        .setConverter(new RowDeletes(table.onlyKey()));
+        .setConverter(new RowDeletes(RowDeletes.needed(table, removals()), removals()));
   }
 
   private VicinalSinkBuilder<RowData> inserts() {
@@ -228,9 +299,7 @@ final class VicinalTableSink
     Set<String> unwritten = new HashSet<>(unlisted);
     unwritten.removeAll(staticColumns);
     WriteMode mode = options.get(VicinalTableOptions.WRITE_MODE);
-    RowMutations plain = new RowMutations(table, mode, unwritten);
-    RowMutations rows =
-        options.get(VicinalTableOptions.VERSIONED_DELETES) ? plain.withVersionedDeletes() : plain;
+    RowMutations rows = new RowMutations(table, mode, unwritten, removals());
     if (present.isPresent()) {
       present
           .get()
@@ -251,9 +320,7 @@ final class VicinalTableSink
                   + " column, 'sink.write-mode' = 'upsert', and no 'sink.create-collection'")
               .formatted(column));
     }
-    ChunkRows plain = ChunkRows.of(table, column);
-    ChunkRows rows =
-        options.get(VicinalTableOptions.VERSIONED_DELETES) ? plain.withVersionedDeletes() : plain;
+    ChunkRows rows = ChunkRows.of(table, column, removals());
     present.ifPresent(collection -> collection.requireWritable(rows::requireFits));
     return rows;
   }

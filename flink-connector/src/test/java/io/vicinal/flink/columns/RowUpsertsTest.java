@@ -167,7 +167,8 @@ final class RowUpsertsTest {
   @Test
   void aDeleteHasTheVersionOfItsRowAndTheFirstHalfOfAnUpdateHasNone() {
     RowMutations plain = new RowMutations(TABLE, WriteMode.UPSERT, Set.of());
-    RowMutations upserts = plain.withVersionedDeletes();
+    RowMutations upserts =
+        new RowMutations(TABLE, WriteMode.UPSERT, Set.of(), new Removals(Set.of(RowKind.DELETE)));
     for (RowMutations each : List.of(plain, upserts)) {
       each.open(TABLE.newSchema().withVersionField("n").withTombstoneRetention(Duration.ofDays(1)));
     }

@@ -1,65 +1,37 @@
 package io.vicinal.flink.table;
 
-import io.vicinal.flink.VicinalSink;
 import io.vicinal.flink.columns.TableColumns;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.apache.flink.api.common.typeinfo.Types;
-import org.apache.flink.api.dag.Transformation;
 import org.apache.flink.api.java.functions.KeySelector;
 import org.apache.flink.streaming.api.datastream.DataStream;
-import org.apache.flink.streaming.api.datastream.DataStreamSink;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.streaming.api.transformations.OneInputTransformation;
-import org.apache.flink.table.connector.ProviderContext;
-import org.apache.flink.table.connector.sink.DataStreamSinkProvider;
 import org.apache.flink.table.data.RowData;
 
 /**
  * Shuffles rows by their key where a sink has another parallelism than its input. The planner does
  * that only for a declared {@code PRIMARY KEY}, and only if its keyed shuffle is on; other rows it
  * deals out in turn, which loses each key's order.
- *
- * <p>The job keeps the operators and chains that the planner would give it, and so its savepoints.
  */
-record KeyedSinkProvider(
-    VicinalSink<RowData> sink, String name, TableColumns table, int parallelism)
-    implements DataStreamSinkProvider {
-  private static final String TIMESTAMP_INSERTER = "StreamRecordTimestampInserter";
-
-  @Override
-  public Optional<Integer> getParallelism() {
-    return Optional.of(parallelism);
-  }
-
-  @Override
-  public DataStreamSink<?> consumeDataStream(ProviderContext context, DataStream<RowData> rows) {
-    DataStreamSink<RowData> written =
-        ordered(rows).sinkTo(sink).name(name).setParallelism(parallelism);
-    context.generateUid("sink").ifPresent(written::uid);
-    return written;
-  }
+record KeyShuffle(TableColumns table, int parallelism)
+    implements UnaryOperator<DataStream<RowData>> {
 
   /**
    * Rows with an event time have passed an operator of the sink's parallelism: shuffle before it.
    */
-  @SuppressWarnings("unchecked") // That operator passes on the rows that it takes.
-  private DataStream<RowData> ordered(DataStream<RowData> rows) {
+  @Override
+  public DataStream<RowData> apply(DataStream<RowData> rows) {
     if (!(rows.getTransformation() instanceof OneInputTransformation<?, RowData> last)
-        || !last.getName().contains(TIMESTAMP_INSERTER)) {
+        || !SinkInput.insertsTimestamps(last)) {
       return shuffled(rows);
     }
-    Transformation<RowData> input = (Transformation<RowData>) last.getInputs().get(0);
-    Transformation<RowData> moved =
-        new OneInputTransformation<>(
-            shuffled(new DataStream<>(rows.getExecutionEnvironment(), input)).getTransformation(),
-            last.getName(),
-            last.getOperatorFactory(),
-            last.getOutputType(),
-            parallelism);
-    moved.setUid(last.getUid());
-    return new DataStream<>(rows.getExecutionEnvironment(), moved);
+    StreamExecutionEnvironment env = rows.getExecutionEnvironment();
+    DataStream<RowData> input = shuffled(new DataStream<>(env, SinkInput.inputOf(last)));
+    return new DataStream<>(
+        env, SinkInput.copy(last, input.getTransformation(), last.getOperatorFactory()));
   }
 
   private DataStream<RowData> shuffled(DataStream<RowData> rows) {
