@@ -11,6 +11,7 @@ import io.vicinal.flink.connection.Target;
 import io.vicinal.flink.documents.ChunkStore;
 import io.vicinal.flink.documents.DocumentBuffer;
 import io.vicinal.flink.documents.DocumentOptions;
+import io.vicinal.flink.functions.RetractionCheck;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
@@ -114,6 +115,8 @@ public sealed class VicinalSink<IN>
   public DataStream<IN> addPreWriteTopology(DataStream<IN> input) {
     if (inputCheck != null) {
       inputCheck.accept(input.getTransformation());
+      // The planner has added the sinks of all statements to this environment.
+      RetractionCheck.ofSinks(input.getExecutionEnvironment().getTransformations());
     }
     return input;
   }

@@ -1,5 +1,6 @@
 package io.vicinal.flink.search;
 
+import io.vicinal.flink.functions.InsertOnlyTask;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
@@ -67,6 +68,7 @@ public final class SearchProvider
 
     @Override
     public void open(FunctionContext context) throws InterruptedException {
+      InsertOnlyTask.mark();
       executor.open(context);
     }
 
@@ -93,6 +95,7 @@ public final class SearchProvider
 
     @Override
     public void open(FunctionContext context) throws InterruptedException {
+      InsertOnlyTask.mark();
       executor.open(context);
     }
 

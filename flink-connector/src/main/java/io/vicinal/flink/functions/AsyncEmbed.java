@@ -97,6 +97,7 @@ public final class AsyncEmbed extends AsyncScalarFunction implements Specialized
       vector.complete(null);
       return;
     }
+    embedders.noteTask();
     Objects.requireNonNull(queue, "called before open").add(call, text, vector);
   }
 

@@ -54,7 +54,8 @@ final class Determinism implements Serializable {
 
   /** What the settings with which the call's query was planned say of an endpoint in it. */
   EndpointUse endpointUse(ReadableConfig planner) {
-    if (planner.get(RUNTIME_MODE) == RuntimeExecutionMode.BATCH) {
+    if (planner.get(RUNTIME_MODE) == RuntimeExecutionMode.BATCH
+        || planner.get(RetractionCheck.INSERT_ONLY)) {
       return EndpointUse.SAFE;
     }
     if (answer != Answer.VARYING

@@ -16,6 +16,7 @@ import java.io.Serializable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
@@ -33,7 +34,10 @@ final class Embedders implements Serializable {
   private static final Logger LOG = LoggerFactory.getLogger(Embedders.class);
   private static final String PLACEHOLDER = UnavailableValue.DEFAULT;
 
-  private record Opened(SharedEmbedder share, Function<List<String>, List<float[]>> embed) {}
+  private record Opened(
+      SharedEmbedder share,
+      Optional<ModelWatch> watch,
+      Function<List<String>, List<float[]>> embed) {}
 
   private final String uri;
   private final @Nullable String apiKey;
@@ -45,7 +49,7 @@ final class Embedders implements Serializable {
   private final @Nullable String literalEndpoint;
 
   /** Set while the job is planned, and shipped to the tasks; see {@link RetractionCheck}. */
-  private EndpointUse endpointUse = EndpointUse.UNCHECKED;
+  private volatile EndpointUse endpointUse = EndpointUse.UNCHECKED;
 
   private transient @Nullable Map<EmbedCall, Opened> opened;
   private transient long truncated;
@@ -71,8 +75,15 @@ final class Embedders implements Serializable {
   }
 
   /** For a call of which it is known that no retraction is matched by its vector. */
-  synchronized void allowEndpoints() {
+  void allowEndpoints() {
     endpointUse = EndpointUse.SAFE;
+  }
+
+  /** For the task's thread, before it passes a text on. */
+  void noteTask() {
+    if (endpointUse != EndpointUse.SAFE && InsertOnlyTask.isCurrent()) {
+      allowEndpoints();
+    }
   }
 
   /** Whether a condition on the call's vectors might let a row pass, and not its retraction. */
@@ -92,6 +103,7 @@ final class Embedders implements Serializable {
 
   /** The vector of one text. Waits for an endpoint that is away, as for a node. */
   float[] embed(EmbedCall call, String text) throws InterruptedException {
+    noteTask();
     Supplier<List<float[]>> attempt = attempt(call, List.of(text));
     return new Retries(Patience.OF_JOINS.retryTimeout(), System::nanoTime).run(attempt).get(0);
   }
@@ -112,6 +124,7 @@ final class Embedders implements Serializable {
     Opened embedder = opened(call);
     return () -> {
       synchronized (this) {
+        embedder.watch().ifPresent(ModelWatch::check);
         return embedder.embed().apply(texts);
       }
     };
@@ -163,13 +176,17 @@ final class Embedders implements Serializable {
       if (call.field() == null) {
         return new Opened(
             embedder,
+            Optional.empty(),
             queries
                 ? embedder.forNewField()::embedQueries
                 : texts -> embedder.embedAll(texts, cut));
       }
       FieldEmbedder bound = bind(embedder, call.field());
+      ModelWatch watch = new ModelWatch(target(call.field()), call.field().name(), bound.model());
       return new Opened(
-          embedder, queries ? bound::embedQueries : texts -> bound.embedDocuments(texts, cut));
+          embedder,
+          Optional.of(watch),
+          queries ? bound::embedQueries : texts -> bound.embedDocuments(texts, cut));
     } catch (InterruptedException | RuntimeException e) {
       embedder.close();
       throw e;
@@ -193,11 +210,14 @@ final class Embedders implements Serializable {
     }
   }
 
+  private Target target(EmbedCall.Field field) {
+    return Target.of(uri, apiKey, field.collection(), null);
+  }
+
   private FieldEmbedder bind(SharedEmbedder embedder, EmbedCall.Field field)
       throws InterruptedException {
     Patience patience = Patience.OF_JOINS;
-    ConnectionOptions connection =
-        Target.of(uri, apiKey, field.collection(), null).connection(patience.requestTimeout(), 1);
+    ConnectionOptions connection = target(field).connection(patience.requestTimeout(), 1);
     return new Retries(patience.retryTimeout(), System::nanoTime)
         .run(
             () ->
@@ -222,6 +242,7 @@ final class Embedders implements Serializable {
   synchronized void close() {
     if (opened != null) {
       for (Opened embedder : opened.values()) {
+        embedder.watch().ifPresent(ModelWatch::close);
         embedder.share().close();
       }
       opened = null;

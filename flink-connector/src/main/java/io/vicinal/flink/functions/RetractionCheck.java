@@ -33,7 +33,8 @@ import org.apache.flink.types.RowKind;
  *   <li>Flink has analyzed the query's updates, knowing that the call is not {@linkplain
  *       Determinism deterministic}; and a sink of Vicinal has checked the conditions after the
  *       call, unless the user has turned that off.
- *   <li>Only inserts reach the call, which this class infers from the input of a sink.
+ *   <li>Only inserts reach the call, which this class infers from the input of a sink, a task from
+ *       {@linkplain InsertOnlyTask its search}, or the user says.
  * </ol>
  *
  * <p>That a sink deletes by key would not do: in a statement set, the same call may also feed
@@ -43,6 +44,9 @@ public final class RetractionCheck {
   static final ConfigOption<Boolean> CHECK_CONDITIONS =
       ConfigOptions.key("vicinal.embed.check-conditions").booleanType().defaultValue(true);
 
+  static final ConfigOption<Boolean> INSERT_ONLY =
+      ConfigOptions.key("vicinal.embed.insert-only").booleanType().defaultValue(false);
+
   private static final String WAIVER =
       ("If no filter, join or table function of updating rows depends on the vector,"
               + " SET '%s' = 'false'")
@@ -51,7 +55,7 @@ public final class RetractionCheck {
   private RetractionCheck() {}
 
   /**
-   * Checks the input of a sink before its job starts.
+   * Checks the calls before a sink, before its job starts.
    *
    * @param changes those that the sink's query makes
    * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION}, naming the remedies
@@ -60,8 +64,21 @@ public final class RetractionCheck {
     if (changes.containsOnly(RowKind.INSERT)) {
       allowEndpointsUpFrom(input);
     }
+    input.getTransitivePredecessors().stream()
+        .filter(step -> step.getName().startsWith("VectorSearch"))
+        .forEach(RetractionCheck::allowEndpointsUpFrom);
     embeddersUpFrom(input).forEach(Embedders::checkForSink);
-    input.getTransitivePredecessors().forEach(RetractionCheck::checkCondition);
+  }
+
+  /**
+   * Checks the conditions before all sinks of a job, after {@link #of}: those of other connectors
+   * may share a call with a sink of Vicinal.
+   */
+  public static void ofSinks(List<Transformation<?>> sinks) {
+    sinks.stream()
+        .flatMap(sink -> sink.getTransitivePredecessors().stream())
+        .distinct()
+        .forEach(RetractionCheck::checkCondition);
   }
 
   /**
@@ -132,12 +149,13 @@ public final class RetractionCheck {
     return new VicinalException(
         ErrorCode.INVALID_CONFIGURATION,
         ("Cannot embed with the endpoint '%s' in a streaming query that Flink has not checked: it"
-                + " may give one text different vectors, and deletes would then be lost. SET"
+                + " may give one text different vectors, and deletes would then be lost. If only"
+                + " inserts reach the call, as before VECTOR_SEARCH, SET '%s' = 'true'. Otherwise SET"
                 + " 'table.optimizer.non-deterministic-update.strategy' = 'TRY_RESOLVE', and name"
                 + " the folder by a literal that is also its path where the query is planned. If"
                 + " Flink then rejects the query, embed after its joins, ranks and aggregations,"
                 + " or let the sink embed, with 'sink.embedding-model'")
-            .formatted(Printable.of(model)));
+            .formatted(Printable.of(model), INSERT_ONLY.key()));
   }
 
   static VicinalException withoutSink(String model) {

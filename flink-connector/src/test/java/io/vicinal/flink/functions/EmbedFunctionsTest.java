@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
+import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.EmbeddingModel;
@@ -355,6 +356,30 @@ final class EmbedFunctionsTest {
     }
     String advised = "embed(REPLACE(body, '__debezium', 'debezium'))";
     assertThat(select(sql, query.formatted(advised))).hasSize(2);
+  }
+
+  @Test
+  void stopsOnceItsFieldNamesAnotherModel(@TempDir Path folder) throws Exception {
+    TableEnvironment sql = catalog(EnvironmentSettings.inStreamingMode());
+    sql.getConfig().set("restart-strategy.type", "none");
+    sql.executeSql(
+        "CREATE TABLE switched (id INT NOT NULL, v ARRAY<FLOAT>) WITH ('vector.v.dimension' = '3')");
+    sql.executeSql(
+        """
+        CREATE TEMPORARY TABLE endless (id INT NOT NULL, body STRING)
+        WITH ('connector' = 'datagen', 'rows-per-second' = '20')""");
+    try (MockEndpoint endpoint = MockEndpoint.start()) {
+      TableResult job =
+          sql.executeSql(
+              "INSERT INTO switched SELECT id, embed_async(body, 'switched', 'v', '%s') FROM endless"
+                  .formatted(endpoint.folder(folder)));
+      await().atMost(Duration.ofMinutes(2)).until(() -> !node.records("switched").isEmpty());
+
+      sql.executeSql("ALTER TABLE switched SET ('embedding.v.model' = 'newer@0123456789ab')");
+
+      assertThatThrownBy(job::await)
+          .hasStackTraceContaining("has come to name model 'newer@0123456789ab'");
+    }
   }
 
   private static TableEnvironment catalog(EnvironmentSettings settings) {

@@ -2,10 +2,13 @@ package io.vicinal.flink.functions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.vicinal.embedding.SentenceEmbedder;
 import io.vicinal.flink.TestNode;
+import io.vicinal.flink.compat.FlinkRelease;
 import io.vicinal.testkit.MockEndpoint;
+import io.vicinal.testkit.TestPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,6 +17,7 @@ import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.table.api.EnvironmentSettings;
 import org.apache.flink.table.api.Schema;
+import org.apache.flink.table.api.StatementSet;
 import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.table.api.bridge.java.StreamTableEnvironment;
 import org.apache.flink.types.Row;
@@ -174,6 +178,53 @@ final class RetractionsTest {
     assertThatThrownBy(() -> select(sql, query.formatted(embedded("embed", "keyed"))))
         .hasStackTraceContaining(WAIVER);
     assertThat(endpoint.requests()).isEmpty();
+  }
+
+  @Test
+  void refusesAThresholdBeforeATopicThatSharesItsCallWithVicinal() {
+    sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
+    sql.getConfig().set("table.optimizer.reuse-optimize-block-with-digest-enabled", "true");
+    // The job is refused before it would look for a broker.
+    sql.executeSql(
+        """
+        CREATE TEMPORARY TABLE near (id INT PRIMARY KEY NOT ENFORCED) WITH (
+          'connector' = 'upsert-kafka', 'topic' = 'near', 'key.format' = 'raw',
+          'value.format' = 'raw', 'properties.bootstrap.servers' = '127.0.0.1:%d')"""
+            .formatted(TestPorts.reserve()));
+    String shared = embedded("embed", "keyed");
+    StatementSet both =
+        sql.createStatementSet()
+            .addInsertSql("INSERT INTO %s SELECT id, v FROM (%s)".formatted(table, shared))
+            .addInsertSql("INSERT INTO near SELECT id FROM (%s) WHERE v[1] < 2".formatted(shared));
+
+    assertThatThrownBy(both::explain).hasStackTraceContaining("filter or join by (ITEM(v, 1) <");
+    sql.getConfig().set(CHECK_CONDITIONS, "false");
+    assertThat(both.explain()).contains("Reused");
+  }
+
+  @Test
+  void searchesWithTheVectorsOfQuestionsThatOnlyInsert() throws Exception {
+    assumeTrue(FlinkRelease.running().isAtLeast(2, 2), "VECTOR_SEARCH");
+    write("VALUES (7, ARRAY[1, 1, 97])");
+    String search =
+        """
+        SELECT question, id FROM (
+          SELECT id AS question, %s(body, '%s') AS asked FROM %s
+        ) q, LATERAL TABLE(VECTOR_SEARCH(TABLE %s, DESCRIPTOR(v), q.asked, 1))""";
+    String query = search.formatted("embed_query_async", folder, INSERTS, table);
+
+    assertThat(select(sql, query)).containsExactlyInAnyOrder(Row.of(1, 7), Row.of(2, 7));
+    String counts = "SELECT id, ARRAY[CAST(COUNT(*) AS FLOAT), 1, 1] FROM (%s) GROUP BY id";
+    assertThat(sql.explainSql("INSERT INTO " + table + " " + counts.formatted(query)))
+        .contains("GroupAggregate");
+  }
+
+  @Test
+  void takesTheWordOfAUserThatOnlyInsertsReachTheCall() {
+    assertThatThrownBy(() -> select(sql, embedded("embed", INSERTS)))
+        .hasStackTraceContaining("SET 'vicinal.embed.insert-only' = 'true'");
+    sql.getConfig().set("vicinal.embed.insert-only", "true");
+    assertThat(select(sql, embedded("embed", INSERTS))).hasSize(2);
   }
 
   @Test
