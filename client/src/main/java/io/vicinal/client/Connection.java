@@ -58,6 +58,7 @@ final class Connection implements AutoCloseable {
 
   private final ConnectionOptions options;
   private final BufferAllocator allocator;
+  private final ConnectionThreads threads;
   private final ManagedChannel channel;
   private final FlightClient client;
   private final RemoteErrors errors;
@@ -66,10 +67,12 @@ final class Connection implements AutoCloseable {
   private final AtomicBoolean closed;
   private final String schemaHeader;
 
-  private Connection(ConnectionOptions options, BufferAllocator allocator, ManagedChannel channel) {
+  private Connection(
+      ConnectionOptions options, BufferAllocator allocator, NettyChannelBuilder builder) {
     this.options = options;
     this.allocator = allocator;
-    this.channel = channel;
+    this.threads = new ConnectionThreads();
+    this.channel = threads.serve(builder).build();
     this.client = FlightGrpcUtils.createFlightClient(allocator, channel);
     this.errors = new RemoteErrors(options.uri());
     this.silence = new SilenceWatch(options);
@@ -81,6 +84,7 @@ final class Connection implements AutoCloseable {
   private Connection(Connection shared, String schemaHeader) {
     this.options = shared.options;
     this.allocator = shared.allocator;
+    this.threads = shared.threads;
     this.channel = shared.channel;
     this.client = shared.client;
     this.errors = shared.errors;
@@ -117,7 +121,7 @@ final class Connection implements AutoCloseable {
   }
 
   /** What {@link FlightClient#builder} would make, which keeps it to itself. */
-  private static ManagedChannel channel(ConnectionOptions options) {
+  private static NettyChannelBuilder channel(ConnectionOptions options) {
     String host = options.uri().getHost();
     NettyChannelBuilder builder =
         NettyChannelBuilder.forAddress(host, options.uri().getPort())
@@ -129,7 +133,7 @@ final class Connection implements AutoCloseable {
           .apiKey()
           .ifPresent(
               key -> ConnectionOptions.requireProtectedKey(options.uri(), ConnectionOptions.TLS));
-      return builder.usePlaintext().build();
+      return builder.usePlaintext();
     }
     TlsFiles files = options.tls().get();
     try {
@@ -138,7 +142,7 @@ final class Connection implements AutoCloseable {
       files
           .certificate()
           .ifPresent(file -> tls.keyManager(read(file), read(files.key().orElseThrow())));
-      return builder.sslContext(tls.build()).build();
+      return builder.sslContext(tls.build());
     } catch (IllegalArgumentException | SSLException e) {
       throw new VicinalException(
           ErrorCode.INVALID_CONFIGURATION,
@@ -329,16 +333,35 @@ final class Connection implements AutoCloseable {
     return RETRIES.get();
   }
 
+  /**
+   * An interrupted caller, such as a cancelled task, cancels the calls instead of awaiting them.
+   */
   @Override
   public void close() {
     closed.set(true);
     silence.close();
+    boolean interrupted = Thread.interrupted();
+    if (interrupted) {
+      channel.shutdownNow();
+    }
+    try {
+      disconnect();
+    } catch (InterruptedException e) {
+      interrupted = true;
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+      allocator.close();
+    }
+  }
+
+  private void disconnect() throws InterruptedException {
     try {
       client.close();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     } finally {
-      allocator.close();
+      channel.shutdownNow();
+      threads.stop();
     }
   }
 

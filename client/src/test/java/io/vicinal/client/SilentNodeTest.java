@@ -12,6 +12,7 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.protocol.SearchOptions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.arrow.memory.BufferAllocator;
@@ -53,6 +54,23 @@ final class SilentNodeTest {
     assertThatThrownBy(() -> points.search(SEARCH)).hasMessage("said by the stream");
     assertThatThrownBy(() -> points.search(SEARCH)).hasMessage("said by the stream");
     assertThat(silent.node().unarySearches()).isOne();
+  }
+
+  @Test
+  void aConnectionTakesItsThreadsAlongAndItsStreamsCanStillBeClosed() {
+    Set<Thread> before = Thread.getAllStackTraces().keySet();
+    RemoteDatabase database = RemoteDatabase.connect("grpc://127.0.0.1:" + silent.node().port());
+    BatchWriter writer = database.collection("points").openWriter();
+
+    // As a cancelled task does, which has no time for open calls.
+    Thread.currentThread().interrupt();
+    database.close();
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(Thread.getAllStackTraces().keySet())
+        .filteredOn(thread -> thread.getName().startsWith("vicinal-client"))
+        .isSubsetOf(before);
+    writer.abort();
   }
 
   @Test
