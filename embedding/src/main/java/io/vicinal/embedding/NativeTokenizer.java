@@ -1,6 +1,9 @@
 package io.vicinal.embedding;
 
 import ai.djl.huggingface.tokenizers.jni.TokenizersLibrary;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.embedding.jni.TokenizersBinding;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,7 +24,7 @@ final class NativeTokenizer implements Tokenizer {
   }
 
   static NativeTokenizer open(Path file, int maxTokens) {
-    TokenizersLibrary library = TokenizersBinding.load();
+    TokenizersLibrary library = library();
     long handle;
     try {
       handle = library.createTokenizerFromString(Files.readString(file));
@@ -33,6 +36,20 @@ final class NativeTokenizer implements Tokenizer {
     library.disablePadding(handle);
     library.setTruncation(handle, maxTokens, "LONGEST_FIRST", 0);
     return new NativeTokenizer(library, handle);
+  }
+
+  private static TokenizersLibrary library() {
+    try {
+      return TokenizersBinding.load();
+    } catch (IOException e) {
+      throw new VicinalException(
+          ErrorCode.INVALID_CONFIGURATION,
+          ("the tokenizers' native library: expected the jar ai.djl.huggingface:tokenizers, Linux"
+                  + " with glibc 2.34, macOS on ARM or Windows, and a writable java.io.tmpdir"
+                  + " that allows execution; found %s")
+              .formatted(e),
+          e);
+    }
   }
 
   @Override

@@ -10,6 +10,8 @@ import ai.onnxruntime.OrtSession.SessionOptions;
 import ai.onnxruntime.TensorInfo;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.embedding.jni.OnnxBinding;
+import java.io.IOException;
 import java.nio.FloatBuffer;
 import java.nio.IntBuffer;
 import java.nio.LongBuffer;
@@ -210,8 +212,8 @@ final class OnnxEncoder implements AutoCloseable {
 
   private static OrtEnvironment environment() {
     try {
-      return OrtEnvironment.getEnvironment();
-    } catch (LinkageError e) {
+      return OnnxBinding.environment();
+    } catch (IOException e) {
       throw new VicinalException(
           ErrorCode.INVALID_CONFIGURATION,
           "ONNX Runtime's native library: expected Linux with glibc, macOS on ARM or Windows, and a"

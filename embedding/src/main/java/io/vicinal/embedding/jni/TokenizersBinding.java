@@ -1,8 +1,6 @@
-package io.vicinal.embedding;
+package io.vicinal.embedding.jni;
 
 import ai.djl.huggingface.tokenizers.jni.TokenizersLibrary;
-import io.vicinal.api.ErrorCode;
-import io.vicinal.api.VicinalException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -16,23 +14,22 @@ import java.util.Locale;
  * on machines with a GPU, needs a home directory, and unpacks to one path, which a second class
  * loader cannot load.
  */
-final class TokenizersBinding {
+public final class TokenizersBinding {
   private static boolean loaded;
 
   private TokenizersBinding() {}
 
-  static synchronized TokenizersLibrary load() {
+  /**
+   * The binding, with its library loaded.
+   *
+   * @throws IOException if the library cannot be unpacked or loaded
+   */
+  public static synchronized TokenizersLibrary load() throws IOException {
     if (!loaded) {
       try {
         unpackAndLoad();
-      } catch (IOException | UnsatisfiedLinkError e) {
-        throw new VicinalException(
-            ErrorCode.INVALID_CONFIGURATION,
-            ("the tokenizers' native library: expected the jar ai.djl.huggingface:tokenizers, Linux"
-                    + " with glibc 2.34, macOS on ARM or Windows, and a writable java.io.tmpdir"
-                    + " that allows execution; found %s")
-                .formatted(e),
-            e);
+      } catch (UnsatisfiedLinkError e) {
+        throw new IOException(e);
       }
       loaded = true;
     }
