@@ -5,6 +5,7 @@ import io.vicinal.arrow.ArrowMemory;
 import io.vicinal.flink.compat.FlinkRelease;
 import io.vicinal.flink.compat.WriterSink;
 import io.vicinal.flink.connection.CollectionWatch;
+import io.vicinal.flink.connection.ConnectorClassLoader;
 import io.vicinal.flink.connection.KnownCollection;
 import io.vicinal.flink.connection.RenameWatch;
 import io.vicinal.flink.connection.Target;
@@ -158,7 +159,7 @@ public sealed class VicinalSink<IN>
   final MutationWriter<IN> open(
       TaskServices task, CollectionWatch watch, Function<BufferAllocator, Transport> transport)
       throws IOException {
-    RootAllocator allocator = ArrowMemory.newRoot();
+    RootAllocator allocator = ConnectorClassLoader.call(ArrowMemory::newRoot);
     WriterParts<IN> parts =
         new WriterParts<>(
             options, converter, invalidRecords, schema -> buffer(schema, watch), allocator);

@@ -190,6 +190,7 @@ public final class CollectionWatch implements AutoCloseable {
   public void close() {
     closed.countDown();
     if (poller != null) {
+      poller.interrupt();
       try {
         poller.join(POLL_MILLIS);
       } catch (InterruptedException e) {

@@ -3,13 +3,25 @@ package io.vicinal.flink.connection;
 import java.util.function.Supplier;
 
 /**
- * Runs calls of the network with the connector's own class loader as the thread's.
+ * Runs calls of the network with the connector's own class loader as the thread's. Every use of
+ * Netty or of Arrow's memory begins here.
  *
- * <p>A task's thread has the class loader of its job, which Flink closes when the job ends. Threads
- * of gRPC outlive the job if the connector lies in Flink's lib/, and inherit it; the next job's
- * first use of an Arrow class that looks for services would then fail in them, for ever.
+ * <p>A task's thread has the class loader of its job, which Flink closes when the job ends. If the
+ * connector lies in Flink's lib/, its classes outlive the job; an Arrow class that had looked for
+ * services in that loader would fail for ever.
  */
 public final class ConnectorClassLoader {
+  // The jar relocates these names together with Netty, so they reach no other Netty of the process.
+  static {
+    // The flight recorder never forgets a listener, nor the class loaders of those who added it.
+    System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
+    if (get() != ClassLoader.getSystemClassLoader()) {
+      // A pool keeps its chunks until its classes are collected, which Flink's cache of generated
+      // code delays. So a job's own Netty has chunks of 128 KiB, and pools no larger buffer.
+      System.getProperties().putIfAbsent("io.netty.allocator.maxOrder", "4");
+    }
+  }
+
   private ConnectorClassLoader() {}
 
   /** What a step returns. */

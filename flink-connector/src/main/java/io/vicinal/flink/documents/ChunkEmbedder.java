@@ -10,10 +10,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Embeds chunks with a subtask's share of a model. No other class of the sink needs the optional
- * jars of the embedder. For the task's thread.
- */
+/** Embeds chunks with a subtask's share of a model. For the task's thread. */
 final class ChunkEmbedder implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkEmbedder.class);
 
@@ -31,7 +28,7 @@ final class ChunkEmbedder implements AutoCloseable {
 
   /** Loads the model, unless a function or another subtask of the process has. */
   static ChunkEmbedder open(String model, CollectionSchema schema, String field) {
-    SharedEmbedder share = SharedEmbedder.open(model, 1);
+    SharedEmbedder share = Models.open(model);
     try {
       return new ChunkEmbedder(share, share.forField(schema, field));
     } catch (RuntimeException e) {

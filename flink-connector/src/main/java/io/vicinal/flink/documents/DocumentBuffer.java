@@ -116,23 +116,12 @@ public final class DocumentBuffer implements AutoCloseable {
 
   private Opened opened() {
     if (opened == null) {
-      opened = new Opened(connect.get(), loadModel());
+      opened =
+          new Opened(
+              connect.get(),
+              ChunkEmbedder.open(options.model(), schema, requiredChunking().vector()));
     }
     return opened;
-  }
-
-  private ChunkEmbedder loadModel() {
-    try {
-      return ChunkEmbedder.open(options.model(), schema, requiredChunking().vector());
-    } catch (NoClassDefFoundError e) {
-      throw new VicinalException(
-          ErrorCode.INVALID_CONFIGURATION,
-          ("Cannot embed documents without the class %s; expected the jar of"
-                  + " io.vicinal:vicinal-embedding and those of its dependencies beside the"
-                  + " connector's")
-              .formatted(e.getMessage()),
-          e);
-    }
   }
 
   /** Whether there is nothing to {@link #take}, not even the settings of a refused change. */

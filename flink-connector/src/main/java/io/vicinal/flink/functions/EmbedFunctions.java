@@ -1,8 +1,5 @@
 package io.vicinal.flink.functions;
 
-import io.vicinal.api.ErrorCode;
-import io.vicinal.api.VicinalException;
-import io.vicinal.flink.connection.ConnectorClassLoader;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -14,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The functions of a catalog, which get its address and its key. */
 public final class EmbedFunctions implements FunctionDefinitionFactory {
-  private static final String EMBEDDER = "io.vicinal.embedding.SharedEmbedder";
-
   /** As SQL names them. */
   public static final List<String> NAMES =
       List.of("embed", "embed_async", "embed_query", "embed_query_async");
@@ -41,26 +36,10 @@ public final class EmbedFunctions implements FunctionDefinitionFactory {
   @Override
   public FunctionDefinition createFunctionDefinition(
       String name, CatalogFunction function, Context context) {
-    try {
-      Class.forName(EMBEDDER, false, ConnectorClassLoader.get());
-    } catch (ClassNotFoundException e) {
-      throw lacks(e);
-    }
     boolean queries = name.toLowerCase(Locale.ROOT).startsWith("embed_query");
     Embedders embedders = new Embedders(uri, apiKey, queries);
     return function.getClassName().equals(Embed.class.getName())
         ? new Embed(embedders)
         : new AsyncEmbed(embedders);
-  }
-
-  /** The error of a class that is not there. */
-  static VicinalException lacks(Throwable missing) {
-    return new VicinalException(
-        ErrorCode.INVALID_CONFIGURATION,
-        "function embed lacks the class "
-            + missing.getMessage()
-            + "; expected the jar of io.vicinal:vicinal-embedding and those of its dependencies"
-            + " beside the connector's",
-        missing);
   }
 }

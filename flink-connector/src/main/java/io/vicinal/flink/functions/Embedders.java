@@ -7,10 +7,11 @@ import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.embedding.FieldEmbedder;
 import io.vicinal.embedding.SharedEmbedder;
-import io.vicinal.flink.connection.ConnectorClassLoader;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.Retries;
+import io.vicinal.flink.connection.ShortConnection;
 import io.vicinal.flink.connection.Target;
+import io.vicinal.flink.documents.Models;
 import io.vicinal.formats.UnavailableValue;
 import java.io.Serializable;
 import java.util.HashMap;
@@ -167,7 +168,7 @@ final class Embedders implements Serializable {
   }
 
   private Opened open(EmbedCall call) throws InterruptedException {
-    SharedEmbedder embedder = load(call.model());
+    SharedEmbedder embedder = Models.open(call.model());
     IntConsumer cut = index -> countTruncation(call);
     try {
       if (embedder.textsPerRequest().isPresent()) {
@@ -202,14 +203,6 @@ final class Embedders implements Serializable {
     }
   }
 
-  private static SharedEmbedder load(String model) {
-    try {
-      return SharedEmbedder.open(model, 1);
-    } catch (NoClassDefFoundError e) {
-      throw EmbedFunctions.lacks(e);
-    }
-  }
-
   private Target target(EmbedCall.Field field) {
     return Target.of(uri, apiKey, field.collection(), null);
   }
@@ -219,14 +212,7 @@ final class Embedders implements Serializable {
     Patience patience = Patience.OF_JOINS;
     ConnectionOptions connection = target(field).connection(patience.requestTimeout(), 1);
     return new Retries(patience.retryTimeout(), System::nanoTime)
-        .run(
-            () ->
-                ConnectorClassLoader.call(
-                    () -> {
-                      try (RemoteDatabase database = RemoteDatabase.connect(connection)) {
-                        return bind(embedder, field, database);
-                      }
-                    }));
+        .run(() -> ShortConnection.ask(connection, database -> bind(embedder, field, database)));
   }
 
   private FieldEmbedder bind(

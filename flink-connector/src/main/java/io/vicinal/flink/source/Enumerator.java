@@ -99,6 +99,9 @@ final class Enumerator
     } else if (options.isChangelog()) {
       ask(Duration.ZERO, follower::positions, this::resume);
     }
+    // Flink closes the job's class loader without waiting for close(). This loads the classes that
+    // end a connection, whose thread would otherwise stay in the JobManager.
+    node.disconnect();
   }
 
   private void begin(Plan plan) {

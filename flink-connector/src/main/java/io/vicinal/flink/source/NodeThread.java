@@ -54,6 +54,11 @@ final class NodeThread {
     return outcome;
   }
 
+  /** Ends the connection after the steps that are due. The next step connects again. */
+  void disconnect() {
+    executor.execute(calls::close);
+  }
+
   private <T> void run(
       SupplierWithException<T, InterruptedException> step, CompletableFuture<T> outcome) {
     try {

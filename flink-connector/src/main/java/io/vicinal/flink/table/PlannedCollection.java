@@ -8,13 +8,14 @@ import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.flink.MutationConverter;
 import io.vicinal.flink.VicinalSinkBuilder;
-import io.vicinal.flink.connection.ConnectorClassLoader;
+import io.vicinal.flink.connection.ShortConnection;
 import io.vicinal.flink.connection.Target;
 import io.vicinal.flink.documents.DocumentOptions;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.flink.configuration.ReadableConfig;
 import org.apache.flink.connector.base.DeliveryGuarantee;
@@ -28,23 +29,33 @@ record PlannedCollection(
   private static final Logger LOG = LoggerFactory.getLogger(PlannedCollection.class);
 
   /** How long planning waits for a node. */
-  static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** Asks the node; none if that does not answer, or the collection is yet to be created. */
   static Optional<PlannedCollection> find(Target target) {
-    try (RemoteDatabase database = RemoteDatabase.connect(target.connection(TIMEOUT, 1))) {
-      if (target.absent() == null || Target.exists(database, target.collection())) {
-        RemoteCollection found = database.collection(target.collection());
-        return Optional.of(
-            new PlannedCollection(target, found.schema(), found.knownUuid(), found.schemaId()));
-      }
+    try {
+      return ask(target, database -> findIn(database, target));
     } catch (VicinalException e) {
       if (e.category() != ErrorCategory.UNAVAILABLE) {
         throw new ValidationException(e.getMessage(), e);
       }
       LOG.warn("the table is checked when the job starts, as now {}", e.getMessage());
+      return Optional.empty();
     }
-    return Optional.empty();
+  }
+
+  private static Optional<PlannedCollection> findIn(RemoteDatabase database, Target target) {
+    if (target.absent() != null && !Target.exists(database, target.collection())) {
+      return Optional.empty();
+    }
+    RemoteCollection found = database.collection(target.collection());
+    return Optional.of(
+        new PlannedCollection(target, found.schema(), found.knownUuid(), found.schemaId()));
+  }
+
+  /** Sends a request of the planner, which does not wait long. */
+  static <T> T ask(Target target, Function<RemoteDatabase, T> request) {
+    return ShortConnection.ask(target.connection(TIMEOUT, 1), request);
   }
 
   /** Refuses patches and merges of documents, if the options ask for exactly-once delivery. */
@@ -68,7 +79,7 @@ record PlannedCollection(
     try {
       check.accept(schema);
     } catch (ValidationException misfit) {
-      if (schemaId == 0 || !ConnectorClassLoader.call(() -> fitsEarlierSchema(check))) {
+      if (schemaId == 0 || !ask(target, database -> fitsEarlierSchema(check, database))) {
         throw misfit;
       }
       LOG.warn(
@@ -78,12 +89,10 @@ record PlannedCollection(
     }
   }
 
-  private boolean fitsEarlierSchema(Consumer<CollectionSchema> check) {
-    try (RemoteDatabase database = RemoteDatabase.connect(target.connection(TIMEOUT, 1))) {
-      RemoteCollection collection = database.collection(target.collection());
-      return IntStream.iterate(schemaId - 1, id -> id >= 0, id -> id - 1)
-          .anyMatch(id -> fits(check, collection.atSchema(id).schema()));
-    }
+  private boolean fitsEarlierSchema(Consumer<CollectionSchema> check, RemoteDatabase database) {
+    RemoteCollection collection = database.collection(target.collection());
+    return IntStream.iterate(schemaId - 1, id -> id >= 0, id -> id - 1)
+        .anyMatch(id -> fits(check, collection.atSchema(id).schema()));
   }
 
   private static boolean fits(Consumer<CollectionSchema> check, CollectionSchema earlier) {

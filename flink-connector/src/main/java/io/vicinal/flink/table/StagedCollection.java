@@ -6,7 +6,7 @@ import io.vicinal.api.Existing;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteDatabase;
-import io.vicinal.flink.connection.ConnectorClassLoader;
+import io.vicinal.flink.connection.ShortConnection;
 import io.vicinal.flink.connection.Target;
 import java.time.Duration;
 import java.util.Objects;
@@ -104,11 +104,6 @@ final class StagedCollection implements StagedTable {
     ConnectionOptions anonymous = ConnectionOptions.of(target.uri());
     String apiKey = target.apiKey();
     ConnectionOptions connection = apiKey == null ? anonymous : anonymous.withApiKey(apiKey);
-    return ConnectorClassLoader.call(
-        () -> {
-          try (RemoteDatabase database = RemoteDatabase.connect(connection)) {
-            return request.apply(database);
-          }
-        });
+    return ShortConnection.ask(connection, request);
   }
 }

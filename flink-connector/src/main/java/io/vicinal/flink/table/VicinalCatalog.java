@@ -8,7 +8,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
-import io.vicinal.flink.connection.ConnectorClassLoader;
+import io.vicinal.flink.connection.ShortConnection;
 import io.vicinal.flink.connection.Target;
 import io.vicinal.flink.functions.EmbedFunctions;
 import java.time.Instant;
@@ -255,14 +255,11 @@ public final class VicinalCatalog implements Catalog {
   }
 
   private <T> T ask(Function<RemoteDatabase, T> question) {
-    return ConnectorClassLoader.call(
-        () -> {
-          try (RemoteDatabase database = RemoteDatabase.connect(connection)) {
-            return question.apply(database);
-          } catch (VicinalException e) {
-            throw new CatalogException("catalog '" + name + "': " + e.getMessage(), e);
-          }
-        });
+    try {
+      return ShortConnection.ask(connection, question);
+    } catch (VicinalException e) {
+      throw new CatalogException("catalog '" + name + "': " + e.getMessage(), e);
+    }
   }
 
   private UnsupportedOperationException unsupported(String what) {

@@ -4,7 +4,6 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
-import io.vicinal.client.RemoteDatabase;
 import io.vicinal.flink.columns.DocumentTables;
 import io.vicinal.flink.columns.KeyNames;
 import io.vicinal.flink.columns.Misfits;
@@ -12,7 +11,6 @@ import io.vicinal.flink.columns.TableBinding;
 import io.vicinal.flink.columns.TableColumns;
 import io.vicinal.flink.columns.TableColumns.Column;
 import io.vicinal.flink.columns.VectorOptions;
-import io.vicinal.flink.connection.ConnectorClassLoader;
 import io.vicinal.flink.connection.Target;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -80,8 +78,7 @@ public final class VicinalTableFactory
     TableColumns table = columns(context.getCatalogTable());
     Target target = target(options, null);
     Optional<CollectionSchema> schema =
-        ConnectorClassLoader.call(() -> PlannedCollection.find(target))
-            .map(PlannedCollection::schema);
+        PlannedCollection.find(target).map(PlannedCollection::schema);
     checkProperties(context, schema);
     if (schema.filter(found -> DocumentTables.isOfDocuments(table.key(), found)).isPresent()) {
       throw new ValidationException(
@@ -101,17 +98,14 @@ public final class VicinalTableFactory
     if (snapshot.isEmpty() || options.get(ScanOptions.MODE) == ScanOptions.Mode.CHANGELOG) {
       return Optional.empty();
     }
-    return ConnectorClassLoader.call(
-        () -> {
-          try (RemoteDatabase database =
-              RemoteDatabase.connect(target.connection(PlannedCollection.TIMEOUT, 1))) {
-            String name = new SnapshotAddress(target.collection(), snapshot.get()).toString();
-            return Optional.of(database.collection(name).schema());
-          } catch (VicinalException e) {
-            LOG.warn("the snapshot is checked when the job starts, as now {}", e.getMessage());
-            return Optional.empty();
-          }
-        });
+    try {
+      String name = new SnapshotAddress(target.collection(), snapshot.get()).toString();
+      return Optional.of(
+          PlannedCollection.ask(target, database -> database.collection(name).schema()));
+    } catch (VicinalException e) {
+      LOG.warn("the snapshot is checked when the job starts, as now {}", e.getMessage());
+      return Optional.empty();
+    }
   }
 
   /** Leaves the options that may be properties of the collection to {@link #checkProperties}. */
@@ -165,8 +159,7 @@ public final class VicinalTableFactory
         options.get(VicinalTableOptions.CREATE_COLLECTION)
             ? NewCollection.ofSink(context.getCatalogTable())
             : null;
-    Optional<PlannedCollection> present =
-        ConnectorClassLoader.call(() -> PlannedCollection.find(target(options, absent)));
+    Optional<PlannedCollection> present = PlannedCollection.find(target(options, absent));
     checkProperties(context, present.map(PlannedCollection::schema));
     return new VicinalTableSink(
         options,

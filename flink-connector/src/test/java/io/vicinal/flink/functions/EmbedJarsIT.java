@@ -8,12 +8,10 @@ import io.vicinal.testkit.QuickJvm;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
 import org.apache.flink.table.api.EnvironmentSettings;
 import org.apache.flink.table.api.TableEnvironment;
 import org.junit.jupiter.api.Tag;
@@ -26,7 +24,6 @@ final class EmbedJarsIT {
   private static final String OF_FLINK =
       "(flink|slf4j|logback|commons-(?!codec)|kryo|minlog|objenesis|reflectasm|javassist|lz4|snappy"
           + "|chill|snakeyaml-engine|async-profiler|icu4j).*\\.jar";
-  private static final Path EMBEDDING = Path.of("../embedding");
 
   @Test
   void saysWhichJarsItNeedsAndRunsWithThem(@TempDir Path folder)
@@ -38,10 +35,7 @@ final class EmbedJarsIT {
           .forEach(entry -> jars.add(Path.of(entry)));
       assertThat(query(jars, node)).contains("expected the jar of io.vicinal:vicinal-embedding");
 
-      jars.add(Jars.packaged(EMBEDDING));
-      try (Stream<Path> dependencies = Files.list(EMBEDDING.resolve("target/lib"))) {
-        dependencies.forEach(jars::add);
-      }
+      jars.addAll(Jars.embedder());
       assertThat(query(jars, node)).contains("+I[384]");
       assertThat(node.collection("texts").schema().layout().properties()).hasSize(1);
     }

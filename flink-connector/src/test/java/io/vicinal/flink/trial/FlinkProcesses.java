@@ -11,16 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
-/**
- * A session cluster of a JobManager and a TaskManager. They are started as Flink's scripts would,
- * but without them: these run several JVMs more to work out the memory.
- */
+/** A session cluster of a JobManager and a TaskManager. */
 record FlinkProcesses(
     ServerProcess jobManager, ServerProcess taskManager, FlinkRest rest, Path directory) {
   private static final String CHECKPOINTS = "checkpoints";
 
+  private static final String JOB_MANAGER_SERVES =
+      "Starting RPC endpoint for org.apache.flink.runtime.dispatcher";
+  private static final String TASK_MANAGER_SERVES = "Successful registration at resource manager";
   private static final String LOGGING =
       """
       rootLogger.level = INFO
@@ -47,7 +48,8 @@ record FlinkProcesses(
           "taskmanager.memory.jvm-overhead.max", "192m");
 
   /**
-   * Configures a cluster, and starts nothing.
+   * Configures a cluster, and starts nothing. It runs as Flink's scripts would start it, but
+   * without them: they run several JVMs more to work out the memory.
    *
    * @param home a Flink distribution, which stays as it is
    * @param directory where configuration, logs and checkpoints go
@@ -57,30 +59,75 @@ record FlinkProcesses(
       throws IOException {
     int restPort = TestPorts.reserve();
     Path conf = Files.createDirectories(directory.resolve("conf"));
-    Files.write(
-        conf.resolve("config.yaml"),
-        Stream.of(addresses(restPort), MEMORY, recovery(), places(directory))
-            .flatMap(settings -> settings.entrySet().stream())
-            .map(setting -> setting.getKey() + ": " + setting.getValue())
-            .sorted()
-            .toList());
+    writeConfiguration(conf, List.of(addresses(restPort), MEMORY, recovery(), places(directory)));
     List<String> java = new ArrayList<>(flagsOfScripts(home));
     java.add(
         "-Dlog4j.configurationFile=" + Files.writeString(conf.resolve("log.properties"), LOGGING));
+    // Flink holds generated code softly, and with that code the class loader of a job's functions.
+    java.add("-XX:SoftRefLRUPolicyMSPerMB=0");
     java.addAll(List.of("-cp", Jars.classPath(libraries, home.resolve("lib/*"))));
     return new FlinkProcesses(
         new ServerProcess(
             "JobManager",
             directory,
-            "Starting RPC endpoint for org.apache.flink.runtime.dispatcher",
+            JOB_MANAGER_SERVES,
             running("entrypoint.StandaloneSessionClusterEntrypoint", java, conf)),
         new ServerProcess(
             "TaskManager",
             directory,
-            "Successful registration at resource manager",
+            TASK_MANAGER_SERVES,
             running("taskexecutor.TaskManagerRunner", java, conf)),
         new FlinkRest(restPort),
         directory);
+  }
+
+  /** As {@link #configure}, but Flink's scripts start it, with the memory of the distribution. */
+  static FlinkProcesses withDefaults(Path home, Path directory, List<Path> libraries)
+      throws IOException {
+    int restPort = TestPorts.reserve();
+    Path conf = Files.createDirectories(directory.resolve("conf"));
+    Map<String, Object> distributed =
+        Map.of(
+            "jobmanager.memory.process.size", "1600m",
+            "taskmanager.memory.process.size", "1728m",
+            "env.java.opts.all", String.join(" ", flagsOfScripts(home)));
+    Map<String, Object> files = Map.of("io.tmp.dirs", directory, "web.tmpdir", directory);
+    writeConfiguration(conf, List.of(addresses(restPort), distributed, files));
+    Files.writeString(conf.resolve("log4j-console.properties"), LOGGING);
+    Path lib = Files.createDirectories(directory.resolve("lib"));
+    try (Stream<Path> own = Files.list(home.resolve("lib"))) {
+      for (Path jar : Stream.concat(own, libraries.stream()).toList()) {
+        Files.createSymbolicLink(lib.resolve(jar.getFileName()), jar);
+      }
+    }
+    Function<String, List<String>> script =
+        name ->
+            List.of(
+                "env",
+                "FLINK_CONF_DIR=" + conf,
+                "FLINK_LIB_DIR=" + lib,
+                "FLINK_LOG_DIR=" + directory,
+                "FLINK_PID_DIR=" + directory,
+                home.resolve("bin").resolve(name).toString(),
+                "start-foreground");
+    return new FlinkProcesses(
+        ServerProcess.of(
+            "JobManager", directory, JOB_MANAGER_SERVES, script.apply("jobmanager.sh")),
+        ServerProcess.of(
+            "TaskManager", directory, TASK_MANAGER_SERVES, script.apply("taskmanager.sh")),
+        new FlinkRest(restPort),
+        directory);
+  }
+
+  private static void writeConfiguration(Path conf, List<Map<String, Object>> parts)
+      throws IOException {
+    Files.write(
+        conf.resolve("config.yaml"),
+        parts.stream()
+            .flatMap(settings -> settings.entrySet().stream())
+            .map(setting -> setting.getKey() + ": " + setting.getValue())
+            .sorted()
+            .toList());
   }
 
   /** The last checkpoint that a job has completed, which is what has metadata. */

@@ -9,6 +9,7 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
+import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorCollection;
@@ -16,6 +17,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.flink.trial.ExactlyOnceTrial.Outcome;
+import io.vicinal.testkit.BuiltInFolder;
 import io.vicinal.testkit.Prerequisite;
 import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;
@@ -44,6 +46,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The packaged jar between real processes; their logs stay in {@code target/flink-processes}. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
@@ -133,6 +136,37 @@ final class FlinkProcessesIT {
       assertThat(letter.headers())
           .extracting(header -> header.key() + "=" + new String(header.value(), UTF_8))
           .contains("trace=7", "vicinal.topic=books", "vicinal.offset=3");
+    }
+  }
+
+  @Test
+  void aJobThatBringsTheConnectorEmbedsAndLeavesNothingBehind(@TempDir Path folder)
+      throws Exception {
+    Pipeline pipeline = requireNonNull(started);
+    FlinkProcesses flink = pipeline.flink();
+    Path model = BuiltInFolder.create(folder).path();
+    GuestJobs shipping =
+        new GuestJobs(
+            flink.rest(), pipeline.jarWithConnector(SqlStatements.class), pipeline.nodeUri());
+    GuestJobs plain =
+        new GuestJobs(flink.rest(), pipeline.jar(SqlStatements.class), pipeline.nodeUri());
+    try (JvmProbe jobManager = JvmProbe.attach(flink.jobManager());
+        JvmProbe taskManager = JvmProbe.attach(flink.taskManager());
+        RemoteDatabase database = RemoteDatabase.connect(pipeline.nodeUri())) {
+      VectorRecord point = VectorRecord.of(RecordId.of(1), "v", DenseVector.of(1, 1));
+      database.createCollection(GuestJobs.POINTS).write(List.of(new Mutation.Upsert(point)));
+
+      shipping.writeDocuments("shipped", model);
+      plain.writeDocuments("unshipped", model);
+      shipping.insert(2);
+
+      for (String name : List.of("shipped", "unshipped")) {
+        assertThat(database.collection(name).statistics().records()).isOne();
+      }
+      for (JvmProbe process : List.of(taskManager, jobManager)) {
+        Waiting.await("the class loaders of all jobs to be collected")
+            .until(process::usage, JvmProbe.Usage::isClean);
+      }
     }
   }
 

@@ -46,6 +46,20 @@ public final class Jars {
     throw new IOException("no jar in " + module.resolve("target") + "; expected it packaged");
   }
 
+  /** The embedder's jar and those of its dependencies. */
+  public static List<Path> embedder() throws IOException {
+    Path module = Path.of("../embedding").toAbsolutePath().normalize();
+    try (Stream<Path> dependencies = Files.list(module.resolve("target/lib"))) {
+      return Stream.concat(Stream.of(packaged(module)), dependencies).toList();
+    }
+  }
+
+  /** A jar of a job's class and the connector, which Flink then prefers to one in lib/. */
+  static Path withConnector(Class<?> job, Path directory) throws IOException {
+    Path jar = directory.resolve(job.getSimpleName() + "-with-connector.jar");
+    return Files.exists(jar) ? jar : add(job, Files.copy(connector(), jar));
+  }
+
   public static String classPath(List<Path> first, Path last) {
     return Stream.concat(first.stream(), Stream.of(last))
         .map(Path::toString)

@@ -13,14 +13,13 @@ import org.apache.flink.runtime.util.EnvironmentInformation;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 
 /**
- * A Kafka broker, Flink with the packaged connector in {@code lib/}, and a node: four processes of
- * what Maven has built, which come back at the same addresses.
+ * A Kafka broker, Flink with the packaged connector and embedder in {@code lib/}, and a node: four
+ * processes of what Maven has built, which come back at the same addresses.
  */
 final class Pipeline implements AutoCloseable {
   private static final int NO_WHEELS = 3;
 
   private final Path directory;
-  private final Path connector;
   private final FlinkProcesses flink;
   private final int brokerPort = TestPorts.reserve();
   private final int nodePort = TestPorts.reserve();
@@ -28,13 +27,12 @@ final class Pipeline implements AutoCloseable {
   private final ServerProcess broker;
   private final ServerProcess node;
 
-  private Pipeline(Path checkout, Path directory, Path... moreLibraries) throws IOException {
+  private Pipeline(Path checkout, Path directory) throws IOException {
     this.directory = directory;
-    this.connector = Jars.connector();
     List<Path> libraries =
         new ArrayList<>(
-            List.of(connector, Jars.of(KafkaSource.class), Jars.of(KafkaConsumer.class)));
-    libraries.addAll(List.of(moreLibraries));
+            List.of(Jars.connector(), Jars.of(KafkaSource.class), Jars.of(KafkaConsumer.class)));
+    libraries.addAll(Jars.embedder());
     this.flink = FlinkProcesses.configure(flinkHome(checkout), directory, libraries);
     this.broker = brokerOf(checkout.resolve("examples/broker"));
     this.node = nodeOf(checkout.resolve("server"));
@@ -65,11 +63,9 @@ final class Pipeline implements AutoCloseable {
     return pipeline;
   }
 
-  /** Starts the broker and the node. Flink is only configured, with the embedder's jars. */
+  /** Starts the broker and the node. Flink is only configured. */
   static Pipeline startForDocuments(Path checkout, Path directory) throws IOException {
-    Path module = checkout.resolve("embedding");
-    Pipeline pipeline =
-        new Pipeline(checkout, directory, Jars.packaged(module), module.resolve("target/lib/*"));
+    Pipeline pipeline = new Pipeline(checkout, directory);
     ServerProcess.startAll(List.of(pipeline.broker, pipeline.node));
     return pipeline;
   }
@@ -108,23 +104,17 @@ final class Pipeline implements AutoCloseable {
 
   /** A jar of a job's class alone. */
   Path jar(Class<?> job) throws IOException {
-    Path jar = jarFor(job);
+    Path jar = directory.resolve(job.getSimpleName() + ".jar");
     return Files.exists(jar) ? jar : Jars.add(job, jar);
   }
 
-  /** A jar of a job's class and the connector, which Flink then prefers to that in lib/. */
   Path jarWithConnector(Class<?> job) throws IOException {
-    Path jar = jarFor(job);
-    return Files.exists(jar) ? jar : Jars.add(job, Files.copy(connector, jar));
+    return Jars.withConnector(job, directory);
   }
 
   @Override
   public void close() {
     processes().forEach(ServerProcess::kill);
-  }
-
-  private Path jarFor(Class<?> job) {
-    return directory.resolve(job.getSimpleName() + ".jar");
   }
 
   private ServerProcess brokerOf(Path module) throws IOException {
@@ -159,7 +149,7 @@ final class Pipeline implements AutoCloseable {
             "--flight-port=" + nodePort));
   }
 
-  private static Path flinkHome(Path checkout) {
+  static Path flinkHome(Path checkout) {
     return checkout.resolve("flink-connector/target/flink-" + flinkVersion());
   }
 

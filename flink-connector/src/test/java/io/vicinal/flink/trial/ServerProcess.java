@@ -46,7 +46,12 @@ final class ServerProcess {
 
   /** Any program that does not run yet, and counts as ready once it does. */
   static ServerProcess of(String name, Path directory, List<String> command) {
-    return new ServerProcess(command, name, directory, "");
+    return of(name, directory, "", command);
+  }
+
+  /** Any program that does not run yet, and prints {@code ready} when it serves. */
+  static ServerProcess of(String name, Path directory, String ready, List<String> command) {
+    return new ServerProcess(command, name, directory, ready);
   }
 
   /** Starts several at once, and returns when all serve. */
@@ -80,6 +85,10 @@ final class ServerProcess {
   void letRun(Duration time) throws InterruptedException {
     requireNonNull(process).waitFor(time.toMillis(), TimeUnit.MILLISECONDS);
     requireAlive();
+  }
+
+  long pid() {
+    return requireNonNull(process).pid();
   }
 
   void requireAlive() {
