@@ -13,6 +13,7 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.ModelChange;
 import io.vicinal.api.internal.PresentAddress;
 import io.vicinal.api.internal.schema.RestoredExpiry;
 import io.vicinal.arrow.ArrowMemory;
@@ -287,9 +288,13 @@ public final class RemoteDatabase implements VectorDatabase {
   private RemoteCollection compareAndSet(
       String name, Function<RemoteCollection, Supplier<RemoteCollection>> plan) {
     for (int attempt = 1; ; attempt++) {
-      Supplier<RemoteCollection> request = plan.apply(collection(name));
+      RemoteCollection present = collection(name);
+      Supplier<RemoteCollection> request = plan.apply(present);
       try {
-        return request.get();
+        RemoteCollection altered = request.get();
+        // The node has logged the same, where the user of a connector does not look.
+        ModelChange.warning(present.schema(), altered).ifPresent(logger::warn);
+        return altered;
       } catch (VicinalException e) {
         if (e.code() != ErrorCode.CONDITION_FAILED || attempt == MOST_ALTERATION_ATTEMPTS) {
           throw e;

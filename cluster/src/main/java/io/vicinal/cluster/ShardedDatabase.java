@@ -11,8 +11,10 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.ModelChange;
 import io.vicinal.api.internal.document.ChunkDigest;
 import io.vicinal.api.internal.schema.RestoredExpiry;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.alter.Alterations;
 import io.vicinal.cluster.assembly.NodeAssembly;
 import io.vicinal.cluster.assembly.NodeParts;
@@ -41,8 +43,10 @@ import io.vicinal.core.io.StorageDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -154,15 +158,28 @@ public final class ShardedDatabase implements VectorDatabase {
 
   @Override
   public ShardedCollection alterCollection(String name, UnaryOperator<CollectionSchema> change) {
-    alterations.alter(name, present -> present.continuedAs(change.apply(present.schema())));
-    return collection(name);
+    return alter(name, present -> present.continuedAs(change.apply(present.schema())));
   }
 
   @Override
   public ShardedCollection updateSchema(
       String name, Function<CollectionSchema, List<SchemaChange>> plan) {
-    alterations.alter(name, present -> present.after(plan.apply(present.schema())));
-    return collection(name);
+    return alter(name, present -> present.after(plan.apply(present.schema())));
+  }
+
+  private ShardedCollection alter(String name, UnaryOperator<SchemaVersion> change) {
+    AtomicReference<CollectionSchema> before = new AtomicReference<>();
+    alterations.alter(
+        name,
+        present -> {
+          before.set(present.schema());
+          return change.apply(present);
+        });
+    ShardedCollection altered = collection(name);
+    Optional.ofNullable(before.get())
+        .flatMap(schema -> ModelChange.warning(schema, altered))
+        .ifPresent(logger::warn);
+    return altered;
   }
 
   @Override

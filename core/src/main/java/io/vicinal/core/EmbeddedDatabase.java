@@ -15,6 +15,7 @@ import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.ModelChange;
 import io.vicinal.api.internal.document.ChunkDigest;
 import io.vicinal.api.internal.schema.RestoredExpiry;
 import io.vicinal.api.internal.schema.SchemaHistory;
@@ -374,7 +375,9 @@ public final class EmbeddedDatabase implements VectorDatabase {
     }
     CatalogEntry altered = open.entry().with(schemas.with(next));
     catalog.replace(altered, catalog.position());
-    return follow(open, altered);
+    EmbeddedCollection handle = follow(open, altered);
+    ModelChange.warning(schemas.current().schema(), handle).ifPresent(logger::warn);
+    return handle;
   }
 
   @Override

@@ -2,11 +2,13 @@ package io.vicinal.server.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vicinal.api.Attribute;
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.ModelChange;
 import io.vicinal.cluster.admission.Remedy;
 import io.vicinal.protocol.collection.AlterationDocument;
 import io.vicinal.protocol.collection.AttachDocument;
@@ -20,6 +22,7 @@ import io.vicinal.protocol.collection.NewAttributes;
 import io.vicinal.protocol.collection.NewName;
 import io.vicinal.protocol.collection.SchemaUpdate;
 import io.vicinal.protocol.json.Json;
+import io.vicinal.protocol.transport.WarningHeader;
 import io.vicinal.server.access.Caller;
 import java.util.List;
 import java.util.function.Function;
@@ -106,8 +109,8 @@ final class CollectionRoutes {
     JsonNode body = exchange.body(JsonNode.class);
     if (body.has("changes")) {
       SchemaUpdate update = Json.read(body, SchemaUpdate.class, "body");
-      VectorDatabase allowed = database.apply(exchange.caller());
-      VectorCollection updated = update.applyTo(allowed, exchange.collectionName());
+      VectorCollection updated =
+          warned(exchange, allowed -> update.applyTo(allowed, exchange.collectionName()));
       exchange.answer(200, describe(updated).withSchemaId(updated.schemaId()));
       return;
     }
@@ -118,7 +121,18 @@ final class CollectionRoutes {
           "name '%s' in a new schema; expected '%s', as in the path"
               .formatted(wanted.to().name(), exchange.collectionName()));
     }
-    exchange.answer(200, describe(wanted.applyTo(database.apply(exchange.caller()))));
+    exchange.answer(200, describe(warned(exchange, wanted::applyTo)));
+  }
+
+  /** Makes an alteration, and passes on the node's warning of a changed model. */
+  private VectorCollection warned(
+      Exchange exchange, Function<VectorDatabase, VectorCollection> alteration) {
+    VectorDatabase allowed = database.apply(exchange.caller());
+    CollectionSchema before = allowed.collection(exchange.collectionName()).schema();
+    VectorCollection altered = alteration.apply(allowed);
+    ModelChange.warning(before, altered)
+        .ifPresent(warning -> exchange.answerHeader(WarningHeader.NAME, warning));
+    return altered;
   }
 
   /** A route of its own: the command line of 0.2.0 refuses a description with more keys. */

@@ -63,6 +63,22 @@ class DocumentRoutesTest {
   }
 
   @Test
+  void warnsOfAnotherModelOnlyForAFieldThatHasVectors() {
+    String path = create("remodeled", "'embedding.v.model': 'first'");
+    String change =
+        "{'changes': [{'op': 'set-property', 'name': 'embedding.v.model', 'value': '%s'}]}";
+    String record = "{'id': ['a', 0], 'vectors': {'v': [1, 2, 3]}}";
+
+    TestNode.Answer empty = node.post(path + "/schema", change.formatted("second"));
+    assertOk(node.post(path + "/records", "{'records': [" + record + "]}"));
+    TestNode.Answer filled = node.post(path + "/schema", change.formatted("third"));
+
+    assertOk(empty);
+    assertThat(empty.header("x-vicinal-warning")).isEmpty();
+    assertThat(filled.header("x-vicinal-warning")).contains("'remodeled'", "switch an alias");
+  }
+
+  @Test
   void anOutageWritesNothingAndLosesNoVector() {
     String path =
         create(
