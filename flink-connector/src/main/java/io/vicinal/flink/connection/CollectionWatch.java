@@ -1,8 +1,10 @@
 package io.vicinal.flink.connection;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.ModelChange;
 import io.vicinal.client.RemoteCollection;
 import java.util.Collection;
 import java.util.List;
@@ -35,6 +37,7 @@ public final class CollectionWatch implements AutoCloseable {
   private final Optional<RenameWatch> renames;
   private volatile @Nullable UUID known;
   private volatile @Nullable WriterColumns columns;
+  private volatile @Nullable CollectionSchema lastSchema;
   private final CountDownLatch closed = new CountDownLatch(1);
   private @Nullable Thread poller;
 
@@ -106,6 +109,7 @@ public final class CollectionWatch implements AutoCloseable {
           collection -> {
             Optional<UUID> found = check(collection);
             renames.ifPresent(watch -> watch.check(collection));
+            warnOfAnotherModel(collection);
             return found;
           });
     } catch (VicinalException e) {
@@ -115,6 +119,24 @@ public final class CollectionWatch implements AutoCloseable {
         default -> LOG.debug("Cannot check {}; a write would report the same", target, e);
       }
     }
+  }
+
+  /** The sink cannot tell which model makes the vectors that it is given, so it only warns. */
+  private void warnOfAnotherModel(RemoteCollection collection) {
+    CollectionSchema before = lastSchema;
+    if (before == null) {
+      return;
+    }
+    CollectionSchema now = collection.currentSchema();
+    lastSchema = now;
+    ModelChange.changedField(before, now)
+        .ifPresent(
+            field ->
+                LOG.warn(
+                    "Vector field '{}' of {} no longer names its former model. If this job still"
+                        + " embeds with that model, stop it",
+                    Printable.of(field),
+                    Printable.of(target.toString())));
   }
 
   /**
@@ -135,6 +157,7 @@ public final class CollectionWatch implements AutoCloseable {
     renames.ifPresent(watch -> watch.begin(selected, current));
     if (columns == null) {
       columns = new WriterColumns(selected);
+      lastSchema = current.schema();
     }
     return selected;
   }

@@ -375,10 +375,41 @@ final class EmbedFunctionsTest {
                   .formatted(endpoint.folder(folder)));
       await().atMost(Duration.ofMinutes(2)).until(() -> !node.records("switched").isEmpty());
 
-      sql.executeSql("ALTER TABLE switched SET ('embedding.v.model' = 'newer@0123456789ab')");
+      try (Warnings node = Warnings.of("io.vicinal.cluster");
+          Warnings client = Warnings.of("io.vicinal.client")) {
+        sql.executeSql("ALTER TABLE switched SET ('owner' = 'search')");
+        sql.executeSql("ALTER TABLE switched SET ('embedding.v.model' = 'newer@0123456789ab')");
 
+        assertThat(List.of(node, client))
+            .allSatisfy(log -> assertThat(log.containing("and switch an alias")).hasSize(1));
+      }
       assertThatThrownBy(job::await)
           .hasStackTraceContaining("has come to name model 'newer@0123456789ab'");
+    }
+  }
+
+  @Test
+  void aSinkThatIsGivenItsVectorsWarnsOfAnotherModel() throws Exception {
+    TableEnvironment sql = catalog(EnvironmentSettings.inStreamingMode());
+    sql.executeSql(
+        """
+        CREATE TABLE given (id INT NOT NULL, v ARRAY<FLOAT>)
+        WITH ('vector.v.dimension' = '2', 'embedding.v.model' = 'older')""");
+    sql.executeSql(
+        """
+        CREATE TEMPORARY TABLE ids (id INT NOT NULL)
+        WITH ('connector' = 'datagen', 'rows-per-second' = '20')""");
+    TableResult job = sql.executeSql("INSERT INTO given SELECT id, ARRAY[1, 2] FROM ids");
+    try (Warnings warnings = Warnings.of("io.vicinal.flink")) {
+      await().atMost(Duration.ofMinutes(2)).until(() -> !node.records("given").isEmpty());
+
+      sql.executeSql("ALTER TABLE given RESET ('embedding.v.model')");
+
+      await()
+          .atMost(Duration.ofMinutes(2))
+          .until(() -> !warnings.containing("no longer names its former model").isEmpty());
+    } finally {
+      job.getJobClient().orElseThrow().cancel().get();
     }
   }
 
