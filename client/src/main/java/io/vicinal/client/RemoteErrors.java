@@ -1,10 +1,12 @@
 package io.vicinal.client;
 
+import io.netty.handler.codec.http2.Http2Exception;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RateLimitedException;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.transport.ErrorHeader;
 import io.vicinal.protocol.transport.RateLimitHeaders;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.URI;
@@ -85,9 +87,7 @@ final class RemoteErrors {
           flight);
     }
     String detail = flight.status().code() + ": " + flight.status().description();
-    // gRPC says UNKNOWN if the connection breaks just as a call starts.
-    boolean closed = find(flight, ClosedChannelException.class) != null;
-    return switch (closed ? FlightStatusCode.UNAVAILABLE : flight.status().code()) {
+    return switch (isBroken(flight) ? FlightStatusCode.UNAVAILABLE : flight.status().code()) {
       case UNAVAILABLE, CANCELLED, TIMED_OUT -> {
         SSLHandshakeException distrust = find(flight, SSLHandshakeException.class);
         if (distrust != null) {
@@ -129,11 +129,29 @@ final class RemoteErrors {
               "what answers at " + uri + " is no Vicinal node, " + detail,
               flight);
       default ->
-          // Every error of a node has a code: this one is of the transport.
+          // No node has sent this error, and another attempt would meet it again.
           effect == Effect.WRITE
               ? error(ErrorCode.UNKNOWN_OUTCOME, "a write to " + uri + " failed, " + detail, flight)
               : error(ErrorCode.INTERNAL, "a call of " + uri + " failed, " + detail, flight);
     };
+  }
+
+  /**
+   * Whether the connection or the stream broke under a status that does not say so. Every error of
+   * a node has a code, so a status without one is made by gRPC or a proxy: INTERNAL for most resets
+   * of a stream, and UNKNOWN for a proxy's own error page, or for a connection that breaks just as
+   * a call starts. Only a fault in this process comes with another cause.
+   */
+  private static boolean isBroken(FlightRuntimeException flight) {
+    FlightStatusCode code = flight.status().code();
+    if (code == FlightStatusCode.INTERNAL || code == FlightStatusCode.UNKNOWN) {
+      return flight.getCause() == null
+          || find(flight, IOException.class) != null
+          || find(flight, Http2Exception.class) != null;
+    }
+    return find(flight, ClosedChannelException.class) != null
+        || (code == FlightStatusCode.RESOURCE_EXHAUSTED
+            && String.valueOf(flight.status().description()).contains("ENHANCE_YOUR_CALM"));
   }
 
   /** Netty tells this only in words, and shows the first bytes of the answer: "HTTP/". */

@@ -23,7 +23,13 @@ final class RemoteErrorsTest {
 
     assertThat(errors.of(closed, Effect.NONE).code()).isEqualTo(ErrorCode.UNAVAILABLE);
     assertThat(errors.of(closed, Effect.WRITE).code()).isEqualTo(ErrorCode.UNKNOWN_OUTCOME);
-    assertThat(errors.of(CallStatus.UNKNOWN.toRuntimeException(), Effect.NONE).code())
-        .isEqualTo(ErrorCode.INTERNAL);
+  }
+
+  @Test
+  void takesAFaultOfThisProcessForNoOutage() {
+    RuntimeException own =
+        CallStatus.INTERNAL.withCause(new IllegalStateException("a defect")).toRuntimeException();
+
+    assertThat(errors.of(own, Effect.NONE).code()).isEqualTo(ErrorCode.INTERNAL);
   }
 }
