@@ -130,6 +130,13 @@ def test_the_tools_write_and_read_parquet_over_tls(
         assert call(secrets, port, "collections/copy/count", {})["count"] == 2
 
 
+def test_java_has_the_dictionary_of_the_analyzer_thai(image: Image) -> None:
+    command = [image.root / "opt/java/bin/java", "-XshowSettings:locale", "--version"]
+    settings = subprocess.check_output(command, stderr=subprocess.STDOUT, text=True)
+
+    assert "th_TH" in settings
+
+
 def test_java_trusts_the_public_authorities(image: Image, tmp_path: Path) -> None:
     keytool = ["keytool", "-list", "-v", "-cacerts", "-storepass", "changeit"]
 

@@ -18,6 +18,8 @@ JAVA_MODULES = (
     "jdk.management", "jdk.net", "jdk.unsupported",
     # Loaded as services: encodings of imports, elliptic curves, Kerberos, jars as folders.
     "jdk.charsets", "jdk.crypto.ec", "jdk.security.auth", "jdk.security.jgss", "jdk.zipfs",
+    # The dictionary by which the analyzer `thai` finds words.
+    "jdk.localedata",
     # Agents, JMX, thread dumps and flight recordings.
     "java.instrument", "jdk.jcmd", "jdk.jfr", "jdk.management.agent",
 )
@@ -87,7 +89,7 @@ def _link_java(jdk: Path, runtime: Path) -> None:
     _run(
         jdk / "bin/jlink", "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC",
         "--add-modules", ",".join(JAVA_MODULES), f"--add-options={JAVA_OPTIONS}",
-        "--no-header-files", "--no-man-pages", "--output", runtime)
+        "--include-locales=en,th", "--no-header-files", "--no-man-pages", "--output", runtime)
     # Debian keeps its current authorities outside of the JDK's modules.
     shutil.copyfile(jdk / "lib/security/cacerts", runtime / "lib/security/cacerts")
 

@@ -1,5 +1,6 @@
 package io.vicinal.api;
 
+import io.vicinal.api.internal.AnalyzerSupport;
 import io.vicinal.api.internal.PurgeRules;
 import io.vicinal.api.internal.TombstoneRules;
 import java.util.List;
@@ -42,6 +43,7 @@ public record CollectionSpec(String name, CollectionSchema schema, int shards) {
     TombstoneRules.checkProperty(schema);
     PurgeRules.checkProperty(schema);
     Expiry.in(schema);
+    AnalyzerSupport.requireAll(schema);
   }
 
   /** The same with more attributes; see {@link CollectionSchema#withAttributes}. */

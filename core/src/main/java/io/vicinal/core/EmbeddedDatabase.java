@@ -15,6 +15,7 @@ import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.AnalyzerSupport;
 import io.vicinal.api.internal.ModelChange;
 import io.vicinal.api.internal.document.ChunkDigest;
 import io.vicinal.api.internal.schema.RestoredExpiry;
@@ -373,6 +374,7 @@ public final class EmbeddedDatabase implements VectorDatabase {
     if (next.isIdenticalTo(schemas.current())) {
       return open.collection();
     }
+    AnalyzerSupport.checkChange(schemas.current().schema(), next.schema());
     CatalogEntry altered = open.entry().with(schemas.with(next));
     catalog.replace(altered, catalog.position());
     EmbeddedCollection handle = follow(open, altered);

@@ -5,6 +5,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.StagedName;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.AnalyzerSupport;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.collection.CollectionLayout;
 import io.vicinal.cluster.collection.CollectionLifecycle;
@@ -50,6 +51,7 @@ public record Alterations(CollectionLifecycle lifecycle, SplitCoordinator splits
     if (alteration.to().isIdenticalTo(from)) {
       return true;
     }
+    AnalyzerSupport.checkChange(from.schema(), alteration.to().schema());
     boolean isDone = lifecycle.update(log -> log.alter(alteration)) == MetadataResult.DONE;
     if (isDone) {
       lifecycle.announcer().announce();

@@ -1,7 +1,9 @@
 package io.vicinal.core.analysis;
 
 import io.vicinal.api.TextAnalyzer;
+import io.vicinal.api.internal.AnalyzerSupport;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.lucene.analysis.Analyzer;
 import org.apache.lucene.analysis.LowerCaseFilter;
@@ -47,6 +49,11 @@ final class Analyzers {
   }
 
   private static Analyzer make(TextAnalyzer kind) {
+    Optional<String> obstacle = AnalyzerSupport.obstacle(kind);
+    if (obstacle.isPresent()) {
+      // No error of the user: a replica must not skip an entry that the others apply.
+      throw new IllegalStateException(obstacle.get());
+    }
     return switch (kind) {
       case STANDARD -> new StandardAnalyzer();
       case WHITESPACE -> new WhitespaceAnalyzer();

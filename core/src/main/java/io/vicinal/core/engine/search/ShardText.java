@@ -3,6 +3,7 @@ package io.vicinal.core.engine.search;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.MatchQuery;
 import io.vicinal.api.TextField;
+import io.vicinal.api.internal.AnalyzerSupport;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.memory.MemoryBudget;
@@ -29,6 +30,7 @@ final class ShardText {
 
   ShardText(QueryBatch batch, CollectionSchema schema, MemoryBudget budget) {
     this.field = schema.textField(batch.request().vectorField());
+    AnalyzerSupport.require(field.name(), field.analyzer());
     this.terms = QueryTerms.of((MatchQuery) batch.queries().get(0), field);
     this.budget = budget;
   }
