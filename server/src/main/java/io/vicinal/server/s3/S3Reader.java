@@ -56,6 +56,9 @@ public final class S3Reader implements AutoCloseable {
   /** A credentials file is not read for each request. */
   private static final long CREDENTIALS_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** AWS reserves these endings for directory buckets and their access points. */
+  private static final Pattern DIRECTORY_BUCKET = Pattern.compile(".*--xa?-s3");
+
   private static final int LONGEST_ERROR = 4096;
   private static final Pattern CODE = Pattern.compile("<Code>(\\w+)</Code>");
 
@@ -114,8 +117,20 @@ public final class S3Reader implements AutoCloseable {
     return new S3Reader(options, timeout, environment);
   }
 
-  /** The objects below a folder of a bucket. */
+  /**
+   * The objects below a folder of a bucket.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} for a directory bucket
+   */
   public RemoteFiles files(String bucket, List<String> folder) {
+    if (DIRECTORY_BUCKET.matcher(bucket).matches()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          ("Cannot read the bucket '%s': it is a directory bucket of S3 Express One Zone, whose"
+                  + " sessions a node does not support; copy the directory to a general purpose"
+                  + " bucket")
+              .formatted(bucket));
+    }
     String prefix = folder.stream().map(part -> part + "/").collect(Collectors.joining());
     // The SDK knows the endpoint and the addressing; only the last character is ours.
     String url =
