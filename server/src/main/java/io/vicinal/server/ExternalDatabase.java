@@ -35,6 +35,7 @@ final class ExternalDatabase implements BatchDatabase {
   private final ExternalCollections externals;
   private final Federations federations;
   private final Attachments attachments;
+  private final Runnable dropCheck;
   private final VectorDatabase records = new Records();
 
   /** The attachments stay the caller's to close. */
@@ -43,6 +44,16 @@ final class ExternalDatabase implements BatchDatabase {
       ExternalCollections externals,
       Federations federations,
       Attachments attachments) {
+    this(inner, externals, federations, attachments, () -> {});
+  }
+
+  private ExternalDatabase(
+      BatchDatabase inner,
+      ExternalCollections externals,
+      Federations federations,
+      Attachments attachments,
+      Runnable dropCheck) {
+    this.dropCheck = dropCheck;
     this.inner = inner;
     this.externals = externals;
     this.federations = federations;
@@ -52,6 +63,11 @@ final class ExternalDatabase implements BatchDatabase {
   @Override
   public VectorDatabase database() {
     return records;
+  }
+
+  @Override
+  public BatchDatabase checkingExternalDrops(Runnable check) {
+    return new ExternalDatabase(inner, externals, federations, attachments, check);
   }
 
   @Override
@@ -170,7 +186,7 @@ final class ExternalDatabase implements BatchDatabase {
 
     /** An external collection has no records here, so it is never retained. */
     private void drop(String name, Consumer<String> ofShards) {
-      if (externals.drop(name)) {
+      if (externals.drop(name, dropCheck)) {
         attachments.followCatalog();
       } else {
         ofShards.accept(name);

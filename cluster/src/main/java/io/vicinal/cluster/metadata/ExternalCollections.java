@@ -39,10 +39,15 @@ public final class ExternalCollections {
     }
   }
 
-  /** Removes that of a name, whichever node created it; says whether there was one. */
-  public boolean drop(String name) {
+  /**
+   * Removes that of a name, whichever node created it; says whether there was one.
+   *
+   * @param permission runs once one is found, and throws to keep it
+   */
+  public boolean drop(String name, Runnable permission) {
     metadata.awaitLatest();
     Optional<ExternalEntry> found = find(name);
+    found.ifPresent(any -> permission.run());
     return found.isPresent() && metadata.dropExternal(found.get().uuid()) == MetadataResult.DONE;
   }
 }

@@ -19,7 +19,7 @@ import io.vicinal.server.flight.collection.BatchDatabase;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -163,20 +163,21 @@ public final class GuardedDatabase implements BatchDatabase {
 
     @Override
     public void dropCollection(String name) {
-      drop(name, inner.database()::dropCollection);
+      drop(name, VectorDatabase::dropCollection);
     }
 
     @Override
     public void dropCollectionPermanently(String name) {
-      drop(name, inner.database()::dropCollectionPermanently);
+      drop(name, VectorDatabase::dropCollectionPermanently);
     }
 
-    private void drop(String name, Consumer<String> drop) {
+    /** Only who may create a federation or an attachment may drop one. */
+    private void drop(String name, BiConsumer<VectorDatabase, String> drop) {
       caller.require(Role.ADMIN, name);
       find(
           name,
           () -> {
-            drop.accept(name);
+            drop.accept(inner.checkingExternalDrops(caller::requireEverything).database(), name);
             return true;
           });
     }

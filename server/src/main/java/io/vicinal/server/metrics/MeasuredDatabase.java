@@ -41,6 +41,11 @@ public final class MeasuredDatabase implements BatchDatabase {
   }
 
   @Override
+  public BatchDatabase checkingExternalDrops(Runnable check) {
+    return new MeasuredDatabase(inner.checkingExternalDrops(check), metrics);
+  }
+
+  @Override
   public BatchCollection collection(String name) {
     return new MeasuredBatches(inner.collection(name), metrics);
   }

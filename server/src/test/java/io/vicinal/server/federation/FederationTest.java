@@ -50,6 +50,7 @@ import io.vicinal.testkit.ExactDatabase;
 import io.vicinal.testkit.Pages;
 import io.vicinal.testkit.TestCertificate;
 import java.io.IOException;
+import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -395,6 +396,15 @@ class FederationTest {
         assertThat(database.collectionNames()).containsExactly("kept");
         assertThat(database.collection("kept").members()).isEqualTo(MEMBERS);
         assertRefused(ErrorCode.FORBIDDEN, () -> database.createFederation("k2", MEMBERS));
+        assertRefused(ErrorCode.FORBIDDEN, () -> database.dropCollection("kept"));
+        assertRefused(ErrorCode.FORBIDDEN, () -> database.dropCollectionPermanently("kept"));
+        HttpRequest drop =
+            other
+                .request("DELETE", "/v1/collections/kept", "")
+                .header("Authorization", "Bearer " + key)
+                .build();
+        assertThat(other.send(drop).status()).isEqualTo(403);
+        assertThat(database.collectionNames()).containsExactly("kept");
       }
     }
   }

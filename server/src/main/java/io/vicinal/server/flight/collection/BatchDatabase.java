@@ -48,6 +48,14 @@ public interface BatchDatabase {
     return name;
   }
 
+  /**
+   * This database, which runs a check before it drops a federation or an attached directory. Only
+   * the drop itself knows what has the name at that moment.
+   */
+  default BatchDatabase checkingExternalDrops(Runnable check) {
+    return this;
+  }
+
   /** What holds the call that this database was opened for to its key. */
   default CallPermit permit() {
     return CallPermit.UNLIMITED;
