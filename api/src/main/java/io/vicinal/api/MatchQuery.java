@@ -1,5 +1,6 @@
 package io.vicinal.api;
 
+import io.vicinal.api.internal.Unicode;
 import java.util.Optional;
 
 /**
@@ -29,8 +30,11 @@ public record MatchQuery(String text, Operator operator, Optional<OffsetUnit> hi
     if (text.length() > TextQuery.MAX_LENGTH || !Unicode.isWellFormed(text)) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          "Cannot match a text of %d characters; expected well-formed Unicode of at most %d"
-              .formatted(text.length(), TextQuery.MAX_LENGTH));
+          "Cannot match a text of %d characters; expected well-formed Unicode of at most %d%s"
+              .formatted(
+                  text.length(),
+                  TextQuery.MAX_LENGTH,
+                  Unicode.fault(text).map(", but "::concat).orElse("")));
     }
   }
 

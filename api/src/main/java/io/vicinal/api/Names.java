@@ -1,6 +1,7 @@
 package io.vicinal.api;
 
 import io.vicinal.api.internal.DroppedName;
+import io.vicinal.api.internal.Unicode;
 import java.util.regex.Pattern;
 
 /** Which names collections, snapshots, fields, writers and owners may have. */

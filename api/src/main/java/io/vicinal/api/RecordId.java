@@ -1,5 +1,6 @@
 package io.vicinal.api;
 
+import io.vicinal.api.internal.Unicode;
 import java.nio.charset.StandardCharsets;
 
 /** The primary key of a record: an integer or a string, as the collection's {@link IdType} says. */
@@ -49,7 +50,8 @@ public sealed interface RecordId extends Comparable<RecordId>, Example {
       if (!Unicode.isWellFormed(value)) {
         throw new VicinalException(
             ErrorCode.INVALID_RECORD,
-            "string id '" + value + "' has an unpaired surrogate; expected well-formed Unicode");
+            "string id '%s' has an unpaired surrogate; expected well-formed Unicode, but %s"
+                .formatted(value, Unicode.fault(value).orElseThrow()));
       }
       int bytes = value.getBytes(StandardCharsets.UTF_8).length;
       if (bytes == 0 || bytes > MAX_STRING_BYTES) {

@@ -1,5 +1,7 @@
 package io.vicinal.api;
 
+import io.vicinal.api.internal.Unicode;
+
 /**
  * A text to search for, which the node {@linkplain VectorCollection#embed embeds} with the field's
  * model.
@@ -15,8 +17,9 @@ public record TextQuery(String text) implements QueryVector {
     if (text.isBlank() || text.length() > MAX_LENGTH || !Unicode.isWellFormed(text)) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          "a text of %d characters; expected well-formed Unicode, not blank, of at most %d"
-              .formatted(text.length(), MAX_LENGTH));
+          "a text of %d characters; expected well-formed Unicode, not blank, of at most %d%s"
+              .formatted(
+                  text.length(), MAX_LENGTH, Unicode.fault(text).map(", but "::concat).orElse("")));
     }
   }
 }

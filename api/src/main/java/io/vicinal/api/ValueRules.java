@@ -2,6 +2,7 @@ package io.vicinal.api;
 
 import static java.time.temporal.ChronoField.NANO_OF_SECOND;
 
+import io.vicinal.api.internal.Unicode;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -137,7 +138,7 @@ final class ValueRules {
 
   private static String hint(AttributeType type, Object value) {
     if (value instanceof String text && !Unicode.isWellFormed(text)) {
-      return " (of text: well-formed Unicode)";
+      return " (of text: well-formed Unicode), but " + Unicode.fault(text).orElseThrow();
     }
     if (type == LogicalType.UUID) {
       return " in lower case, as in '123e4567-e89b-12d3-a456-426614174000'";

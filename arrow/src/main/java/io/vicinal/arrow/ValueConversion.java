@@ -7,12 +7,14 @@ import io.vicinal.api.ScalarType;
 import io.vicinal.api.TypeText;
 import io.vicinal.api.Variant;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.Unicode;
 import io.vicinal.api.internal.convert.Numbers;
 import io.vicinal.api.internal.convert.ScalarConverter;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -177,6 +179,11 @@ public final class ValueConversion {
   private static Object checked(AttributeType type, Object value, @Nullable Object converted) {
     if (converted != null && type.accepts(converted)) {
       return converted;
+    }
+    Optional<String> broken =
+        converted instanceof String string ? Unicode.fault(string) : Optional.empty();
+    if (broken.isPresent()) {
+      throw refusal(value, "well-formed Unicode, but " + broken.get());
     }
     if (Numbers.isCode(type, value)) {
       throw refusal(
