@@ -18,8 +18,8 @@ from vicinal._collection import Collection
 from vicinal._columns import is_scalar
 from vicinal._conditions import ALWAYS, Condition, Operand, all_of, any_of, choice, listed
 from vicinal._database import Database, connect
-from vicinal._definition import SPARSE, VECTOR, Definition
-from vicinal._inference import Metric, type_at
+from vicinal._definition import SPARSE, VECTOR, Definition, spelled
+from vicinal._inference import Metric, names, type_at
 from vicinal._result import Result
 from vicinal._search import Match, Operator
 from vicinal._sql import quoted
@@ -169,6 +169,11 @@ class Documents:
     ) -> list[tuple[Entry, float]]:
         """The nearest documents, with their distances."""
         column = self._text if isinstance(query, Match) else self._vector
+        if options.get("columns") is not None:
+            # No document is whole without these.
+            needed = [*(self._key if len(self._key) > 1 else []), self._text, *self._own]
+            wanted = (spelled(name, self._types) for name in names(options["columns"]))
+            options["columns"] = list(dict.fromkeys([*needed, *wanted]))
         found = self.collection.search(query, k, filter=self.sql(filter), field=column, **options)
         return self._ranked(found)
 
@@ -398,9 +403,9 @@ class Documents:
 
     def _entry(self, row: dict[str, Any]) -> Entry:
         key = [row[name] for name in self._key]
-        stored = row[METADATA] if self._has_metadata and row[METADATA] is not None else {}
+        stored = row[METADATA] if self._has_metadata and row.get(METADATA) is not None else {}
         metadata = stored if isinstance(stored, dict) else {METADATA: stored}
-        metadata.update((name, row[name]) for name in self.columns if row[name] is not None)
+        metadata.update((name, row[name]) for name in self.columns if row.get(name) is not None)
         return Entry(
             str(key[0]) if len(key) == 1 else _json.dumps(key),
             row[self._text] or "",

@@ -35,6 +35,16 @@ def test_a_retriever_with_a_filter_finds_what_the_store_in_memory_does(store, se
     assert found == reference.as_retriever(search_type=search_type).invoke("query")
 
 
+def test_columns_choose_the_metadata_of_the_documents(store):
+    [whole] = store.similarity_search("text 7", 1)
+
+    for columns in (["text"], "text", []):
+        assert store.similarity_search("text 7", 1, columns=columns) == [
+            Document(whole.page_content, id=whole.id)
+        ]
+    assert store.similarity_search("text 7", 1, columns=["Metadata"]) == [whole]
+
+
 def test_relevance_is_the_cosine(store):
     reference = InMemoryVectorStore.from_documents(DOCUMENTS, EMBEDDING)
     cosines = [score for _, score in reference.similarity_search_with_score("query", 40)]
