@@ -4,6 +4,7 @@ import asyncio
 import random
 import re
 import urllib.request
+import warnings
 from concurrent.futures import ThreadPoolExecutor
 
 import numpy as np
@@ -186,6 +187,32 @@ def test_a_column_is_embedded_and_the_first_write_names_the_model(db, name):
     ]:
         with pytest.raises(vicinal.InvalidInputError, match=message):
             films.upsert(data, embed=embed)
+
+
+def test_a_text_without_its_vector_warns_also_in_a_later_process(node, db, name):
+    db.create_collection(name, {"id": [1], "Title": ["Alien"], "year": [1979]}, embed="title")
+    db.collection(name).rename_columns({"Title": "name"})
+    pump = {"id": 2, "name": "A pump"}
+    remedy = re.escape("pass embed={'embedding': 'name'}")
+
+    with vicinal.connect(node.uri) as later:
+        films = later.collection(name)
+        for write in (films.upsert, films.patch, films.merge):
+            with pytest.warns(UserWarning, match=remedy):
+                write(pump)
+        with pytest.warns(UserWarning, match=remedy):
+            films.upsert([{"id": 1, "name": "Alien", "embedding": [1.0] * 384}, pump])
+        with pytest.warns(UserWarning, match=remedy), films.transaction() as transaction:
+            transaction.upsert(pump)
+
+        with warnings.catch_warnings(action="error"):
+            films.upsert(pump, embed={"embedding": "name"})
+            films.upsert({"id": [3, 4], "name": [" ", None]})
+            films.patch({"id": 2, "year": 2000})
+            films.upsert(films.scan())
+        assert films.search("pump", k=1)[0]["id"] == 2
+    logged = (node.folder / "log").read_text()
+    assert f"'{name}': record 2 is the first that brings a 'name' and no 'embedding'" in logged
 
 
 def test_a_blank_text_has_no_vector(db, name):

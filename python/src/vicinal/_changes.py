@@ -34,7 +34,7 @@ def upserts(definition: Definition, data: Data, ids: Ids) -> Iterator[pa.Table]:
         raise InvalidInputError("a matrix without keys; pass one for each row as ids=")
     for table in FrameReader(definition.types).tables(data):
         rows = definition.of_rows(table.column_names)
-        warn_of_unembedded(rows, table.column_names)
+        warn_of_unembedded(rows, table)
         yield checked(rows, table)
 
 
@@ -68,6 +68,7 @@ def _partial(definition: Definition, data: Data, operation: int) -> Iterator[pa.
         names = [name for name in table.column_names if name != fields]
         rows = definition.of_rows(names)
         check_columns(rows, names, rows.key)
+        _warn_of_sources(rows, table.drop_columns([each for each in rows.key if each in names]))
         if fields not in table.column_names:
             table = table.append_column(fields, pa.repeat(changed(names), table.num_rows))
         yield _with_operation(definition, table, operation)
@@ -151,8 +152,10 @@ def warn_of_duplicates(definition: Definition, rows: int) -> None:
         )
 
 
-def warn_of_unembedded(definition: Definition, columns: list[str]) -> None:
-    """Chunks that bring their text are embedded only if the caller asks for it."""
+def warn_of_unembedded(definition: Definition, table: pa.Table) -> None:
+    """Records and chunks that bring their text are embedded only if the caller asks for it."""
+    _warn_of_sources(definition, table)
+    columns = table.column_names
     text = definition.properties.get("chunking.text")
     if text not in columns or "documents" in definition.text_keys:
         return
@@ -162,6 +165,25 @@ def warn_of_unembedded(definition: Definition, columns: list[str]) -> None:
             f"the chunks have no {vector!r}, so no search by vector will find them;"
             f" pass embed={{{vector!r}: {text!r}}}, or write whole documents"
         )
+
+
+def _warn_of_sources(definition: Definition, table: pa.Table) -> None:
+    """Of rows that bring no vector beside the text from which ``embed=`` has created its column."""
+    for vector in definition.vectors:
+        text = definition.properties.get(f"embedding.{vector}.source")
+        is_embedded = vector in definition.text_keys.get("embed", ()) or (
+            "chunking.text" in definition.properties and vector == definition.chunk_vector()
+        )
+        if is_embedded or text not in table.column_names:
+            continue
+        texts = table[text]
+        if vector in table.column_names:
+            texts = texts.filter(table[vector].is_null())
+        if any(each and str(each).strip() for each in texts.to_pylist()):
+            warn(
+                f"rows have a {text!r} and no {vector!r}, so no search by vector will find them by"
+                f" that text; pass embed={{{vector!r}: {text!r}}}"
+            )
 
 
 def distinct(key: pa.Table) -> int:

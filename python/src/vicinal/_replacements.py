@@ -27,7 +27,7 @@ def replacements(definition: Definition, chunks: Data) -> Iterator[pa.Table]:
     for each in tables:
         _changes.check_columns(definition, each.column_names, definition.required)
     table = pa.concat_tables(tables, promote_options="permissive")
-    _changes.warn_of_unembedded(definition, table.column_names)
+    _changes.warn_of_unembedded(definition, table)
     if repeated := table.num_rows - _changes.distinct(table.select(definition.key)):
         raise InvalidInputError(
             f"the key {definition.key} is repeated in {repeated:,} of the chunks;"

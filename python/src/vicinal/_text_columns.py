@@ -41,8 +41,9 @@ class TextColumns:
     def complete(self, document: dict[str, Any], *, has_data: bool) -> dict[str, Any]:
         """A definition of documents or plain rows becomes that of the collection."""
         properties = dict(self._properties)
-        for text in self.embed.values():
-            _text_column(document, text, has_data=has_data)
+        for vector, text in self.embed.items():
+            column = _text_column(document, text, has_data=has_data)
+            properties[f"embedding.{spelled(vector, document['vectors'])}.source"] = column
         if self._chunk is not None:
             properties |= {
                 "chunking.text": _text_column(document, self._chunk, has_data=has_data),

@@ -135,10 +135,15 @@ final class SchemaEditor {
       }
     }
     ChunkingProperties.OF_OFFSETS.forEach(property -> properties.remove(property, name));
+    sourceProperties().forEach(property -> properties.remove(property, name));
     columns.remove(column);
     order.remove(name);
     comments.remove(name);
     ColumnProperties.names(name).forEach(properties::remove);
+  }
+
+  private List<String> sourceProperties() {
+    return order.stream().map(ColumnProperties::source).toList();
   }
 
   private Optional<String> role(TableColumn column) {
@@ -167,6 +172,7 @@ final class SchemaEditor {
     set(comments, name, Optional.ofNullable(comments.remove(former)));
     ChunkingProperties.OF_COLUMNS.forEach(property -> properties.replace(property, former, name));
     properties.replace(Expiry.COLUMN, former, name);
+    sourceProperties().forEach(property -> properties.replace(property, former, name));
     Iterator<String> renamed = ColumnProperties.names(name).iterator();
     for (String property : ColumnProperties.names(former)) {
       set(properties, renamed.next(), Optional.ofNullable(properties.remove(property)));

@@ -8,10 +8,16 @@ import java.util.List;
 public final class ColumnProperties {
   private ColumnProperties() {}
 
+  /** The property that names the text column from which a vector field was created. */
+  public static String source(String vectorField) {
+    return "embedding." + vectorField + ".source";
+  }
+
   /** Those of its embedding model and its text index, in the same order for every column. */
   public static List<String> names(String column) {
     List<String> names = new ArrayList<>(TextProperties.names(column));
     names.add(EmbeddingModel.property(column));
+    names.add(source(column));
     return names;
   }
 }

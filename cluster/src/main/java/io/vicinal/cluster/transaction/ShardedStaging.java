@@ -83,7 +83,7 @@ public final class ShardedStaging implements Staging {
     this.schemaId = schemaId;
     this.commits = commits;
     this.exclusive = exclusive;
-    this.validator = new BatchValidator(spec.schema());
+    this.validator = new BatchValidator(spec);
     this.directory = directory;
     this.memory = memory;
     this.epoch = epoch;

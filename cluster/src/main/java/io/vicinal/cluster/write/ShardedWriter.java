@@ -59,7 +59,7 @@ public final class ShardedWriter {
     this.epoch = epoch;
     this.commitAcrossShards = commitAcrossShards;
     this.batches = WriteBatches.of(spec.schema());
-    this.validator = new BatchValidator(spec.schema());
+    this.validator = new BatchValidator(spec);
   }
 
   /** Applies mutations in their order; on all shards or none if they are a transaction. */

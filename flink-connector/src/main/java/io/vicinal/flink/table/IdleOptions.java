@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 final class IdleOptions {
   private static final Logger LOG = LoggerFactory.getLogger(IdleOptions.class);
   private static final String VERSION_FIELD = VicinalTableOptions.VERSION_FIELD.key();
-  private static final Pattern MEANINGFUL = Pattern.compile("comment|embedding\\..+\\.model");
+  private static final Pattern MEANINGFUL =
+      Pattern.compile("comment|embedding\\..+\\.(model|source)");
 
   private IdleOptions() {}
 

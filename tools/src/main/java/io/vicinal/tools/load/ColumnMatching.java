@@ -9,6 +9,7 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.TypeText;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.ColumnProperties;
 import io.vicinal.arrow.ColumnNames;
 import io.vicinal.arrow.Faults;
 import io.vicinal.tools.files.DataSet;
@@ -147,6 +148,14 @@ final class ColumnMatching {
         .filter(chunking -> nulls.contains(chunking.vector()) && !nulls.contains(chunking.text()))
         .map(ColumnMatching::unembedded)
         .ifPresent(notes);
+    for (String field : nulls) {
+      String text = collection.schema().layout().properties().get(ColumnProperties.source(field));
+      if (text != null && sources.containsKey(text)) {
+        notes.accept(
+            "no search by '%s' will find these records; pass --embed %s=%s"
+                .formatted(field, text, field));
+      }
+    }
   }
 
   private static String unembedded(Chunking chunking) {

@@ -9,6 +9,7 @@ import io.vicinal.api.TextField;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.ColumnProperties;
 import io.vicinal.arrow.ColumnNames;
 import io.vicinal.embedding.FieldEmbedder;
 import io.vicinal.embedding.SentenceEmbedder;
@@ -81,6 +82,12 @@ public final class ImportEmbedding implements AutoCloseable {
     for (String field : newFieldNames()) {
       properties.put(EmbeddingModel.property(field), model().forNewField().model().name());
     }
+    options
+        .embed()
+        .forEach(
+            (field, text) ->
+                ColumnNames.match(text, table.layout().order())
+                    .ifPresent(column -> properties.put(ColumnProperties.source(field), column)));
     CollectionSchema named = table.withLayout(table.layout().withProperties(properties));
     if (options.chunk().isEmpty()) {
       return named;

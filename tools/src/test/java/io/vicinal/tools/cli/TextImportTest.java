@@ -141,6 +141,21 @@ class TextImportTest {
             new VectorRecord(RecordId.of(2), Map.of("t", vector("Heat")), Map.of("title", "Heat")));
     assertThat(run("import", file.toString(), "--embed=title=t").err())
         .contains("dimension 3", "--embed-model");
+    Outcome plain = run("import", file.toString());
+    assertThat(plain.out() + plain.err())
+        .contains("no search by 't' will find these records; pass --embed title=t");
+  }
+
+  @Test
+  void namesAnUnpairedSurrogateAndItsRecord() throws IOException {
+    String start = "x".repeat(200);
+    for (String value : List.of("\"%s\\ud835!\"", "[\"%s\\ud835!\"]", "{\"a\": \"%s\\ud835!\"}")) {
+      String line = "{\"id\": 1, \"v\": [1, 2], \"t\": %s}\n".formatted(value.formatted(start));
+      Path file = Files.writeString(folder.resolve("broken.jsonl"), line);
+
+      assertThat(run("import", file.toString()).err())
+          .contains("line 1", "\\ud835, half of a surrogate pair", "remove it");
+    }
   }
 
   @Test

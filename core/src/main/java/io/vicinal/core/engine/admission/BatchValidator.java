@@ -2,6 +2,7 @@ package io.vicinal.core.engine.admission;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.SparseField;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses write batches that a collection cannot hold, before they are logged: what is in the log
- * can be applied. Immutable.
+ * can be applied. Thread safe.
  */
 public final class BatchValidator {
   private final CollectionSchema schema;
@@ -34,9 +35,21 @@ public final class BatchValidator {
   /** Those of plain batches, and of those with patches or conditions. */
   private final List<Schema> layouts;
 
-  /** The validator of a collection. */
+  private final UnembeddedTexts unembedded;
+
+  /** The validator of a collection, which its warnings name. */
+  public BatchValidator(CollectionSpec spec) {
+    this(spec.schema(), "collection '" + spec.name() + "'");
+  }
+
+  /** The same for an engine or a bulk load, which know no name. */
   public BatchValidator(CollectionSchema schema) {
+    this(schema, "a collection");
+  }
+
+  private BatchValidator(CollectionSchema schema, String owner) {
     this.schema = schema;
+    this.unembedded = new UnembeddedTexts(owner);
     this.layouts = WriteBatches.of(schema).schemas();
   }
 
@@ -73,6 +86,7 @@ public final class BatchValidator {
       checkKeys(batch);
       DigestValidator.check(batch, schema);
     }
+    unembedded.check(batch, schema);
   }
 
   /** As above, and that the filter of its guard fits the schema. */
