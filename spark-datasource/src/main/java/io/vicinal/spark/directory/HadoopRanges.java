@@ -115,7 +115,9 @@ final class HadoopRanges implements RemoteFiles {
   }
 
   /**
-   * On S3A the read is then one GET of its range alone. Hadoop 3.3.4 has only S3A's own options.
+   * On S3A and ABFS the read is then one GET of its range alone. Hadoop 3.3.4 has only each store's
+   * own options. ABFS ignores the policy also in 3.4: its first read would fill buffers of 4 MiB
+   * and read ahead, and in 3.3.4 closing the stream then can corrupt another (HADOOP-18521).
    */
   private FSDataInputStream openFile(String path) throws IOException {
     FutureDataInputStreamBuilder file =
@@ -123,7 +125,8 @@ final class HadoopRanges implements RemoteFiles {
             .openFile(resolve(path))
             .opt("fs.option.openfile.read.policy", "random")
             .opt("fs.s3a.experimental.input.fadvise", "random")
-            .opt("fs.s3a.readahead.range", "0");
+            .opt("fs.s3a.readahead.range", "0")
+            .opt("fs.azure.buffered.pread.disable", "true");
     FileStatus status = listed.get(path);
     if (status != null) {
       file = file.withFileStatus(status);
