@@ -78,15 +78,19 @@ def passing(version: str, tests: list[str], **variables: str) -> str:
     return done.stdout
 
 
-def test_the_oldest_release_has_every_feature_and_is_told_of_the_vector_api() -> None:
+def passing_with_iceberg(tests: list[str]) -> str:
     [iceberg] = maven_jars(ICEBERG[3, 5], ROOT / "target/lakes")
-    output = passing(
+    return passing(
         OLDEST,
-        ["trial_release.py", "trial_iceberg.py"],
+        tests,
         VICINAL_SPARK_MODULE="3.5",
         VICINAL_EXTRA_JAR=str(iceberg),
         VICINAL_SPARK_MASTER="local[2]",
     )
+
+
+def test_the_oldest_release_has_every_feature_and_is_told_of_the_vector_api() -> None:
+    output = passing_with_iceberg(["trial_release.py", "trial_iceberg.py", "-m", "not slow"])
 
     assert output.count("spark.driver.extraJavaOptions=--add-modules=jdk.incubator.vector") == 1
 
@@ -107,6 +111,17 @@ def test_the_oldest_release_has_every_feature_and_is_told_of_the_vector_api() ->
 )
 def test_a_jar_runs_on_a_cluster_of_its_release(version: str, module: str) -> None:
     passing(version, SUITE, VICINAL_SPARK_MODULE=module)
+
+
+@pytest.mark.slow
+def test_the_longer_syncs_from_iceberg() -> None:
+    passing_with_iceberg(["trial_iceberg.py", "-m", "slow"])
+
+
+@pytest.mark.slow  # Installs Hadoop's clients of Azure and S3: releases 3.3.4, 3.4.2 and 3.5.0.
+@pytest.mark.parametrize(("version", "module"), [(OLDEST, "3.5"), ("4.1.4", "."), ("4.2.0", ".")])
+def test_a_search_fetches_only_its_ranges_from_azure(version: str, module: str) -> None:
+    print(passing(version, ["trial_abfs.py"], VICINAL_SPARK_MODULE=module))
 
 
 @pytest.mark.slow

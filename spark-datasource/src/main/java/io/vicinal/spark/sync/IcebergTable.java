@@ -38,6 +38,10 @@ final class IcebergTable implements LakeTable {
   private final long version;
   private final Reflected schema;
   private final IcebergScans scans;
+  private final Optional<NessieSnapshots> nessie;
+
+  /** For a snapshot that Nessie no longer shows: a table whose current one has its files. */
+  private final Map<Long, Reflected> recalled = new HashMap<>();
 
   private IcebergTable(SparkSession session, String name, Reflected sparkTable) {
     this.name = name;
@@ -46,6 +50,7 @@ final class IcebergTable implements LakeTable {
     // After the snapshot, so that the schema has every column of its files.
     this.schema = table.call("schema");
     this.scans = new IcebergScans(session, sparkTable, columns());
+    this.nessie = NessieSnapshots.of(table);
   }
 
   static IcebergTable of(SparkSession session, String name, Table loaded, Identifier identifier) {
@@ -72,6 +77,19 @@ final class IcebergTable implements LakeTable {
   @Override
   public long version() {
     return version;
+  }
+
+  @Override
+  public String locator() {
+    return nessie.flatMap(snapshots -> snapshots.manifestList(version)).orElse("");
+  }
+
+  @Override
+  public String whyNotFound() {
+    return nessie.isPresent()
+        ? "Nessie shows only the current snapshot, and the target does not say where the files of"
+            + " the last sync are listed"
+        : LakeTable.super.whyNotFound();
   }
 
   @Override
@@ -140,7 +158,14 @@ final class IcebergTable implements LakeTable {
   public OptionalLong find(SyncPosition position) {
     LongStream ids = table.call("snapshots").elements().stream().mapToLong(IcebergTable::idOf);
     long[] found = LongStream.concat(ids, LongStream.of(EMPTY)).filter(position::isAt).toArray();
-    return found.length == 1 ? OptionalLong.of(found[0]) : OptionalLong.empty();
+    return found.length == 1 ? OptionalLong.of(found[0]) : recall(position);
+  }
+
+  private OptionalLong recall(SyncPosition position) {
+    Optional<Reflected> earlier =
+        nessie.flatMap(snapshots -> snapshots.withManifestList(version, position.locator()));
+    earlier.ifPresent(copy -> recalled.put(position.commitId(), copy));
+    return earlier.isPresent() ? OptionalLong.of(position.commitId()) : OptionalLong.empty();
   }
 
   @Override
@@ -206,7 +231,12 @@ final class IcebergTable implements LakeTable {
     if (snapshot == EMPTY) {
       return List.of();
     }
-    Reflected plan = table.call("newScan").call("useSnapshot", snapshot).call("planFiles");
+    Reflected earlier = recalled.get(snapshot);
+    Reflected scan =
+        earlier == null
+            ? table.call("newScan").call("useSnapshot", snapshot)
+            : earlier.call("newScan").call("useSnapshot", version);
+    Reflected plan = scan.call("planFiles");
     try {
       return plan.elements();
     } finally {

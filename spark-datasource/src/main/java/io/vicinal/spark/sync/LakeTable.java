@@ -39,6 +39,16 @@ public interface LakeTable extends AutoCloseable {
     return version();
   }
 
+  /** What a later sync needs beside the {@link #commitId} to read this version; often nothing. */
+  default String locator() {
+    return "";
+  }
+
+  /** Why {@link #find} may lack a version, for the log. */
+  default String whyNotFound() {
+    return "the version of the last sync has expired, or is of another history";
+  }
+
   /** Whether this is a copy of another table, and has another commit at a position of that. */
   default boolean divergesFrom(String original, SyncPosition position) {
     return false;

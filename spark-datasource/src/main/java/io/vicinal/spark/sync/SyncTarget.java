@@ -57,7 +57,7 @@ interface SyncTarget {
           "the model, or the option 'columns', 'embed' or 'embed-into', has changed");
     }
     if (since.isEmpty() || table.divergesFrom(state().source(), position())) {
-      return Optional.of("the version of the last sync has expired, or is of another history");
+      return Optional.of(table.whyNotFound());
     }
     if (records() == 0 && !table.rows().isEmpty()) {
       return Optional.of("the " + kind() + " is empty");
