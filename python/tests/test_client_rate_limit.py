@@ -1,8 +1,11 @@
-"""A key over its rate limit makes the client wait, also one that retries nothing else."""
+"""The rate limit of a key or an endpoint makes the client wait, also one that retries nothing."""
 
 import json
+import re
+import threading
 import urllib.request
 from concurrent.futures import ThreadPoolExecutor
+from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 
 import numpy as np
@@ -45,3 +48,42 @@ def test_many_clients_of_one_limited_key_all_finish(tmp_path: Path) -> None:
         with ThreadPoolExecutor(8) as pool:
             found = [each for ids in pool.map(write_and_find, range(0, 160, 20)) for each in ids]
         assert found == list(range(160))
+
+
+@pytest.mark.slow  # Starts a node.
+def test_a_document_beyond_the_quota_of_an_endpoint_is_stored_and_paid_once(tmp_path: Path) -> None:
+    requests, paid = [], []
+
+    class Endpoint(BaseHTTPRequestHandler):
+        """Asks for a pause before each request that it serves."""
+
+        def do_POST(self) -> None:
+            texts = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["input"]
+            requests.append(texts)
+            is_served = len(requests) % 2 == 0
+            paid.extend(texts if is_served else [])
+            self.send_response(200 if is_served else 429)
+            self.send_header("Retry-After", "0.2")
+            self.end_headers()
+            self.wfile.write(json.dumps({"data": [{"embedding": [1, 2]} for _ in texts]}).encode())
+
+    folder = tmp_path / "models/hosted"
+    folder.mkdir(parents=True)
+    with HTTPServer(("127.0.0.1", 0), Endpoint) as endpoint:
+        threading.Thread(target=endpoint.serve_forever, daemon=True).start()
+        url = f"http://127.0.0.1:{endpoint.server_port}"
+        settings = {"url": url, "model": "m", "dimension": 2, "max_texts": 2, "max_text_bytes": 64}
+        (folder / "endpoint.json").write_text(json.dumps(settings))
+        document = {"id": 1, "body": " ".join(f"word{n}" for n in range(40))}
+        with Node(tmp_path, f"embedding.models={folder.parent}") as node:
+            db = vicinal.connect(node.uri, retry_for=0)
+            wanted = {"chunk": "body", "vectors": {"v": 2}}
+            with pytest.raises(vicinal.VicinalError, match="hosted@") as unnamed:
+                db.create_collection("manuals", [document], **wanted)
+            model = {"embedding.v.model": re.findall(r"hosted@\w+", str(unnamed.value))[0]}
+
+            manuals = db.create_collection("manuals", [document], properties=model, **wanted)
+
+            assert manuals.count() > 4
+            assert sorted(paid) == sorted(row["body"] for row in manuals.scan())
+        endpoint.shutdown()
