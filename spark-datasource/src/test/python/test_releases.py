@@ -151,3 +151,9 @@ def test_formats_and_joins_name_the_right_jar_without_the_extensions(
     )
 
     assert re.findall(r"refused: .*vicinal-spark-(\S+)", done.stdout) == [right] * 3, done.stdout
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("version", "module"), [(OLDEST, "3.5"), ("4.2.0", ".")])
+def test_stages_get_tasks_under_dynamic_allocation(version: str, module: str) -> None:
+    passing(version, ["trial_allocation.py"], VICINAL_SPARK_MODULE=module)

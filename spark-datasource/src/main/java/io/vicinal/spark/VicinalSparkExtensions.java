@@ -65,6 +65,8 @@ public final class VicinalSparkExtensions implements SparkSessionExtensionsProvi
     extensions.injectPlannerStrategy(Functions.of(NearestStrategy::new));
     extensions.injectPreCBORule(Functions.of(session -> new LookUpMergedKeys()));
     extensions.injectPlannerStrategy(Functions.of(session -> new KeyLookup.Strategy()));
+    // After the lookups, which evaluate the filters of their records themselves.
+    extensions.injectPreCBORule(Functions.of(session -> new PushFiltersToStore()));
     return BoxedUnit.UNIT;
   }
 

@@ -269,6 +269,18 @@ final class WidenedFiltersTest {
     }
   }
 
+  @Test
+  void updatesAndDeletesByAList() {
+    spark.sql(
+        "CREATE TABLE vec.widened_changed AS SELECT id, array(1F) AS v, array(id % 3) AS Tags, 0 AS n FROM range(0, 6, 1, 1)");
+
+    spark.sql("UPDATE vec.widened_changed SET n = 1 WHERE array_contains(tags, 1) AND id % 2 = 0");
+    spark.sql("DELETE FROM vec.widened_changed WHERE arrays_overlap(TAGS, array(0, 2))");
+
+    assertThat(spark.sql("SELECT id, n FROM vec.widened_changed ORDER BY id").collectAsList())
+        .hasToString("[[1,0], [4,1]]");
+  }
+
   private Dataset<Row> byKeywords(String queries, String filter) {
     return spark.sql(
         "SELECT q.id, n.id FROM %s q, LATERAL keyword_search('vec.widened', q.title, 99, filter => '%s') n"

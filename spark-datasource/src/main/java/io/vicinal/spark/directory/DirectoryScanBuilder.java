@@ -1,38 +1,37 @@
 package io.vicinal.spark.directory;
 
-import io.vicinal.api.filter.Filter;
 import io.vicinal.spark.columns.SparkTypes;
-import io.vicinal.spark.interop.FilterPushdown;
-import io.vicinal.spark.read.FilterTemplate;
-import io.vicinal.spark.read.PredicateTranslation;
-import java.util.List;
-import java.util.Optional;
-import org.apache.spark.sql.catalyst.expressions.Expression;
+import io.vicinal.spark.read.ScanFilter;
+import org.apache.spark.sql.connector.expressions.filter.Predicate;
 import org.apache.spark.sql.connector.read.Scan;
 import org.apache.spark.sql.connector.read.SupportsPushDownRequiredColumns;
+import org.apache.spark.sql.connector.read.SupportsPushDownV2Filters;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /** Collects what of a query the readers of segments do themselves: columns and filters. */
-final class DirectoryScanBuilder implements FilterPushdown, SupportsPushDownRequiredColumns {
+final class DirectoryScanBuilder
+    implements SupportsPushDownV2Filters, SupportsPushDownRequiredColumns {
   private final DirectoryHandle directory;
   private final CaseInsensitiveStringMap options;
+  private final ScanFilter filter;
   private StructType columns;
-
-  private Optional<Filter> filter = Optional.empty();
 
   DirectoryScanBuilder(DirectoryHandle directory, CaseInsensitiveStringMap options) {
     this.directory = directory;
     this.options = options;
+    this.filter = new ScanFilter(directory.schema(), options);
     this.columns = SparkTypes.table(directory.schema());
   }
 
   @Override
-  public List<Expression> push(List<Expression> conjuncts) {
-    PredicateTranslation.Divided<Expression> divided =
-        FilterTemplate.divide(conjuncts, directory.schema());
-    filter = divided.filter();
-    return divided.left();
+  public Predicate[] pushPredicates(Predicate[] predicates) {
+    return filter.push(predicates);
+  }
+
+  @Override
+  public Predicate[] pushedPredicates() {
+    return filter.pushed();
   }
 
   @Override
@@ -42,6 +41,6 @@ final class DirectoryScanBuilder implements FilterPushdown, SupportsPushDownRequ
 
   @Override
   public Scan build() {
-    return new DirectoryScan(directory, columns, filter, options);
+    return new DirectoryScan(directory, columns, filter.filter(), options);
   }
 }

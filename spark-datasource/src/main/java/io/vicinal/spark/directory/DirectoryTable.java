@@ -1,5 +1,6 @@
 package io.vicinal.spark.directory;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.spark.columns.DistanceColumn;
 import io.vicinal.spark.columns.SparkTypes;
@@ -90,6 +91,11 @@ public final class DirectoryTable implements ColumnTable, SupportsRead, Supports
           "read its path with the format 'vicinal' and this option");
     }
     return new DirectoryScanBuilder(directory(), all);
+  }
+
+  /** The key and the fields of its records. */
+  public CollectionSchema storedSchema() {
+    return directory().schema();
   }
 
   private synchronized DirectoryHandle directory() {

@@ -10,6 +10,7 @@ import io.vicinal.spark.read.PredicateTranslation.Divided;
 import io.vicinal.spark.read.PredicateTranslation.Translated;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -74,6 +75,9 @@ public final class FilterTemplate {
   private final List<String> gaps = new ArrayList<>();
   private final Filling whole;
 
+  /** Whether a part of the condition is more than a predicate of data sources. */
+  private boolean exceedsPredicates;
+
   /** Gives the filter of a part of the condition, unless no filter can say one of the values. */
   private interface Filling {
     Optional<Filter> of(InternalRow row);
@@ -86,19 +90,27 @@ public final class FilterTemplate {
     this.whole = compile(condition, false);
   }
 
-  /** Divides the conjuncts of a scan's condition into what the store evaluates, and the rest. */
-  public static Divided<Expression> divide(List<Expression> conjuncts, CollectionSchema schema) {
-    return new PredicateTranslation(schema)
-        .divide(
-            conjuncts,
-            conjunct ->
-                new FilterTemplate(conjunct, Parameters.LITERALS, schema)
-                    .fill(InternalRow.empty())
-                    .map(
-                        filter ->
-                            filter.equals(Filters.ALL)
-                                ? Translated.EVERYTHING
-                                : Translated.of(filter)));
+  /**
+   * Divides the conjuncts of a scan's condition into what the store evaluates, and the rest. Empty
+   * if Spark's predicates of data sources would get as far.
+   */
+  public static Optional<Divided<Expression>> divide(
+      List<Expression> conjuncts, CollectionSchema schema) {
+    Map<Expression, FilterTemplate> templates = new IdentityHashMap<>();
+    conjuncts.forEach(
+        each -> templates.put(each, new FilterTemplate(each, Parameters.LITERALS, schema)));
+    if (templates.values().stream()
+        .noneMatch(each -> each.exceedsPredicates && each.obstacles.isEmpty())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new PredicateTranslation(schema)
+            .divide(conjuncts, each -> Objects.requireNonNull(templates.get(each)).ofLiterals()));
+  }
+
+  private Optional<Translated> ofLiterals() {
+    return fill(InternalRow.empty())
+        .map(filter -> filter.equals(Filters.ALL) ? Translated.EVERYTHING : Translated.of(filter));
   }
 
   /** The first part of the condition that the store cannot evaluate. */
@@ -123,6 +135,7 @@ public final class FilterTemplate {
 
   private Filling compile(Expression condition, boolean negated) {
     if (parameters.gives(condition)) {
+      exceedsPredicates = true;
       Function<InternalRow, @Nullable Object> value = parameters.value(condition);
       return row -> Objects.equals(value.apply(row), !negated) ? Optional.of(Filters.ALL) : NONE;
     }
@@ -136,12 +149,14 @@ public final class FilterTemplate {
           compile(both.right(), negated),
           (condition instanceof And) != negated);
     }
-    if (condition instanceof If || condition instanceof CaseWhen) {
-      return choice(Seqs.toList(condition.children()), condition, negated);
+    Optional<Filling> predicate = ofColumns(condition, negated);
+    if (predicate.isPresent()) {
+      return predicate.get();
     }
-    return ofColumns(condition, negated)
-        .or(() -> withValues(condition, negated))
-        .orElseGet(() -> refused(condition));
+    exceedsPredicates = true;
+    return condition instanceof If || condition instanceof CaseWhen
+        ? choice(Seqs.toList(condition.children()), condition, negated)
+        : withValues(condition, negated).orElseGet(() -> refused(condition));
   }
 
   private Filling refused(Expression condition) {

@@ -1,21 +1,20 @@
 package io.vicinal.spark.read;
 
-import io.vicinal.api.filter.Filter;
 import io.vicinal.protocol.AggregateDocument;
 import io.vicinal.spark.columns.DistanceColumn;
 import io.vicinal.spark.connection.CollectionHandle;
-import io.vicinal.spark.interop.FilterPushdown;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.connector.expressions.SortOrder;
 import org.apache.spark.sql.connector.expressions.aggregate.Aggregation;
+import org.apache.spark.sql.connector.expressions.filter.Predicate;
 import org.apache.spark.sql.connector.read.Scan;
 import org.apache.spark.sql.connector.read.SupportsPushDownAggregates;
 import org.apache.spark.sql.connector.read.SupportsPushDownLimit;
 import org.apache.spark.sql.connector.read.SupportsPushDownRequiredColumns;
 import org.apache.spark.sql.connector.read.SupportsPushDownTopN;
+import org.apache.spark.sql.connector.read.SupportsPushDownV2Filters;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
@@ -24,16 +23,16 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * without an order, or aggregates.
  */
 public final class VicinalScanBuilder
-    implements FilterPushdown,
+    implements SupportsPushDownV2Filters,
         SupportsPushDownRequiredColumns,
         SupportsPushDownLimit,
         SupportsPushDownTopN,
         SupportsPushDownAggregates {
   private final CollectionHandle collection;
   private final CaseInsensitiveStringMap options;
+  private final ScanFilter filter;
   private StructType columns;
 
-  private Optional<Filter> filter = Optional.empty();
   private OptionalLong limit = OptionalLong.empty();
   private List<SortOrder> order = List.of();
   private Optional<List<AggregateDocument>> aggregates = Optional.empty();
@@ -42,15 +41,18 @@ public final class VicinalScanBuilder
       CollectionHandle collection, StructType columns, CaseInsensitiveStringMap options) {
     this.collection = collection;
     this.options = options;
+    this.filter = new ScanFilter(collection.schema(), options);
     this.columns = columns;
   }
 
   @Override
-  public List<Expression> push(List<Expression> conjuncts) {
-    PredicateTranslation.Divided<Expression> divided =
-        FilterTemplate.divide(conjuncts, collection.schema());
-    filter = divided.filter();
-    return divided.left();
+  public Predicate[] pushPredicates(Predicate[] predicates) {
+    return filter.push(predicates);
+  }
+
+  @Override
+  public Predicate[] pushedPredicates() {
+    return filter.pushed();
   }
 
   @Override
@@ -99,7 +101,7 @@ public final class VicinalScanBuilder
   }
 
   private VicinalScan records(OptionalLong most) {
-    return new VicinalScan(collection, columns, filter, most, options);
+    return new VicinalScan(collection, columns, filter.filter(), most, options);
   }
 
   private static Optional<NodeScan> first(VicinalScan records, List<SortOrder> order) {
