@@ -139,9 +139,28 @@ final class RowConverter implements MutationConverter<RowConverter.Change>, Docu
   public Mutation convert(Change change) {
     Binding bound = Objects.requireNonNull(binding, "convert was called before open");
     RecordId id = id(change.row(), bound);
-    return change.gone()
-        ? TombstoneRules.ofStream(bound.schema(), id, name -> value(name, change.row(), bound))
-        : keepingText(write(id, change.row(), bound), change.before(), bound);
+    if (change.gone()) {
+      return delete(id, change.row(), bound);
+    }
+    Mutation written = write(id, change.row(), bound);
+    return written instanceof Mutation.Delete && change.before() != null
+        ? deleteOlder(id, change.before(), change.row(), bound)
+        : keepingText(written, change.before(), bound);
+  }
+
+  private static Mutation.Delete delete(RecordId id, RecordData row, Binding bound) {
+    return TombstoneRules.ofStream(bound.schema(), id, name -> value(name, row, bound));
+  }
+
+  /**
+   * The delete of a row that has lost its vector. It has the version before the update, if that is
+   * lower, since the row may get a vector again without a new version.
+   */
+  private static Mutation deleteOlder(
+      RecordId id, RecordData before, RecordData after, Binding bound) {
+    Mutation.Delete older = delete(id, before, bound);
+    long version = delete(id, after, bound).version().orElse(Long.MIN_VALUE);
+    return older.version().orElse(version) < version ? older : new Mutation.Delete(id);
   }
 
   /**

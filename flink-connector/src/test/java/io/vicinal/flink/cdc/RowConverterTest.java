@@ -16,6 +16,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
@@ -131,6 +132,22 @@ final class RowConverterTest {
     assertThat(withVector(Map.of("vector.v.nullable", "true"), FLOATS, null))
         .isEqualTo(new Mutation.Upsert(new VectorRecord(RecordId.of("a"), Map.of(), Map.of())));
     assertThat(withVector(Map.of("sink.null-vectors", "delete"), FLOATS, null))
+        .isEqualTo(new Mutation.Delete(RecordId.of("a")));
+  }
+
+  @Test
+  void aRowThatLosesItsVectorHidesOnlyItsEarlierVersions() {
+    Map<String, String> options = Map.of("sink.null-vectors", "delete");
+    TableShape table = table(options, FLOATS, Column.physicalColumn("c", DataTypes.INT()));
+    RowConverter converter = new RowConverter(table);
+    converter.open(
+        table.newSchema().withVersionField("c").withTombstoneRetention(Duration.ofDays(1)));
+    Rows rows = new Rows(TableId.tableId("t"), table.table());
+    RecordData before = rows.row("a", List.of(1f, 0f), 4);
+
+    assertThat(converter.convert(new RowConverter.Change(rows.row("a", null, 5), false, before)))
+        .isEqualTo(Mutation.Delete.at(RecordId.of("a"), 4));
+    assertThat(converter.convert(new RowConverter.Change(rows.row("a", null, 4), false, before)))
         .isEqualTo(new Mutation.Delete(RecordId.of("a")));
   }
 
