@@ -158,8 +158,8 @@ final class VicinalTableSink
         && options.getOptional(VicinalTableOptions.VERSIONED_UPDATES).isEmpty()) {
       LOG.warn(
           "If an update takes a row out of the query for {}, as behind a WHERE, its record is"
-              + " deleted without a version, and a backfill can bring it back. Set '{}' to 'true' if"
-              + " each update raises the version, and otherwise to 'false'",
+              + " deleted without a version, and a backfill can bring it back. Set '{}' to 'true'"
+              + " if each update raises the version, and otherwise to 'false'",
           Printable.of(asSummaryString()),
           VicinalTableOptions.VERSIONED_UPDATES.key());
     }

@@ -363,7 +363,9 @@ final class EmbedFunctionsTest {
     TableEnvironment sql = catalog(EnvironmentSettings.inStreamingMode());
     sql.getConfig().set("restart-strategy.type", "none");
     sql.executeSql(
-        "CREATE TABLE switched (id INT NOT NULL, v ARRAY<FLOAT>) WITH ('vector.v.dimension' = '3')");
+        """
+        CREATE TABLE switched (id INT NOT NULL, v ARRAY<FLOAT>)
+        WITH ('vector.v.dimension' = '3')""");
     sql.executeSql(
         """
         CREATE TEMPORARY TABLE endless (id INT NOT NULL, body STRING)
@@ -371,7 +373,9 @@ final class EmbedFunctionsTest {
     try (MockEndpoint endpoint = MockEndpoint.start()) {
       TableResult job =
           sql.executeSql(
-              "INSERT INTO switched SELECT id, embed_async(body, 'switched', 'v', '%s') FROM endless"
+              """
+              INSERT INTO switched
+              SELECT id, embed_async(body, 'switched', 'v', '%s') FROM endless"""
                   .formatted(endpoint.folder(folder)));
       await().atMost(Duration.ofMinutes(2)).until(() -> !node.records("switched").isEmpty());
 

@@ -70,7 +70,8 @@ final class DeletedRowsTest {
         """
         CREATE TABLE %s (
           id BIGINT PRIMARY KEY NOT ENFORCED, tenant STRING NOT NULL, rev BIGINT, v ARRAY<FLOAT>
-        ) WITH ('vector.v.dimension' = '2', 'version-field' = 'rev', 'tombstone-retention' = 'P1D')"""
+        ) WITH ('vector.v.dimension' = '2',
+          'version-field' = 'rev', 'tombstone-retention' = 'P1D')"""
             .formatted(table));
   }
 
@@ -108,8 +109,9 @@ final class DeletedRowsTest {
     String name = "declared" + tables++;
     sql.executeSql(
         """
-        CREATE TEMPORARY TABLE %s (id BIGINT PRIMARY KEY NOT ENFORCED, %s, rev BIGINT, v ARRAY<FLOAT>)
-        WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = '%s' %s)"""
+        CREATE TEMPORARY TABLE %s (
+          id BIGINT PRIMARY KEY NOT ENFORCED, %s, rev BIGINT, v ARRAY<FLOAT>
+        ) WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = '%s' %s)"""
             .formatted(name, tenant, node.uri(), table, option));
     sql.createStatementSet()
         .addInsertSql("INSERT INTO " + name + " SELECT *, ARRAY[1, 1] FROM changes")

@@ -153,6 +153,8 @@ final class FlinkProcessesIT {
     try (JvmProbe jobManager = JvmProbe.attach(flink.jobManager());
         JvmProbe taskManager = JvmProbe.attach(flink.taskManager());
         RemoteDatabase database = RemoteDatabase.connect(pipeline.nodeUri())) {
+      long inJobManager = jobManager.usage().loaders();
+      long inTaskManager = taskManager.usage().loaders();
       VectorRecord point = VectorRecord.of(RecordId.of(1), "v", DenseVector.of(1, 1));
       database.createCollection(GuestJobs.POINTS).write(List.of(new Mutation.Upsert(point)));
 
@@ -163,10 +165,11 @@ final class FlinkProcessesIT {
       for (String name : List.of("shipped", "unshipped")) {
         assertThat(database.collection(name).statistics().records()).isOne();
       }
-      for (JvmProbe process : List.of(taskManager, jobManager)) {
-        Waiting.await("the class loaders of all jobs to be collected")
-            .until(process::usage, JvmProbe.Usage::isClean);
-      }
+      Waiting.await("the TaskManager to collect the jobs' class loaders")
+          .until(taskManager::usage, usage -> usage.keepsOnly(inTaskManager));
+      // Flink's planner keeps the class loader of the first job that uses it.
+      Waiting.await("the JobManager to collect the jobs' class loaders")
+          .until(jobManager::usage, usage -> usage.keepsOnly(inJobManager + 1));
     }
   }
 

@@ -43,7 +43,8 @@ record GuestJobs(FlinkRest flink, Path jar, String nodeUri) {
             .formatted(name),
         """
         INSERT INTO %s$documents /*+ OPTIONS('sink.embedding-model' = '%2$s') */ (doc, body)
-        SELECT CAST(p.id AS STRING), CAST(CARDINALITY(embed(CAST(q.id AS STRING), '%2$s')) AS STRING)
+        SELECT CAST(p.id AS STRING),
+          CAST(CARDINALITY(embed(CAST(q.id AS STRING), '%2$s')) AS STRING)
         FROM (SELECT id, PROCTIME() AS seen FROM points) AS p
         JOIN points FOR SYSTEM_TIME AS OF p.seen AS q ON q.id = p.id"""
             .formatted(name, model));

@@ -32,9 +32,12 @@ final class JvmProbe implements AutoCloseable {
    * @param threads the names of the connector's threads
    */
   record Usage(long loaders, List<String> threads, long metaspaceBytes, long directBytes) {
-    /** Java 17 keeps the class of the last record whose methods it has linked, and its loader. */
-    boolean isClean() {
-      return loaders <= 1 && threads.isEmpty();
+    /**
+     * Whether no thread is left, and no class loader but for so many. Java 17 keeps one more: that
+     * of the last record whose methods it has linked.
+     */
+    boolean keepsOnly(long others) {
+      return loaders <= others + 1 && threads.isEmpty();
     }
   }
 

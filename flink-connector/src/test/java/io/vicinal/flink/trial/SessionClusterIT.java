@@ -76,7 +76,8 @@ final class SessionClusterIT {
     for (int job = first; job <= last; job++) {
       jobs.insert(job);
     }
-    await("the class loaders of all jobs to be collected").until(probe::usage, Usage::isClean);
+    await("the class loaders of all jobs to be collected")
+        .until(probe::usage, usage -> usage.keepsOnly(0));
     return probe.usage();
   }
 }
