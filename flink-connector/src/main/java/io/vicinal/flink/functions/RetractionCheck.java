@@ -33,12 +33,12 @@ import org.apache.flink.types.RowKind;
  *   <li>Flink has analyzed the query's updates, knowing that the call is not {@linkplain
  *       Determinism deterministic}; and a sink of Vicinal has checked the conditions after the
  *       call, unless the user has turned that off.
- *   <li>Only inserts reach the call, which this class infers from the input of a sink, a task from
- *       {@linkplain InsertOnlyTask its search}, or the user says.
+ *   <li>Only inserts reach the call. This class infers that from the input of a sink, and {@link
+ *       InsertOnlyTask} from a search; or the user says so.
  * </ol>
  *
- * <p>That a sink deletes by key would not do: in a statement set, the same call may also feed
- * operators that the sink cannot see.
+ * <p>That a sink deletes by key would not do: in a statement set, the same call may also feed the
+ * operators of other sinks.
  */
 public final class RetractionCheck {
   static final ConfigOption<Boolean> CHECK_CONDITIONS =
@@ -151,11 +151,10 @@ public final class RetractionCheck {
         ("Cannot embed with the endpoint '%s' in a streaming query that Flink has not checked: it"
                 + " may give one text different vectors, and deletes would then be lost. If only"
                 + " inserts reach the call, as before VECTOR_SEARCH, SET '%s' = 'true'."
-                + " Otherwise SET"
-                + " 'table.optimizer.non-deterministic-update.strategy' = 'TRY_RESOLVE', and name"
-                + " the folder by a literal that is also its path where the query is planned. If"
-                + " Flink then rejects the query, embed after its joins, ranks and aggregations,"
-                + " or let the sink embed, with 'sink.embedding-model'")
+                + " Otherwise SET 'table.optimizer.non-deterministic-update.strategy' ="
+                + " 'TRY_RESOLVE', and name the folder by a literal that is also its path where"
+                + " the query is planned. If Flink then rejects the query, embed after its joins,"
+                + " ranks and aggregations, or let the sink embed, with 'sink.embedding-model'")
             .formatted(Printable.of(model), INSERT_ONLY.key()));
   }
 
