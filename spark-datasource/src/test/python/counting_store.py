@@ -13,6 +13,8 @@ from urllib.parse import parse_qsl, unquote, urlsplit
 
 CONTAINER, BUCKET = "container", "bucket"
 MODIFIED = formatdate(0, usegmt=True)
+# With a hyphen, as after a multipart upload, a client does not take it for a checksum.
+ETAG = '"1-1"'
 
 
 class CountingStore(ThreadingHTTPServer):
@@ -104,7 +106,7 @@ class Handler(BaseHTTPRequestHandler):
             f"<CommonPrefixes><Prefix>{self.key(each)}/</Prefix></CommonPrefixes>"
             if each.is_dir()
             else f"<Contents><Key>{self.key(each)}</Key><Size>{each.stat().st_size}</Size>"
-            "<LastModified>1970-01-01T00:00:00.000Z</LastModified><ETag>1-1</ETag></Contents>"
+            f"<LastModified>1970-01-01T00:00:00.000Z</LastModified><ETag>{ETAG}</ETag></Contents>"
             for each in sorted((self.server.folder / prefix).glob("*"))
         ]
         listing = f"<IsTruncated>false</IsTruncated>{''.join(entries)}"
@@ -115,7 +117,7 @@ class Handler(BaseHTTPRequestHandler):
 
     def respond(self, status: int, body: bytes, headers: dict[str, str]) -> None:
         self.send_response(status)
-        usual = {"Content-Length": str(len(body)), "ETag": '"1-1"', "Last-Modified": MODIFIED}
+        usual = {"Content-Length": str(len(body)), "ETag": ETAG, "Last-Modified": MODIFIED}
         for name, value in (usual | headers).items():
             self.send_header(name, value)
         self.end_headers()
