@@ -140,6 +140,8 @@
     <!-- Where nodes run in the tests it is SEPARATE_THREAD: one that waits for a node may not heed an
          interrupt, and is left behind. Planners of Flink and Spark know the thread that made them. -->
     <vicinal.test.thread>SAME_THREAD</vicinal.test.thread>
+    <maven.test.skip>false</maven.test.skip>
+    <skipUnitTests>${maven.test.skip}</skipUnitTests>
     <skipITs>false</skipITs>
   </properties>
 
@@ -828,6 +830,7 @@
             <execution>
               <id>default-test</id>
               <configuration>
+                <skip>${skipUnitTests}</skip>
                 <forkCount>${vicinal.unit.forks}</forkCount>
                 <argLine>-Xmx${vicinal.test.heap} ${vicinal.unit.flags} ${vicinal.jvm.flags} ${vicinal.test.flags}</argLine>
               </configuration>

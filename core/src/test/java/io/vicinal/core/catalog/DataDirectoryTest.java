@@ -4,13 +4,19 @@ import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.IdType;
+import io.vicinal.api.Metric;
+import io.vicinal.api.VectorField;
 import io.vicinal.core.DatabaseOptions;
 import io.vicinal.core.EmbeddedDatabase;
 import io.vicinal.core.io.FileSystemDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,8 +70,17 @@ class DataDirectoryTest {
     Files.createFile(path.resolve(name));
     Files.createDirectory(path.resolve("lost+found"));
 
-    EmbeddedDatabase.open(path, DatabaseOptions.DEFAULT).close();
-    EmbeddedDatabase.open(path, DatabaseOptions.DEFAULT).close();
+    try (EmbeddedDatabase created = EmbeddedDatabase.open(path, DatabaseOptions.DEFAULT)) {
+      VectorField field = VectorField.of("v", 2, Metric.DOT);
+      created.createCollection(
+          CollectionSpec.of(
+              "points", new CollectionSchema(IdType.INT64, List.of(field), List.of())));
+    }
+
+    try (EmbeddedDatabase reopened = EmbeddedDatabase.open(path, DatabaseOptions.DEFAULT)) {
+      assertThat(reopened.collectionNames()).containsExactly("points");
+    }
+    assertThat(path.resolve("lost+found")).isDirectory();
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.vicinal.core.segment;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
@@ -12,6 +14,7 @@ import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.core.io.FileSystemDirectory;
+import io.vicinal.core.io.StorageDirectory;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -78,5 +81,9 @@ class GoldenSegmentTest {
       SegmentFixture.write(directory, 7, SCHEMA, rows, row -> row != 1, allocator);
       rows.release();
     }
+
+    StorageDirectory segment = directory.subdirectory(SegmentDescriptor.directory(7));
+    SegmentCopies.verify(segment);
+    assertThat(segment.list()).contains(SegmentDescriptor.FILE, SegmentFiles.ROWS);
   }
 }
