@@ -68,6 +68,22 @@ final class TimeTravelTest {
   }
 
   @Test
+  void restoresASnapshotWithoutItsExpiry() {
+    spark.sql(
+        """
+        CREATE TABLE vec.expiring (id BIGINT, v ARRAY<FLOAT>, seen TIMESTAMP) TBLPROPERTIES (
+          'vector.v.dimension' = '2', 'expiry.column' = 'seen', 'expiry.after' = 'P1D')""");
+    spark.sql("CALL vec.system.create_snapshot('expiring', 'monday')");
+
+    spark.sql("CALL vec.system.restore_snapshot('expiring', 'monday', expiry => 'false')");
+
+    assertThat(spark.rows("SHOW TBLPROPERTIES vec.expiring"))
+        .extracting(row -> row.getString(0))
+        .contains("vector.v.dimension")
+        .doesNotContain("expiry.column", "expiry.after");
+  }
+
+  @Test
   void listsAndDeletesSnapshots() {
     changedSinceMonday("listed");
     spark.sql("CALL vec.system.create_snapshot('listed', 'tuesday', keep_for => 'P7D')");

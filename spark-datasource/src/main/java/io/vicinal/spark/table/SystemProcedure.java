@@ -58,6 +58,22 @@ public record SystemProcedure(
       return find(parameter).map(Object::toString);
     }
 
+    /**
+     * An argument that is {@code 'true'} or {@code 'false'}, unless it was left out or is null.
+     *
+     * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if it is another text
+     */
+    public Optional<Boolean> findFlag(Parameter parameter) {
+      Optional<String> text = findText(parameter);
+      if (text.filter(each -> !each.matches("(?i)true|false")).isPresent()) {
+        throw new VicinalException(
+            ErrorCode.INVALID_ARGUMENT,
+            "argument '%s' of %s is '%s'; expected 'true' or 'false'"
+                .formatted(parameter.name(), procedure.name(), text.get()));
+      }
+      return text.map(Boolean::valueOf);
+    }
+
     private Optional<Object> find(Parameter parameter) {
       return values.get(procedure.signature().indexOf(parameter));
     }

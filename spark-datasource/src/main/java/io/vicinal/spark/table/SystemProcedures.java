@@ -3,6 +3,7 @@ package io.vicinal.spark.table;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.Printable;
+import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
@@ -38,6 +39,7 @@ public final class SystemProcedures {
   private static final Parameter SNAPSHOT = SystemProcedure.text("snapshot");
   private static final Parameter KEEP_FOR = SystemProcedure.optionalText("keep_for");
   private static final Parameter NEW_COLLECTION = SystemProcedure.optionalText("new_collection");
+  private static final Parameter EXPIRY = SystemProcedure.optionalText("expiry");
   private static final Parameter PATH = SystemProcedure.text("path");
   private static final StructType NOTHING = new StructType();
 
@@ -83,7 +85,7 @@ public final class SystemProcedures {
         new SystemProcedure(
             "restore_snapshot",
             "takes a collection back to a snapshot, or makes a new collection of it",
-            List.of(COLLECTION, SNAPSHOT, NEW_COLLECTION),
+            List.of(COLLECTION, SNAPSHOT, NEW_COLLECTION, EXPIRY),
             NOTHING,
             changing(this::restoreSnapshot)),
         new SystemProcedure(
@@ -189,7 +191,9 @@ public final class SystemProcedures {
         .restoreCollection(
             new SnapshotAddress(collection, arguments.text(SNAPSHOT)).toString(),
             beside.orElse(collection),
-            beside.isPresent() ? Existing.KEPT : Existing.REPLACED);
+            new RestoreOptions(
+                beside.isPresent() ? Existing.KEPT : Existing.REPLACED,
+                arguments.findFlag(EXPIRY).orElse(true)));
     return List.of();
   }
 
