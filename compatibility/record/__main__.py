@@ -18,6 +18,8 @@ from release import ROOT, Release
 FIXTURES = ("test-kit/src/main", "server/src/test", "spark-datasource/src/test")
 sys.path.extend(str(ROOT / folder / "python") for folder in FIXTURES)
 
+import attachment_data  # noqa: E402
+import feature_data  # noqa: E402
 import kafka_data  # noqa: E402
 import lake_data  # noqa: E402
 import node_data  # noqa: E402
@@ -46,8 +48,10 @@ def main() -> None:
             "node": node_data.write_plain,
             "encrypted": node_data.write_encrypted,
             "tables": table_data.write,
+            "features": feature_data.write,
             "lake": lake_data.write,
             "spark": spark_data.write,
+            "attached": attachment_data.write,
             "kafka": kafka_data.write,
         }
         for name, write in writers.items():

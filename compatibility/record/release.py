@@ -30,11 +30,11 @@ class Node:
     flight: str
     api_key: str | None = None
 
-    def request(self, path: str, body: object = None) -> Any:
-        """Posts the body, or gets the path if there is none, and returns the response."""
+    def request(self, path: str, body: object = None, method: str | None = None) -> Any:
+        """Returns the response. By default it posts the body, or gets the path without one."""
         data = None if body is None else json.dumps(body).encode()
         headers = {"Authorization": f"Bearer {self.api_key}"} if self.api_key else {}
-        request = urllib.request.Request(self.rest + path, data, headers)
+        request = urllib.request.Request(self.rest + path, data, headers, method=method)
         with urllib.request.urlopen(request, timeout=300) as response:
             return json.loads(response.read() or "null")
 

@@ -62,6 +62,11 @@ def write(release: Release, folder: Path) -> None:
         directory.option("write-tasks", 2).save(str(folder / "directory"))
         rows(15, 30).write.format("vicinal").mode("append").save(str(folder / "directory"))
 
+        # An inverted file and a text index give a directory the layout that is read by range.
+        indexes = {"vector.v.index": "ivf", "text.text.analyzer": "english"}
+        lists = rows(0, 30).write.format("vicinal").options(**properties, **indexes)
+        lists.save(str(folder / "lists"))
+
         for table in ("source", "sink"):
             creation = rows(0, 0).writeTo(f"released.{table}")
             for key, value in properties.items():

@@ -85,24 +85,31 @@ def write_tables(node: Node) -> dict[str, list[Record]]:
 
 
 @contextmanager
-def bucket(work: Path, copy: Path) -> Iterator[list[str]]:
-    """Runs MinIO, yields a node's settings for it, and then copies its objects to a folder."""
+def object_store(work: Path, section: str) -> Iterator[tuple[s3_store.Store, list[str]]]:
+    """Runs MinIO, and yields it with the settings for it in a section of a node's options."""
+    work.mkdir()
     credentials = work / "credentials"
     credentials.write_text(
         f"[default]\naws_access_key_id={s3_store.KEY}\naws_secret_access_key={s3_store.SECRET}\n")
     store = s3_store.Store(work)
     store.start()
     try:
-        yield [
-            "backups.s3.uri=s3://backups/prod",
-            f"backups.s3.region={s3_store.REGION}",
-            f"backups.s3.endpoint=http://{store.address}",
-            f"backups.s3.credentials-file={credentials}",
+        yield store, [
+            f"{section}.s3.region={s3_store.REGION}",
+            f"{section}.s3.endpoint=http://{store.address}",
+            f"{section}.s3.credentials-file={credentials}",
         ]
-        copy.mkdir()
-        copy_files("backups/prod", str(copy), source_filesystem=store.client)
     finally:
         store.kill()
+
+
+@contextmanager
+def bucket(work: Path, copy: Path) -> Iterator[list[str]]:
+    """Yields a node's settings for backups in MinIO, and then copies its objects to a folder."""
+    with object_store(work / "backup-store", "backups") as (store, settings):
+        yield ["backups.s3.uri=s3://backups/prod", *settings]
+        copy.mkdir()
+        copy_files("backups/prod", str(copy), source_filesystem=store.client)
 
 
 def write(release: Release, folder: Path) -> None:

@@ -112,12 +112,24 @@ public final class FakeS3 implements AutoCloseable {
       } else if (method.equals("DELETE")) {
         objects.remove(key);
         call.sendResponseHeaders(204, -1);
+      } else if (call.getRequestHeaders().containsKey("Range")) {
+        range(call, stored);
       } else {
         call.sendResponseHeaders(200, stored.length);
         call.getResponseBody().write(stored, 0, stored.length - (status == BROKEN_OFF ? 1 : 0));
         call.getResponseBody().flush();
       }
     }
+  }
+
+  private static void range(HttpExchange call, byte[] stored) throws IOException {
+    String[] bounds = call.getRequestHeaders().getFirst("Range").split("[=-]", -1);
+    int first = Integer.parseInt(bounds[1]);
+    int last = (int) Math.min(Long.parseLong(bounds[2]), stored.length - 1);
+    call.getResponseHeaders()
+        .set("Content-Range", "bytes %d-%d/%d".formatted(first, last, stored.length));
+    call.sendResponseHeaders(206, last - first + 1);
+    call.getResponseBody().write(stored, first, last - first + 1);
   }
 
   private void put(HttpExchange call, String key, byte[] body) throws IOException {
@@ -149,6 +161,7 @@ public final class FakeS3 implements AutoCloseable {
           tag(
               "Contents",
               tag("Key", key)
+                  + tag("Size", objects.getOrDefault(key, new byte[0]).length)
                   + tag("LastModified", Instant.now().truncatedTo(ChronoUnit.HOURS))
                   + tag("ETag", System.identityHashCode(objects.get(key)))));
     }
