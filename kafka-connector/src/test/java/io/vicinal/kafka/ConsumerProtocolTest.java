@@ -80,8 +80,9 @@ class ConsumerProtocolTest {
   @Test
   void connectResumesAtTheStoredOffsetsOfTheClassicProtocol() {
     books.publishNumbered(0, 4);
-    try (var unused = RunningCommand.on(books, "--group=" + group)) {
+    try (var classic = RunningCommand.on(books, "--group=" + group)) {
       awaitOffsets(2);
+      assertThat(classic.err()).isEmpty();
     }
     books.collection().delete(List.of(RecordId.of("0")));
     Map<String, String> properties =

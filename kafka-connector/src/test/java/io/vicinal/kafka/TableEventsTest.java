@@ -63,9 +63,7 @@ class TableEventsTest {
         .contains("offset 2", "'truncate' to be 'apply'");
     assertThat(values(books, "title")).containsExactly("a0=new");
 
-    try (var unused = start(kind, books, Map.of("rename.prose", "body", "truncate", "apply"))) {
-      eventually().until(() -> books.stored(books.name(), 0) == 4);
-    }
+    readUpTo(4, kind, books, Map.of("rename.prose", "body", "truncate", "apply"));
     assertThat(values(books, "body")).containsExactly("b0=Drain it.");
   }
 
@@ -76,9 +74,8 @@ class TableEventsTest {
     Books books = Manuals.books(platform, new Expiry("due", Duration.ZERO).applyTo(chunks));
     row(books, "c", "a", "'title': 'a', 'due': '2001-01-01T00:00:00Z', 'body': 'Oil it.'");
     row(books, "c", "b", "'title': 'b', 'due': '2098-01-01T00:00:00Z', 'body': 'Drain it.'");
-    try (var unused = start(Kind.COMMAND, books, Map.of())) {
-      eventually().until(() -> values(books, "title").equals(List.of("b0=b")));
-    }
+    readUpTo(2, Kind.COMMAND, books, Map.of());
+    eventually().until(() -> values(books, "title").equals(List.of("b0=b")));
     platform.database().updateSchema(books.name(), List.of(new SchemaChange.Rename("due", "ends")));
     row(books, "u", "b", "'title': 'b2', 'due': '2099-01-01T00:00:00Z', " + UNCHANGED);
     row(books, "u", "a", "'title': 'a2', 'due': '2099-01-01T00:00:00Z', " + UNCHANGED);
@@ -87,9 +84,7 @@ class TableEventsTest {
         .contains("offset 3", "REPLICA IDENTITY FULL", "'absent-records' to be 'warn'");
 
     row(books, "u", "a", "'title': 'a2', 'due': '2099-01-01T00:00:00Z', 'body': 'Oil it.'");
-    try (var unused = start(Kind.COMMAND, books, Map.of("absent-records", "warn"))) {
-      eventually().until(() -> books.stored(books.name(), 0) == 5);
-    }
+    readUpTo(5, Kind.COMMAND, books, Map.of("absent-records", "warn"));
     assertThat(values(books, "title")).containsExactly("a0=a2", "b0=b2");
   }
 
@@ -120,6 +115,13 @@ class TableEventsTest {
   private String stop(Kind kind, Books books, Map<String, String> options) {
     try (Pipeline pipeline = start(kind, books, options)) {
       return eventually().until(pipeline::failures, found -> !found.isEmpty()).get(0);
+    }
+  }
+
+  private void readUpTo(long offset, Kind kind, Books books, Map<String, String> options) {
+    try (Pipeline pipeline = start(kind, books, options)) {
+      eventually().until(() -> books.stored(books.name(), 0) == offset);
+      assertThat(pipeline.failures()).isEmpty();
     }
   }
 
