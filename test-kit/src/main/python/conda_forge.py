@@ -13,14 +13,15 @@ import sys
 from pathlib import Path
 
 
-def program(name: str, package: str) -> Path:
+def program(name: str, package: str, caches: Path | None = None) -> Path:
     """The path of a program, as in `program("prometheus", "prometheus=2.34.0")`.
 
-    The package is installed once for all checkouts, in the user's cache.
+    The package is installed once for all checkouts, below `caches` or else the user's cache.
     """
     if not re.fullmatch(r"[\w.-]+=[\w.]+", package):
         raise ValueError(f"the package is '{package}'; expected NAME=VERSION")
-    cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "vicinal/conda-forge"
+    caches = caches or Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
+    cache = caches / "vicinal/conda-forge"
     cache.mkdir(parents=True, exist_ok=True)
     prefix = cache / package.replace("=", "-")
     # An environment holds its own path, so it cannot be built aside and renamed.

@@ -1,0 +1,19 @@
+"""A sample of `bin/torture site`: each event of the source table once, and two restarts."""
+
+import os
+import random
+
+from cdc_site.build import Build
+from cdc_site.pipelines import PIPELINES
+from cdc_site.trial import run
+
+
+def test_each_collection_comes_to_equal_its_table(tmp_path):
+    seed = int(os.environ.get("VICINAL_SEED") or random.randrange(10**9))
+    print(f"VICINAL_SEED={seed} repeats the changes; the logs are in {tmp_path}")
+
+    remedies = run(Build(), tmp_path, list(PIPELINES), seed, rounds=3, victims=["node", "ingest"])
+
+    assert remedies["flink-sql"] == {"unavailable value"}
+    for pipeline in ("ingest", "connect", "flink"):
+        assert remedies[pipeline] == {"absent record", "renamed text", "truncate"}
