@@ -151,6 +151,30 @@ interface DocumentContract extends DatabaseUnderTest {
             });
   }
 
+  @Test
+  default void aPatchOfADocumentKeepsAColumnThatItsWriterDoesNotKnow() {
+    VectorCollection writer =
+        create(
+            "chunks",
+            VERSIONED_CHUNKS.withAttributes(List.of(new Attribute("title", ScalarType.STRING))));
+    VectorCollection later =
+        database()
+            .updateSchema(
+                "chunks", List.of(new SchemaChange.Add(new Attribute("acl", ScalarType.STRING))));
+    Map<String, Object> values = Map.of("doc", "a", "chunk", 0, "version", 1L, "acl", "staff");
+    later.upsert(List.of(chunk("a", 0, 1).withAttributes(values)));
+
+    writer.write(List.of(titled("a", 2, "doc", "chunk", "v")));
+
+    assertThat(records(later).values())
+        .singleElement()
+        .satisfies(
+            chunk ->
+                assertThat(chunk.attributes())
+                    .containsEntry("acl", "staff")
+                    .containsEntry("title", "Pumps"));
+  }
+
   private static CollectionSchema chunked(CollectionSchema schema) {
     // With the digest's name taken, the records stay as they are written.
     return SchemaChange.applyAll(

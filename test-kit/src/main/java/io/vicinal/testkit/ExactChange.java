@@ -9,6 +9,7 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorRecord;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,7 @@ record ExactChange(SchemaChange change, CollectionSchema after) {
           replace.id(),
           replace.chunks().stream().map(this::apply).toList(),
           replace.version(),
-          columns(replace.inherited()));
+          inherited(replace.inherited()));
     }
     return mutation instanceof Mutation.Merge merge
         ? new Mutation.Merge(apply(merge.changes()), columns(merge.removed()), merge.condition())
@@ -67,6 +68,15 @@ record ExactChange(SchemaChange change, CollectionSchema after) {
                         now -> attributes.put(name, value(value, now.type(), List.of(name)))));
     return new VectorRecord(
         record.id(), columns(record.vectors()), columns(record.sparseVectors()), attributes);
+  }
+
+  /** A patch of a document also leaves alone the columns that its writer did not know. */
+  private Set<String> inherited(Set<String> names) {
+    Set<String> inherited = new HashSet<>(columns(names));
+    if (change instanceof SchemaChange.Add add && add.parent().isEmpty() && !inherited.isEmpty()) {
+      inherited.add(add.column().name());
+    }
+    return inherited;
   }
 
   private Set<String> columns(Set<String> names) {

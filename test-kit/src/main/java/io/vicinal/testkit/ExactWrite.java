@@ -102,7 +102,7 @@ final class ExactWrite {
       if (!records.containsKey(chunk.id())) {
         deleted++;
         if (schema.tombstoneRetention().isPresent() && !hasWholeDocuments()) {
-          ReplaceRules.tombstoneOfRemovedChunk(given, isRemoval)
+          ReplaceRules.tombstoneOfRemovedChunk(given, replace.chunks().size())
               .ifPresent(at -> remember(chunk.id(), at));
         }
       }

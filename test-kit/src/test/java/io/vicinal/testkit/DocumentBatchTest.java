@@ -143,6 +143,22 @@ class DocumentBatchTest {
   }
 
   @Test
+  void aPatchWithoutTheTextEmbedsNothing() {
+    CollectionSchema nullable =
+        SchemaChange.applyAll(DOCUMENTS, List.of(new SchemaChange.MakeNullable(List.of("v"))));
+    VectorCollection plain = create("unembedded", nullable);
+    Map<String, Object> values = Map.of("n", 1L, "chunk", 0, "Body", "cats purr");
+    plain.upsert(List.of(new VectorRecord(RecordId.of("[1,0]"), Map.of(), values)));
+
+    write(plain, new Mutation.Patch(upsert(1, 1, "new", "").record().only(Set.of("title"))));
+
+    assertThat(embedded).isEmpty();
+    assertThat(DatabaseUnderTest.records(plain).values())
+        .singleElement()
+        .satisfies(chunk -> assertThat(chunk.attributes()).containsEntry("title", "new"));
+  }
+
+  @Test
   void patchesNoLateVersionOfARemovedDocument() {
     VectorCollection remembering =
         create("remembering", DOCUMENTS.withTombstoneRetention(Duration.ofDays(1)));

@@ -70,9 +70,11 @@ public final class ReplaceRules {
   /**
    * The version at which a chunk counts as deleted, if a change of its document removes it. A
    * replacement lets plain writes add chunks of its own version, and a removal does not.
+   *
+   * @param newChunks how many chunks the change brings; a removal brings none
    */
-  public static OptionalLong tombstoneOfRemovedChunk(OptionalLong version, boolean isRemoval) {
-    if (isRemoval) {
+  public static OptionalLong tombstoneOfRemovedChunk(OptionalLong version, int newChunks) {
+    if (newChunks == 0) {
       return version;
     }
     return version.stream().filter(at -> at > Long.MIN_VALUE).map(at -> at - 1).findFirst();

@@ -96,10 +96,14 @@ public record ShardWriter(
         : DocumentRules.BASIC;
   }
 
+  /** No replacement is staged before extended batches are in use, so a rollback stays possible. */
   private Step withRules(Step step) {
-    return step instanceof Step.Apply apply && !apply.decisions().isEmpty()
-        ? new Step.Apply(apply.decisions(), documentRules())
-        : step;
+    if (!(step instanceof Step.Apply apply) || apply.decisions().isEmpty()) {
+      return step;
+    }
+    DocumentRules rules = documentRules();
+    boolean mayReplace = leader.uses(EntryHeader.WITH_EXTENDED_BATCHES);
+    return new Step.Apply(apply.decisions(), mayReplace ? rules : rules.forPlainWrites());
   }
 
   private void requireKept(TransactionId transaction) {

@@ -172,8 +172,8 @@ public final class TableImport {
       notes.accept(
           ("the files have chunks, which are written one by one and not as whole documents: a"
                   + " document of '%s' keeps the chunks that the files lack. To replace documents,"
-                  + " pass their chunks to replace_documents in Python, or append them in Spark with"
-                  + " the option replace-documents")
+                  + " pass their chunks to replace_documents in Python, or append them in Spark"
+                  + " with the option replace-documents")
               .formatted(collection.name()));
     }
     TableImport current = this;

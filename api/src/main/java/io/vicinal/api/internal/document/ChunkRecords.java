@@ -219,23 +219,45 @@ final class ChunkRecords {
   /** A draft whose chunks have the vectors of their texts, and their digests. */
   Mutation.Replace embedded(
       Mutation.Replace draft, Function<String, @Nullable DenseVector> vectors) {
-    return draft.with(draft.chunks().stream().map(each -> embedded(each, vectors)).toList());
+    return draft.with(
+        draft.chunks().stream()
+            .map(
+                chunk ->
+                    keepsVectors(draft)
+                            && unembeddedText(chunk)
+                                .filter(text -> vectors.apply(text) != null)
+                                .isEmpty()
+                        ? withoutEmbedding(chunk)
+                        : embedded(chunk, vectors))
+            .toList());
+  }
+
+  /**
+   * Whether a draft is a patch without the text, which leaves each chunk the vector that it has.
+   */
+  boolean keepsVectors(Mutation.Replace draft) {
+    return draft.inherited().contains(chunking.vector());
+  }
+
+  private VectorRecord withoutEmbedding(VectorRecord chunk) {
+    Map<String, Object> attributes = new LinkedHashMap<>(chunk.attributes());
+    // For one null, pandas would round the whole column to floats.
+    digests.ifPresent(any -> attributes.putIfAbsent(ChunkDigest.COLUMN, 0L));
+    return chunk.withAttributes(attributes);
   }
 
   private VectorRecord embedded(
       VectorRecord chunk, Function<String, @Nullable DenseVector> vectors) {
-    Map<String, DenseVector> all = new HashMap<>(chunk.vectors());
-    Map<String, Object> attributes = new LinkedHashMap<>(chunk.attributes());
-    Optional<String> text = unembeddedText(chunk);
-    if (text.isPresent()) {
-      DenseVector vector = Objects.requireNonNull(vectors.apply(text.get()));
-      all.put(chunking.vector(), vector);
-      digests.ifPresent(
-          digest -> attributes.put(ChunkDigest.COLUMN, digest.of(text.get(), vector.toArray())));
-    } else if (digests.isPresent()) {
-      // For one null, pandas would round the whole column to floats.
-      attributes.putIfAbsent(ChunkDigest.COLUMN, 0L);
+    String text = unembeddedText(chunk).orElse(null);
+    if (text == null) {
+      return withoutEmbedding(chunk);
     }
+    DenseVector vector = Objects.requireNonNull(vectors.apply(text));
+    Map<String, DenseVector> all = new HashMap<>(chunk.vectors());
+    all.put(chunking.vector(), vector);
+    Map<String, Object> attributes = new LinkedHashMap<>(chunk.attributes());
+    digests.ifPresent(
+        digest -> attributes.put(ChunkDigest.COLUMN, digest.of(text, vector.toArray())));
     return new VectorRecord(chunk.id(), all, chunk.sparseVectors(), attributes);
   }
 

@@ -148,10 +148,7 @@ public final class DocumentBatch {
     } else {
       draft = Optional.of(records.removal(first, ((Mutation.Delete) change).version()));
     }
-    List<String> texts = draft.map(this::add).orElse(List.of());
-    boolean keepsText =
-        change instanceof Mutation.Partial patch && !patch.fields().contains(chunking.text());
-    added.put(nextNumber++, new Added(change, keepsText ? List.of() : texts));
+    added.put(nextNumber++, new Added(change, draft.map(this::add).orElse(List.of())));
     return draft.isPresent();
   }
 
@@ -165,11 +162,14 @@ public final class DocumentBatch {
     added.put(nextNumber++, new Added(chunks, texts));
   }
 
-  /** Returns the texts of the draft that have no vector yet. */
+  /** Returns the texts of the draft that have no vector yet; none if it keeps the vectors. */
   private List<String> add(Draft measured) {
     Mutation.Replace draft = measured.replacement();
     drafts.add(draft);
     bytes += measured.bytes();
+    if (records.keepsVectors(draft)) {
+      return List.of();
+    }
     List<String> texts =
         draft.chunks().stream()
             .flatMap(chunk -> records.unembeddedText(chunk).stream())

@@ -67,13 +67,15 @@ final class ChangeResolver {
   /**
    * The plain changes of the next batch of the entry. They are read by later calls: the caller
    * releases them after the last.
+   *
+   * @param laterColumns those that were added after the schema in which the batch was written
    */
-  ResolvedBatch resolve(EntryBatch batch) {
+  ResolvedBatch resolve(EntryBatch batch, Set<String> laterColumns) {
     // What is logged must be applied, even if this thread's request is refused or abandoned.
-    return RequestMeter.none().call(() -> resolveRows(batch));
+    return RequestMeter.none().call(() -> resolveRows(batch, laterColumns));
   }
 
-  private ResolvedBatch resolveRows(EntryBatch entry) {
+  private ResolvedBatch resolveRows(EntryBatch entry, Set<String> laterColumns) {
     VectorSchemaRoot batch = entry.changes();
     Optional<Predicate<StoredRow>> guard = entry.guard().map(each -> each.bind(schema));
     DocumentResolver documents =
@@ -86,7 +88,7 @@ final class ChangeResolver {
         StoredRow change = new StoredRow(batch, row);
         if (changes.isReplace(row)) {
           next = WriteBatches.endOfChunks(schema, batch, row);
-          removed.addAll(documents.replace(change, next, rows));
+          removed.addAll(documents.replace(change, next, laterColumns, rows));
           continue;
         }
         next = row + 1;

@@ -164,7 +164,7 @@ public final class DisplacedRecords {
           staged -> {
             RowChunk changes = takeChanges(candidates, staged.changes());
             try {
-              resolved.add(resolution.resolve(staged.with(changes.columns())));
+              resolved.add(resolution.resolve(staged.with(changes.columns()), Set.of()));
             } finally {
               changes.release();
             }

@@ -82,14 +82,18 @@ final class DocumentResolver {
    *
    * @param head the row that names the document
    * @param end the row after its chunks
+   * @param laterColumns those that the writer's schema lacks, which a patch leaves alone too
    */
-  List<RecordId> replace(StoredRow head, int end, ResolvedRows rows) {
+  List<RecordId> replace(StoredRow head, int end, Set<String> laterColumns, ResolvedRows rows) {
     RecordId first = DocumentKey.first(head.id());
     List<StoredRow> chunks =
         IntStream.range(head.row() + 1, end)
             .mapToObj(row -> new StoredRow(head.columns(), row))
             .toList();
-    Set<String> inherited = WriteBatches.inherited(head.columns(), head.row());
+    Set<String> inherited = new HashSet<>(WriteBatches.inherited(head.columns(), head.row()));
+    if (rules != DocumentRules.BASIC && !inherited.isEmpty()) {
+      inherited.addAll(laterColumns);
+    }
     boolean inheritsVersion =
         rules != DocumentRules.BASIC && ReplaceRules.inheritsVersion(schema, inherited);
     OptionalLong version = inheritsVersion ? OptionalLong.empty() : records.version(head);
@@ -116,7 +120,7 @@ final class DocumentResolver {
     former.forEach(records::remove);
     written.forEach(records::put);
     if (rules == DocumentRules.REPLACEMENTS && schema.tombstoneRetention().isPresent()) {
-      ReplaceRules.tombstoneOfRemovedChunk(version, chunks.isEmpty())
+      ReplaceRules.tombstoneOfRemovedChunk(version, chunks.size())
           .ifPresent(
               at ->
                   former.stream()

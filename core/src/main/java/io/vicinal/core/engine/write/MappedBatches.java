@@ -7,6 +7,8 @@ import io.vicinal.core.transaction.Conflict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
@@ -39,6 +41,17 @@ public final class MappedBatches implements AutoCloseable {
         target.id(),
         batch.time(),
         batch.rules());
+  }
+
+  /** The columns of the target that were added after the schema of a batch. */
+  Set<String> laterColumns(EntryBatch batch) {
+    if (batch.schemaId() == target.id()) {
+      return Set.of();
+    }
+    int lastKnown = schemas.version(batch.schemaId()).ids().last();
+    return target.schema().layout().order().stream()
+        .filter(column -> target.ids().of(List.of(column)) > lastKnown)
+        .collect(Collectors.toSet());
   }
 
   /** Why the guard of a batch cannot be tested any more, if it cannot. */

@@ -19,7 +19,8 @@ import io.vicinal.core.transaction.Writers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -106,10 +107,10 @@ public final class ViewDraft implements AutoCloseable {
   /** Adds what each batch comes to after those before it. */
   private void resolve(
       List<EntryBatch> batches, MappedBatches mapped, List<ResolvedBatch> resolved) {
-    Function<EntryBatch, ResolvedBatch> resolution =
+    BiFunction<EntryBatch, Set<String>, ResolvedBatch> resolution =
         ChangeResolver.isNeeded(schema, batches)
             ? resolver()::resolve
-            : batch -> ResolvedBatch.plain(batch.changes());
+            : (batch, laterColumns) -> ResolvedBatch.plain(batch.changes());
     for (EntryBatch batch : batches) {
       ResolvedBatch next =
           batch
@@ -120,7 +121,7 @@ public final class ViewDraft implements AutoCloseable {
                       mapped
                           .conflict(batch)
                           .map(why -> ResolvedBatch.refused(why.code(), why.message())))
-              .orElseGet(() -> resolution.apply(mapped.map(batch)));
+              .orElseGet(() -> resolution.apply(mapped.map(batch), mapped.laterColumns(batch)));
       resolved.add(next);
       if (next.changes().isPresent() && batch.transaction().isPresent()) {
         writers = writers.after(batch.transaction().get(), batch.time());
