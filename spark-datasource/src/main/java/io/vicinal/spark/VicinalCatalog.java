@@ -179,7 +179,8 @@ public final class VicinalCatalog extends Spark42Catalog
             .formatted(
                 found.name(),
                 found instanceof ChangesTable
-                    ? "start its stream with the option 'stream-start' = '@SNAPSHOT', or use vicinal_changes(TABLE, FROM, TO)"
+                    ? "start its stream with the option 'stream-start' = '@SNAPSHOT', or use"
+                        + " vicinal_changes(TABLE, FROM, TO)"
                     : "it has only its present rows"));
   }
 

@@ -36,7 +36,8 @@ import scala.runtime.BoxedUnit;
  * when the jar is on their class path, except those of PySpark 3.5; naming it in {@code
  * spark.sql.extensions} works everywhere. {@code spark.vicinal.nearestBy.enabled = false} leaves
  * NEAREST BY to Spark. Writes need it for overwrites by a condition, {@code mergeSchema}, and
- * MLlib's vectors in arrays.
+ * MLlib's vectors in arrays. It also has a MERGE look up its keys, and gives scans their filters on
+ * lists and on widened columns.
  */
 public final class VicinalSparkExtensions implements SparkSessionExtensionsProvider {
   /** Spark creates it by reflection. */

@@ -352,6 +352,7 @@ final class DocumentSyncTest {
   }
 
   @Test
+  @Tag("slow") // Some ten jobs.
   void embedsTheRowsOfOnePartitionInSeveralTasks() {
     session.conf().set("spark.sql.shuffle.partitions", 1);
     session.conf().set("spark.sql.adaptive.enabled", true);

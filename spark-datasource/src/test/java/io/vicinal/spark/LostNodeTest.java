@@ -72,9 +72,11 @@ final class LostNodeTest {
       spark.catalog("owner", node.flightUri(), Map.of("api-key", keys.create("owner", "admin")));
       spark.catalog("guest", node.flightUri(), Map.of("api-key", keys.create("guest", "read")));
       spark.sql(
-          "CREATE TABLE owner.t (id BIGINT, v ARRAY<FLOAT>) TBLPROPERTIES ('vector.v.dimension' = '1')");
+          "CREATE TABLE owner.t (id BIGINT, v ARRAY<FLOAT>) TBLPROPERTIES ('vector.v.dimension' ="
+              + " '1')");
       String rows =
-          "SELECT /*+ REPARTITION(2) */ IF(id >= 0, raise_error('a stage has run'), id) AS id, array(1F) AS v FROM range(-1, 3)";
+          "SELECT /*+ REPARTITION(2) */ IF(id >= 0, raise_error('a stage has run'), id) AS id,"
+              + " array(1F) AS v FROM range(-1, 3)";
 
       for (String statement :
           List.of(

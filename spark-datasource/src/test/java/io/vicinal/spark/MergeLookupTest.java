@@ -21,8 +21,9 @@ final class MergeLookupTest {
 
   /** A known key, one that fails other conditions, new ones, and some that no record can have. */
   private static final String SOURCE =
-      "(SELECT *, array(9F) AS v FROM VALUES ('d1', 1L, 50), ('d0', 2L, -5), ('d1', 7L, 51), ('it is', 0L, 52), ('d1', 4294967297L, -1), (NULL, 1L, -2),"
-          + " (CAST(X'FF' AS STRING), 1L, -3) AS s(doc, part, n))";
+      "(SELECT *, array(9F) AS v FROM VALUES ('d1', 1L, 50), ('d0', 2L, -5), ('d1', 7L, 51), ('it"
+          + " is', 0L, 52), ('d1', 4294967297L, -1), (NULL, 1L, -2), (CAST(X'FF' AS STRING), 1L,"
+          + " -3) AS s(doc, part, n))";
 
   private final SparkFixture spark;
 
@@ -35,8 +36,9 @@ final class MergeLookupTest {
     spark.sql(
         "CREATE TABLE "
             + name
-            + " TBLPROPERTIES ('primary-key' = 'doc, part', 'shards' = '2', 'vector.v.dimension' = '1') AS"
-            + " SELECT concat('d', id % 2) AS doc, int(id) AS part, int(id) AS n, array(1F) AS v FROM range(0, 6, 1, 1)");
+            + " TBLPROPERTIES ('primary-key' = 'doc, part', 'shards' = '2', 'vector.v.dimension' ="
+            + " '1') AS SELECT concat('d', id % 2) AS doc, int(id) AS part, int(id) AS n, array(1F)"
+            + " AS v FROM range(0, 6, 1, 1)");
     return name;
   }
 
@@ -47,7 +49,8 @@ final class MergeLookupTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "$KEY WHEN MATCHED AND s.n < 0 THEN DELETE WHEN MATCHED THEN UPDATE SET n = t.n + s.n WHEN NOT MATCHED AND s.n > 0 THEN INSERT *",
+        "$KEY WHEN MATCHED AND s.n < 0 THEN DELETE WHEN MATCHED THEN UPDATE SET n = t.n + s.n WHEN"
+            + " NOT MATCHED AND s.n > 0 THEN INSERT *",
         "$KEY AND t.n <> 2 AND s.n > t.n WHEN MATCHED THEN UPDATE SET n = t.n - s.n",
         "$KEY AND t.n <> 1 WHEN NOT MATCHED AND s.n > 0 THEN INSERT *",
       })
@@ -89,7 +92,8 @@ final class MergeLookupTest {
     String merge =
         "MERGE INTO "
             + table
-            + " t USING %s s ON t.id = s.value WHEN MATCHED AND s.value > 2 THEN DELETE WHEN MATCHED THEN UPDATE SET n = 1";
+            + " t USING %s s ON t.id = s.value WHEN MATCHED AND s.value > 2 THEN DELETE WHEN"
+            + " MATCHED THEN UPDATE SET n = 1";
 
     assertThat(plan(merge.formatted("(SELECT 0 AS value)"))).doesNotContain("BatchScan");
     spark.sql(merge.formatted("(SELECT 0 AS value)"));

@@ -183,7 +183,8 @@ final class WidenedFiltersTest {
         .createDataFrame(
             texts,
             StructType.fromDDL(
-                "id BIGINT, n STRING, ns ARRAY<STRING>, groups ARRAY<STRING>, name STRING, moment STRING"))
+                "id BIGINT, n STRING, ns ARRAY<STRING>, groups ARRAY<STRING>, name STRING, moment"
+                    + " STRING"))
         .selectExpr(columns.toArray(String[]::new))
         .coalesce(1)
         .localCheckpoint();
@@ -272,7 +273,8 @@ final class WidenedFiltersTest {
   @Test
   void updatesAndDeletesByAList() {
     spark.sql(
-        "CREATE TABLE vec.widened_changed AS SELECT id, array(1F) AS v, array(id % 3) AS Tags, 0 AS n FROM range(0, 6, 1, 1)");
+        "CREATE TABLE vec.widened_changed AS SELECT id, array(1F) AS v, array(id % 3) AS Tags, 0 AS"
+            + " n FROM range(0, 6, 1, 1)");
 
     spark.sql("UPDATE vec.widened_changed SET n = 1 WHERE array_contains(tags, 1) AND id % 2 = 0");
     spark.sql("DELETE FROM vec.widened_changed WHERE arrays_overlap(TAGS, array(0, 2))");
@@ -283,7 +285,8 @@ final class WidenedFiltersTest {
 
   private Dataset<Row> byKeywords(String queries, String filter) {
     return spark.sql(
-        "SELECT q.id, n.id FROM %s q, LATERAL keyword_search('vec.widened', q.title, 99, filter => '%s') n"
+        ("SELECT q.id, n.id FROM %s q,"
+                + " LATERAL keyword_search('vec.widened', q.title, 99, filter => '%s') n")
             .formatted(queries, filter));
   }
 
@@ -306,7 +309,8 @@ final class WidenedFiltersTest {
     String denied = "NOT arrays_overlap(groups, q.groups)";
     Dataset<Row> byVector =
         spark.sql(
-            "SELECT /*+ KNN_PROBE */ q.id, n.id FROM %s q, LATERAL vector_search('vec.widened', q.v, 99, filter => '%s') n"
+            ("SELECT /*+ KNN_PROBE */ q.id, n.id FROM %s q,"
+                    + " LATERAL vector_search('vec.widened', q.v, 99, filter => '%s') n")
                 .formatted(queries, denied));
 
     assertThat(SparkFixture.plan(byVector)).contains("array_compact");

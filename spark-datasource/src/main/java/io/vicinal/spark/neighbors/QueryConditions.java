@@ -167,7 +167,8 @@ public final class QueryConditions {
     }
     return new VicinalException(
         ErrorCode.INVALID_ARGUMENT,
-        "Cannot filter by %s for the query with %s; expected values that a filter can say, in UTF-8 and not too long, or for vectors the hint KNN_SCAN%s"
+        ("Cannot filter by %s for the query with %s; expected values that a filter can say, in"
+                + " UTF-8 and not too long, or for vectors the hint KNN_SCAN%s")
             .formatted(
                 shortened(filtered.sql()),
                 values,

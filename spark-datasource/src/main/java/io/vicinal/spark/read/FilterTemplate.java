@@ -96,7 +96,7 @@ public final class FilterTemplate {
    */
   public static Optional<Divided<Expression>> divide(
       List<Expression> conjuncts, CollectionSchema schema) {
-    Map<Expression, FilterTemplate> templates = new IdentityHashMap<>();
+    IdentityHashMap<Expression, FilterTemplate> templates = new IdentityHashMap<>();
     conjuncts.forEach(
         each -> templates.put(each, new FilterTemplate(each, Parameters.LITERALS, schema)));
     if (templates.values().stream()

@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the rows of one task into records. It looks their ids up in batches: a new key that the
- * collection has is a duplicate, and a text that has not changed keeps its vector. For a directory,
- * {@link KeptEmbeddings} brings those vectors with the rows, and a count finds duplicates.
+ * collection has is a duplicate, and a text that has not changed keeps its vector. For a directory
+ * or a replacement, {@link KeptEmbeddings} brings those vectors with the rows. In a directory, a
+ * count finds duplicates.
  */
 final class RecordBatches implements SyncTask {
   private static final int BATCH_ROWS = 512;

@@ -67,8 +67,8 @@ final class SyncRun {
     if (target.isEmpty() && !options.mayCreate()) {
       throw new VicinalException(
           ErrorCode.UNKNOWN_COLLECTION,
-          ("Cannot go on syncing %s: it was renamed, moved or dropped. Start a sync with its new name;"
-                  + " one with the old name would load and embed all rows again")
+          ("Cannot go on syncing %s: it was renamed, moved or dropped. Start a sync with its new"
+                  + " name; one with the old name would load and embed all rows again")
               .formatted(subject));
     }
     try (LakeTable table = latest.get()) {

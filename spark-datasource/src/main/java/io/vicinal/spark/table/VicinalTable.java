@@ -294,7 +294,8 @@ public sealed class VicinalTable
     if (SnapshotAddress.parse(collection.name()).isPresent()) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          "Cannot read the snapshot '%s' as of '%s'; name either the snapshot or its collection and a version"
+          ("Cannot read the snapshot '%s' as of '%s'; name either the snapshot, or its"
+                  + " collection and a version")
               .formatted(collection.name(), Printable.of(wanted)));
     }
     RemoteDatabase database = Connections.to(collection.connection());

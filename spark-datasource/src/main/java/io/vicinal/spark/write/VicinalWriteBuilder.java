@@ -66,8 +66,10 @@ public final class VicinalWriteBuilder
     if (key.isPresent()) {
       throw new VicinalException(
           ErrorCode.INVALID_CONFIGURATION,
-          ("Cannot do a dynamic overwrite of collection '%s', which has a partition key. Name the records to replace, as in INSERT INTO … REPLACE WHERE %s IN (…)."
-                  + " If spark.sql.sources.partitionOverwriteMode is static, INSERT OVERWRITE replaces the PARTITION that it names, or else all records")
+          ("Cannot do a dynamic overwrite of collection '%s', which has a partition key. Name the"
+                  + " records to replace, as in INSERT INTO … REPLACE WHERE %s IN (…). If"
+                  + " spark.sql.sources.partitionOverwriteMode is static, INSERT OVERWRITE replaces"
+                  + " the PARTITION that it names, or else all records")
               .formatted(collection.name(), Printable.of(key.get())));
     }
     replacement = new Replacement.All(false);
