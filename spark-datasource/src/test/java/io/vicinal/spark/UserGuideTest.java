@@ -42,7 +42,7 @@ final class UserGuideTest {
     assertThat(table(REFERENCE, "session setting"))
         .containsExactly(
             Map.entry(NearestSettings.ENABLED, "true"),
-            Map.entry(NearestSettings.TASKS, "the default parallelism"),
+            Map.entry(NearestSettings.TASKS, "[one for each slot](#number-of-tasks)"),
             Map.entry(NearestSettings.BLOCK, "64; 512 for IVF and HNSW"),
             Map.entry(NearestSettings.BROADCAST, "1024"),
             Map.entry(NearestSettings.RECALL_TARGET, "0.95"));
