@@ -29,8 +29,11 @@ import org.slf4j.LoggerFactory;
  * patch, which the collection drops, although the source has the row.
  *
  * <p>At-least-once delivery may repeat an update after the delete of its row, and then dropping it
- * is right. So by default only the renewal of an expired record is refused, and other updates draw
- * a warning. A record counts as absent from its deadline on, whether or not it has been swept.
+ * is right. So by default only the renewal of an expired record is refused, and only by a reader
+ * that repeats no message itself. Other updates draw a warning.
+ *
+ * <p>A record counts as absent from its deadline on, whether or not it has been swept, unless it is
+ * written in the update's own transaction.
  */
 final class AbsentRecords {
   private static final Logger logger = LoggerFactory.getLogger(AbsentRecords.class);
@@ -86,17 +89,19 @@ final class AbsentRecords {
     Instant now = clock.instant();
     Instant next = deadline(expiry, patch.changes());
     boolean renews = expiry.filter(each -> patch.fields().contains(each.column())).isPresent();
-    if (!next.isAfter(now)) {
-      evidence.pending().add(patch.id(), origin, next);
+    PendingRecords pending = evidence.pending();
+    if (!evidence.isAtLeastOnce() && pending.sharesTransaction(patch.id(), origin)) {
+      if (renews) {
+        pending.add(patch.id(), origin, next);
+      }
       return;
     }
-    Optional<Instant> pending = evidence.pending().deadline(patch.id());
+    Optional<Instant> noted = pending.deadline(patch.id(), origin);
     Instant present =
-        pending.orElseGet(() -> evidence.ask(collection -> storedDeadline(collection, patch.id())));
+        noted.orElseGet(() -> evidence.ask(collection -> storedDeadline(collection, patch.id())));
     if (!present.isAfter(now)) {
-      if (!removesText(patch)) {
-        refuseOrWarn(
-            patch.id(), origin, renews, pending.isPresent() || evidence.pending().isComplete());
+      if (next.isAfter(now) && !removesText(patch)) {
+        refuseOrWarn(patch.id(), origin, renews, noted.isPresent() || pending.isComplete());
       }
       return;
     }
@@ -109,7 +114,9 @@ final class AbsentRecords {
                       + " record expires at %s before the commit. %s",
                   patch.id(), present, WHOLE_ROWS));
     }
-    evidence.pending().add(patch.id(), origin, renews ? next : present);
+    if (renews && !next.equals(present)) {
+      pending.add(patch.id(), origin, next);
+    }
   }
 
   /** A document without a text may rightly have no chunk. */
@@ -121,14 +128,15 @@ final class AbsentRecords {
     String finding =
         "an update of record %s lacks its unchanged values, and the record %s"
             .formatted(id, expiry.isPresent() ? "has expired or is absent" : "is absent");
-    if (certain && choice.map(AbsentRecord.FAIL::equals).orElse(renews)) {
+    if (certain
+        && choice.map(AbsentRecord.FAIL::equals).orElse(renews && !evidence.isAtLeastOnce())) {
       throw Refusal.advising(
           "%s. %s. To go on behind this message, set %s",
           finding, WHOLE_ROWS, Remedy.waive(FormatOptions.ABSENT_RECORDS, AbsentRecord.WARN));
     }
     // Each is logged, since each row has to be updated again.
     logger.warn(
-        "{}{}, so the collection does not get this row. {}",
+        "{}{}, so the collection lacks this row if the source still has it. {}",
         Printable.of(origin + ": " + finding),
         certain ? "" : " unless it waits for its commit",
         WHOLE_ROWS);

@@ -59,6 +59,9 @@ final class FieldMapping {
   /** The field or path that fills each column. */
   private final Map<String, String> renamedFrom = new HashMap<>();
 
+  /** See {@link #declare}. */
+  private List<String> declared = List.of();
+
   private final boolean guessesJsonStrings;
   private final boolean ignoresUnknown;
 
@@ -120,6 +123,19 @@ final class FieldMapping {
 
   MappingWarnings warnings() {
     return warnings;
+  }
+
+  /** Takes the fields that the next message has by its type, although it may leave them out. */
+  void declare(List<String> fields) {
+    declared = fields;
+  }
+
+  /** Whether the message has a column's field by its type, or the field that its path begins in. */
+  private boolean implies(String column, Map<?, ?> fields) {
+    String source = renamedFrom.getOrDefault(column, column);
+    return FieldPaths.hasRootOf(source, fields.keySet())
+        || FieldPaths.hasRootOf(source, declared)
+        || declared.stream().anyMatch(field -> column.equals(target(field, fields)));
   }
 
   AbsentColumns absentColumns() {
@@ -281,10 +297,7 @@ final class FieldMapping {
     }
     absent.check(
         new AbsentColumns.Fields(id.id(), fields, unknown, shape),
-        column ->
-            parts.has(column)
-                || parts.unchanged.contains(column)
-                || FieldPaths.hasRootOf(renamedFrom.getOrDefault(column, column), fields));
+        column -> parts.has(column) || parts.unchanged.contains(column) || implies(column, fields));
     warnings.note(fields, unknown);
     VectorRecord record = new VectorRecord(id.id(), parts.dense, parts.sparse, parts.values);
     return switch (mode) {

@@ -54,11 +54,10 @@ final class FieldPaths {
   }
 
   /** Whether flattened fields have the field that a path begins in, whatever that holds. */
-  static boolean hasRootOf(String path, Map<?, ?> flattened) {
+  static boolean hasRootOf(String path, Collection<?> flattened) {
     String root = root(path);
     return !root.equals(path)
-        && flattened.keySet().stream()
-            .anyMatch(field -> root(String.valueOf(field)).equalsIgnoreCase(root));
+        && flattened.stream().anyMatch(field -> root(String.valueOf(field)).equalsIgnoreCase(root));
   }
 
   private static String root(String path) {

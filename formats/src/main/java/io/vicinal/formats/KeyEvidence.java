@@ -46,6 +46,7 @@ public final class KeyEvidence {
   private final PendingRecords pending = new PendingRecords();
   private boolean hadRecords;
   private boolean hasDecoder;
+  private boolean atLeastOnce;
   private boolean decidesTombstones;
 
   private KeyEvidence(@Nullable Calls calls, boolean stores, Predicate<String> upgraded) {
@@ -91,9 +92,26 @@ public final class KeyEvidence {
     counts.values().removeIf(count -> count == 0);
   }
 
-  /** Notes that the collection shows all that was decoded of a partition. */
-  public void committed(String topic, int partition) {
-    pending.remove(topic, partition);
+  /**
+   * Notes that the reader has no transactions. After a restart it repeats messages that the
+   * collection has, and it cannot tell which.
+   */
+  public void useAtLeastOnce() {
+    atLeastOnce = true;
+  }
+
+  boolean isAtLeastOnce() {
+    return atLeastOnce;
+  }
+
+  /** Notes that all that was decoded is in a transaction that takes no further message. */
+  public void sealed() {
+    pending.seal();
+  }
+
+  /** Notes that the collection shows the messages of a partition below an offset. */
+  public void committed(String topic, int partition, long next) {
+    pending.removeBelow(topic, partition, next);
   }
 
   /** Notes that the collection shows all that was decoded. */

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -85,7 +86,7 @@ public final class MessageDecoder {
     this.envelopes = new DebeziumEnvelopes(options, schema, ids, mapping, ambiguities, evidence);
     this.rows = new FlatRows(options, schema, ids, mapping, ambiguities, evidence);
     this.deletes = new MergedDeletes(options, schema);
-    this.truncates = new Truncates(options);
+    this.truncates = new Truncates(options, evidence);
     this.absentRecords =
         new AbsentRecords(options, schema, evidence, ambiguities, Clock.systemUTC());
     this.unloggedIds = new UnloggedIds(options, ids);
@@ -231,6 +232,7 @@ public final class MessageDecoder {
   private Optional<Mutation> converted(
       Message origin, @Nullable Object key, @Nullable Object value) {
     ambiguities.begin(origin);
+    mapping.declare(List.of());
     DebeziumHeaders headers = DebeziumHeaders.of(origin.headers());
     boolean flat = value instanceof Map<?, ?> && !options.format.isDebezium();
     return change(
@@ -340,6 +342,7 @@ public final class MessageDecoder {
     if (options.format.isDebezium()) {
       return fields;
     }
+    mapping.declare(datum.declared());
     Map<?, ?> row = rows.flatten(fields, headers);
     if (datum.encoding() == Encoding.PROTOBUF) {
       rows.requireFlagBesidePlaceholder(row);

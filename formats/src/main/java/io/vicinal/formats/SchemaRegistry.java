@@ -1,5 +1,7 @@
 package io.vicinal.formats;
 
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.vicinal.api.VicinalException;
 import io.vicinal.formats.Datum.Encoding;
@@ -8,6 +10,7 @@ import io.vicinal.formats.SchemaId.Part;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -95,10 +98,11 @@ final class SchemaRegistry {
   }
 
   private static Reader protobuf(FileDescriptor file) {
-    return (frame, payload) ->
-        new Datum(
-            Encoding.PROTOBUF,
-            ProtobufValues.read(ProtobufFiles.messageType(file, frame), payload));
+    return (frame, payload) -> {
+      Descriptor type = ProtobufFiles.messageType(file, frame);
+      List<String> fields = type.getFields().stream().map(FieldDescriptor::getName).toList();
+      return new Datum(Encoding.PROTOBUF, ProtobufValues.read(type, payload), fields);
+    };
   }
 
   /** By name, each behind those that it refers to; the schema itself is last, and has no name. */

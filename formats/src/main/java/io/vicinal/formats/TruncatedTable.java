@@ -51,10 +51,13 @@ public final class TruncatedTable extends VicinalException {
   /** The error of a reader that cannot empty the collection, for a reason that follows "since". */
   public VicinalException impossible(String reason) {
     return new VicinalException(
-        ErrorCode.INVALID_CONFIGURATION,
-        ("%s: the table was truncated, and the collection cannot be emptied since %s. Set the"
-                + " option '%s' to 'ignore' to keep the records, or %s")
-            .formatted(place, reason, FormatOptions.TRUNCATE, RELOAD));
+        ErrorCode.INVALID_CONFIGURATION, place + ": " + cannotEmpty(reason));
+  }
+
+  static String cannotEmpty(String reason) {
+    return ("the table was truncated, and the collection cannot be emptied since %s. Set the"
+            + " option '%s' to 'ignore' to keep the records, or %s")
+        .formatted(reason, FormatOptions.TRUNCATE, RELOAD);
   }
 
   List<Suggestion> suggestions() {

@@ -1,6 +1,8 @@
 package io.vicinal.formats;
 
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
+import io.vicinal.api.VicinalException;
 import io.vicinal.formats.FormatOptions.Truncate;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,8 +14,16 @@ final class Truncates {
   private static final Logger logger = LoggerFactory.getLogger(Truncates.class);
 
   private final FormatOptions options;
+  private final SourcePartitions sources;
 
-  Truncates(FormatOptions options) {
+  /**
+   * The command and Connect ask Kafka instead. The option may be set only at the first truncate.
+   */
+  private final boolean notesSources;
+
+  Truncates(FormatOptions options, KeyEvidence evidence) {
+    this.notesSources = evidence.isAtLeastOnce() && options.format.isDebezium();
+    this.sources = new SourcePartitions(evidence);
     this.options = options;
   }
 
@@ -30,10 +40,18 @@ final class Truncates {
           "is 'apply', and the topic has several partitions; expected a topic of one, or no such"
               + " option");
     }
+    if (notesSources) {
+      sources.note(origin);
+    }
     if (!options.format.isDebezium()
         || !(value instanceof Map<?, ?> envelope)
         || !"t".equals(String.valueOf(envelope.get("op")))) {
       return false;
+    }
+    if (options.truncate == Truncate.APPLY && notesSources && sources.areSeveral()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_CONFIGURATION,
+          TruncatedTable.cannotEmpty("it also has the rows of another topic or partition"));
     }
     if (options.truncate != Truncate.IGNORE) {
       throw TruncatedTable.of(origin, options.truncate);

@@ -12,10 +12,14 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.SchemaBuilder;
+import org.apache.kafka.connect.data.Struct;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,6 +88,38 @@ class AbsentColumnsTest {
         .map(data -> paths.decode(update("'rev': 2, 'data': " + data)))
         .containsOnly(upsert(Map.of("rev", 2)));
     assertRefused(paths, update("'rev': 2, 'facts': {'text': 'a'}")).contains("'data.text'");
+  }
+
+  @Test
+  void takesAFieldOfAProtobufTypeThatIsNotSetForNull() throws IOException {
+    try (FakeRegistry registry = FakeRegistry.start()) {
+      Serializers serializers = new Serializers(registry);
+      MessageDecoder decoder =
+          decoder(
+              EMBEDDED,
+              "format=protobuf-confluent",
+              "registry-url=" + registry.url(),
+              "key-format=json",
+              LENIENT);
+
+      assertThat(decoder.decode(protobufWithNullIn("note", serializers)))
+          .isEqualTo(upsert(Map.of("rev", 2)));
+      assertRefused(decoder, protobufWithNullIn("remark", serializers)).contains("'note'");
+    }
+  }
+
+  /** A flattened row that only its header shows to be Debezium's. */
+  private static Message protobufWithNullIn(String field, Serializers serializers) {
+    Schema type =
+        SchemaBuilder.struct()
+            .field("rev", Schema.INT32_SCHEMA)
+            .field(field, Schema.OPTIONAL_STRING_SCHEMA)
+            .build();
+    byte[] value =
+        serializers.write(
+            Serializers.Encoding.CONFLUENT_PROTOBUF, type, new Struct(type).put("rev", 2));
+    Map<String, byte[]> headers = Map.of("__debezium.context.connectorName", Docs.utf8("mysql"));
+    return new Message("docs", 2, 17, Docs.utf8("7"), value, headers);
   }
 
   @Test

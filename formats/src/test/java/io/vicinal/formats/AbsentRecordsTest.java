@@ -10,6 +10,7 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.Expiry;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.Projection;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
@@ -52,13 +53,50 @@ class AbsentRecordsTest {
   }
 
   @Test
-  void takesARecordForGoneFromItsDeadlineOnWhetherItIsPendingOrStored() {
+  void takesARecordForGoneFromItsDeadlineOnOnceItsTransactionIsSealed() {
     Reader reader = new Reader(EXPIRING);
     Mutation expired = reader.decoder.decode(insert(7, PAST));
 
+    reader.evidence.sealed();
     assertRefused(reader.decoder, update(FUTURE)).contains("has expired");
     reader.commit(expired);
     assertRefused(reader.decoder, update(FUTURE)).contains("has expired");
+  }
+
+  @Test
+  void passesARenewalInTheTransactionThatLetsItsRecordExpire() {
+    Reader reader = new Reader(EXPIRING, "fail");
+
+    reader.commit(reader.decoder.decode(insert(7, PAST)), reader.decoder.decode(update(FUTURE)));
+    reader.commit(reader.decoder.decode(update(PAST)), reader.decoder.decode(update(FUTURE)));
+
+    assertThat(reader.collection.get(List.of(Docs.ID), Projection.ALL))
+        .singleElement()
+        .satisfies(record -> assertThat(record.attributes()).containsEntry("scan", "page"));
+    assertThat(log.lines()).isEmpty();
+  }
+
+  @Test
+  void onlyWarnsOfARenewalThatAnAtLeastOnceReaderMayHaveRepeated() {
+    Reader reader = new Reader(EXPIRING);
+    reader.evidence.useAtLeastOnce();
+    reader.commit(reader.decoder.decode(insert(7, FUTURE)));
+    reader.commit(reader.decoder.decode(update(FUTURE)), new Mutation.Delete(Docs.ID));
+
+    assertThat(reader.decoder.decode(update(FUTURE))).isInstanceOf(Mutation.Patch.class);
+
+    assertThat(log.lines()).singleElement().asString().contains("record 7");
+  }
+
+  @Test
+  void remembersARecordBehindTheOffsetsOfACommit() {
+    Reader reader = new Reader(EXPIRING, "fail");
+    Message insert = insert(7, FUTURE);
+    reader.decoder.decode(insert);
+
+    reader.evidence.committed(insert.topic(), insert.partition(), insert.offset());
+
+    assertThat(reader.decoder.decode(update(FUTURE))).isInstanceOf(Mutation.Patch.class);
   }
 
   @Test
@@ -133,7 +171,7 @@ class AbsentRecordsTest {
 
     void commit(Mutation... changes) {
       collection.write(List.of(changes));
-      evidence.committed("docs", 2);
+      evidence.committed("docs", 2, 18);
     }
   }
 }

@@ -83,11 +83,12 @@ final class Batch<M> {
     }
   }
 
-  /** Takes a truncate, which must be its first message: its changes replace all records. */
+  /** Takes a truncate as its only message, since later patches build on what is committed. */
   void addTruncate(Arrival<?> arrival, long now) {
     mode = CommitMode.REPLACE;
     messages++;
     cover(arrival, now);
+    seal();
   }
 
   CommitMode mode() {

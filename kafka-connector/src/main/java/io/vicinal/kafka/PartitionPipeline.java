@@ -293,7 +293,7 @@ final class PartitionPipeline<M> {
       return false;
     }
     writer.commit(target.destination().collection(), batch, deadLetters);
-    target.committed(partition);
+    target.committed(partition, batch.next());
     feed.progress().committed(batch.summary(partition));
     batch = new Batch<>(batch.next());
     return true;

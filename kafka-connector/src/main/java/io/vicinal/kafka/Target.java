@@ -84,9 +84,9 @@ final class Target<M> implements AutoCloseable {
     }
   }
 
-  /** Notes that the collection has all that was decoded of a partition. */
-  void committed(TopicPartition partition) {
-    keys.committed(partition.topic(), partition.partition());
+  /** Notes that the collection has the messages of a partition below an offset. */
+  void committed(TopicPartition partition, long next) {
+    keys.committed(partition.topic(), partition.partition(), next);
   }
 
   /** Refuses a truncate that would delete rows of other topics, or later rows of its own. */

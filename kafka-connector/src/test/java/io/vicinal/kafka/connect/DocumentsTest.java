@@ -238,6 +238,28 @@ class DocumentsTest {
   }
 
   @Test
+  void aMergeBehindATruncateBuildsOnNoEarlierChunk() {
+    Map<String, String> options =
+        Map.of(
+            "vicinal.embed.model", model.toString(),
+            "vicinal.format", "debezium-json",
+            "vicinal.format.write-mode", "merge",
+            "vicinal.format.delete-clears", "*",
+            "vicinal.format.truncate", "apply");
+    Map<String, String> key = Map.of("doc", "a");
+    try (FakeWorker worker = new FakeWorker(books, options, 0)) {
+      worker.puts();
+      worker.reads(key, Map.of("op", "c", "after", Map.of("title", "old", "body", text(1)))).puts();
+      worker.reads(null, Map.of("op", "t"));
+      worker.reads(key, Map.of("op", "c", "after", Map.of("title", "new"))).puts();
+      assertThat(values(books, "body")).doesNotContain("a0=" + text(1));
+
+      worker.reads(null, Map.of("op", "t")).puts();
+      assertThat(books.stored(FakeWorker.GROUP, 0)).isEqualTo(4);
+    }
+  }
+
+  @Test
   void stopsAtARefusedTextWithAllBeforeItStored() {
     endpoint.refusesTextsWith("taboo");
     try (FakeWorker worker = worker()) {
