@@ -59,7 +59,8 @@ public final class Removals implements Serializable {
       LOG.warn(
           "The delete of record {} has no version despite 'sink.versioned-deletes', so an older row"
               + " can bring the record back. Write the version column, and have the source send"
-              + " whole deleted rows, as PostgreSQL does with REPLICA IDENTITY FULL",
+              + " whole deleted rows, as PostgreSQL does with REPLICA IDENTITY FULL. For"
+              + " tombstones of upsert-kafka, see 'sink.whole-deletes'",
           Printable.of(id.toString()));
     }
     retracted = kind == RowKind.UPDATE_BEFORE && delete.version().isPresent() ? delete : null;

@@ -181,6 +181,13 @@ public final class VicinalTableOptions {
               "Whether each update raises the version, so that a row which leaves a filter is"
                   + " deleted with its version too.");
 
+  /** Off unless asked for: it adds an operator, which drops the deletes of keys it has not seen. */
+  public static final ConfigOption<Boolean> WHOLE_DELETES =
+      ConfigOptions.key("sink.whole-deletes")
+          .booleanType()
+          .defaultValue(false)
+          .withDescription("Whether Flink keeps rows in state to complete deletes of only a key.");
+
   /** The model of a sink of documents. */
   public static final ConfigOption<String> EMBEDDING_MODEL =
       ConfigOptions.key("sink.embedding-model")
@@ -250,6 +257,7 @@ public final class VicinalTableOptions {
           CHUNKS_COLUMN,
           VERSIONED_DELETES,
           VERSIONED_UPDATES,
+          WHOLE_DELETES,
           DEAD_LETTER_PATH,
           PARALLELISM);
 

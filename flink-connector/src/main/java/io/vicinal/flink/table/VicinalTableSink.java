@@ -127,9 +127,9 @@ final class VicinalTableSink
           "a query with updates for a table without a key; expected PRIMARY KEY (%s) NOT ENFORCED"
               .formatted(String.join(", ", table.key())));
     }
-    boolean needsWholeDeletes =
-        removals().areVersioned() || (PartialDeletes.areRejectedBy(table) && flinkAdjustsKeys());
-    return needsWholeDeletes ? UPSERTS_AND_WHOLE_DELETES : ChangelogMode.upsert();
+    return options.get(VicinalTableOptions.WHOLE_DELETES)
+        ? UPSERTS_AND_WHOLE_DELETES
+        : ChangelogMode.upsert();
   }
 
   /** Flink's check of constraints may trim or pad a key, so then no delete can pass it by. */
@@ -162,6 +162,18 @@ final class VicinalTableSink
               + " if each update raises the version, and otherwise to 'false'",
           Printable.of(asSummaryString()),
           VicinalTableOptions.VERSIONED_UPDATES.key());
+    }
+  }
+
+  private void warnOfRejectedDeletes() {
+    if (PartialDeletes.areRejectedBy(table)
+        && flinkAdjustsKeys()
+        && !options.get(VicinalTableOptions.WHOLE_DELETES)) {
+      LOG.warn(
+          "Flink trims or pads the keys for {}, so its check of NOT NULL columns rejects or drops a"
+              + " delete that has only a key. Declare the key without a length, or set '{}'",
+          Printable.of(asSummaryString()),
+          VicinalTableOptions.WHOLE_DELETES.key());
     }
   }
 
@@ -237,6 +249,7 @@ final class VicinalTableSink
     if (queryChanges != null && !queryChanges.containsOnly(RowKind.INSERT)) {
       warnOfUncheckedRetractions();
       warnOfUnversionedUpdates();
+      warnOfRejectedDeletes();
     }
     VicinalSink<RowData> sink = build(inserts());
     ChangelogMode changes = Objects.requireNonNullElse(queryChanges, ChangelogMode.all());

@@ -5,6 +5,7 @@ import static org.apache.flink.types.RowKind.UPDATE_AFTER;
 import static org.apache.flink.types.RowKind.UPDATE_BEFORE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.Mutation;
@@ -127,9 +128,33 @@ final class DeletedRowsTest {
   void aTombstoneGetsTheVersionOfItsRow() throws Exception {
     changes(ChangelogMode.upsert(), Row.of(1L, "a", 1L), tombstone(1));
 
-    insert(VERSIONED, "");
+    insert(VERSIONED + ", 'sink.whole-deletes' = 'true'", "");
 
     assertThat(backfill(1, 2)).containsOnly("2");
+  }
+
+  @Test
+  void versionedDeletesChangeNoOperatorOfASavepoint() {
+    changes(ChangelogMode.upsert(), tombstone(1));
+
+    assertThat(operators("tenant STRING", ", " + VERSIONED))
+        .isEqualTo(operators("tenant STRING", ""));
+  }
+
+  /** Flink 1.20 completes every delete, and drops those of keys that it has not seen. */
+  @Test
+  void aTombstoneOfAnUnseenKeyDeletesWithoutAVersionAndWarns() throws Exception {
+    backfill(1, 2);
+    changes(ChangelogMode.upsert(), tombstone(1));
+    String unversioned = statement("'sink.versioned-deletes' = 'false'", "");
+    assumeFalse(sql.explainSql(unversioned).contains("ChangelogNormalize"));
+
+    try (Warnings warnings = Warnings.of("io.vicinal.flink.columns")) {
+      insert(VERSIONED, "");
+      assertThat(warnings.containing("delete of record 1 has no version")).hasSize(1);
+    }
+
+    assertThat(node.records(table)).containsOnlyKeys("2");
   }
 
   @Test
