@@ -3,6 +3,7 @@ package io.vicinal.flink.cdc;
 import io.vicinal.flink.VicinalSink;
 import io.vicinal.flink.connection.CollectionWatch;
 import io.vicinal.flink.connection.KnownCollection;
+import io.vicinal.flink.connection.PatientCalls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.flink.api.common.TaskInfo;
 import org.apache.flink.api.connector.sink2.SinkWriter;
 import org.apache.flink.api.connector.sink2.StatefulSinkWriter;
@@ -181,6 +183,13 @@ final class EventWriter implements StatefulSinkWriter<Event, KnownCollection> {
         throw refusal;
       }
       SinkWriter<RowConverter.Change> open = writer();
+      Optional<MovedText> moved = converter.movedText(event);
+      if (moved.isPresent()) {
+        flush();
+        try (PatientCalls calls = destination.calls(Destination.collection(id), null)) {
+          calls.run(moved.get()::copyIn);
+        }
+      }
       for (RowConverter.Change change : converter.changes(event)) {
         open.write(change, context);
       }

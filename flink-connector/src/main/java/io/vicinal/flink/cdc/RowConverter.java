@@ -45,13 +45,14 @@ final class RowConverter implements MutationConverter<RowConverter.Change>, Docu
   /** The nullable column that is chunked, if rows are documents. */
   private transient @Nullable String text;
 
-  private transient boolean warnedOfText;
+  private transient boolean warnedOfKeptText;
+  private transient boolean warnedOfNoText;
 
   /**
    * A row that the table has now, or has no more.
    *
    * @param gone whether it has it no more
-   * @param before the row of the same key that an update has changed
+   * @param before the row that an update has changed, if the record builds on it
    */
   record Change(RecordData row, boolean gone, @Nullable RecordData before) {
     Change(RecordData row, boolean gone) {
@@ -83,10 +84,29 @@ final class RowConverter implements MutationConverter<RowConverter.Change>, Docu
     if (event.op() == OperationType.DELETE) {
       return List.of(new Change(before, true));
     }
-    boolean moved = before != null && !haveOneKey(before, event.after());
-    return moved
-        ? List.of(new Change(before, true), new Change(event.after(), false))
-        : List.of(new Change(event.after(), false, before));
+    if (before == null || haveOneKey(before, event.after())) {
+      return List.of(new Change(event.after(), false, before));
+    }
+    RecordData copied = movedText(event).isPresent() ? before : null;
+    return List.of(new Change(before, true), new Change(event.after(), false, copied));
+  }
+
+  /** The text that must be copied before the {@link #changes} of an event are written. */
+  Optional<MovedText> movedText(DataChangeEvent event) {
+    RecordData before = event.before();
+    RecordData after = event.after();
+    Binding bound = binding;
+    String column = text;
+    if (bound == null
+        || column == null
+        || before == null
+        || after == null
+        || haveOneKey(before, after)
+        || value(column, before, bound) != null
+        || value(column, after, bound) != null) {
+      return Optional.empty();
+    }
+    return Optional.of(new MovedText(id(before, bound), id(after, bound)));
   }
 
   private boolean haveOneKey(RecordData first, RecordData second) {
@@ -170,26 +190,36 @@ final class RowConverter implements MutationConverter<RowConverter.Change>, Docu
   private Mutation keepingText(Mutation change, @Nullable RecordData before, Binding bound) {
     String column = text;
     if (column == null
-        || before == null
         || !(change instanceof Mutation.Upsert upsert)
         || upsert.record().attributes().containsKey(column)
-        || value(column, before, bound) != null) {
+        || (before != null && value(column, before, bound) != null)) {
       return change;
     }
-    if (!warnedOfText) {
-      warnedOfText = true;
-      LOG.warn(
-          "An update of document {} has no text in '{}', before or after; any stored text stays. If"
-              + " the source has renamed the column, load a new collection, and set"
-              + " 'schema.change.behavior' to 'evolve'",
-          Printable.of(change.id().toString()),
-          Printable.of(column));
+    if (before == null) {
+      if (!warnedOfNoText) {
+        warnedOfNoText = true;
+        warnOfText(change, column, "so the collection keeps no text of it");
+      }
+      return change;
+    }
+    if (!warnedOfKeptText) {
+      warnedOfKeptText = true;
+      warnOfText(change, column, "before or after an update, so any stored text stays");
     }
     Set<String> nulls = new HashSet<>(bound.schema().fieldNames());
     nulls.removeAll(bound.schema().key().names());
     nulls.removeAll(new Mutation.Patch(upsert.record()).fields());
     nulls.remove(column);
     return new Mutation.Patch(upsert.record(), nulls, Condition.NONE);
+  }
+
+  private static void warnOfText(Mutation change, String column, String consequence) {
+    LOG.warn(
+        "The row of document {} has no text in '{}', {}. If the source has renamed the column, load"
+            + " a new collection, and set 'schema.change.behavior' to 'evolve'",
+        Printable.of(change.id().toString()),
+        Printable.of(column),
+        consequence);
   }
 
   private static @Nullable Object value(String name, RecordData row, Binding bound) {

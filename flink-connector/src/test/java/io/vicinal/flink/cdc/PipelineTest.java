@@ -171,8 +171,11 @@ final class PipelineTest {
             before.insert("a", "old", "Oil it."),
             before.insert("b", "old", "Drain it."),
             before.update(before.row("b", "old", "Drain it."), "b", "old", null),
+            before.insert("c", "old", "Dry it."),
             rename,
-            after.update(after.row("a", "old", "Oil it."), "a", "new", "Oil it."));
+            after.update(after.row("a", "old", "Oil it."), "a", "new", "Oil it."),
+            after.update(after.row("c", "old", "Dry it."), "d", "moved", "Dry it."),
+            after.insert("e", "new", "Shut it."));
 
     try (MockEndpoint endpoint = MockEndpoint.start();
         Warnings warnings = Warnings.of("io.vicinal.flink.cdc")) {
@@ -181,8 +184,13 @@ final class PipelineTest {
       Pipeline.run(sink(options), SchemaChangeBehavior.LENIENT, events);
 
       assertThat(warnings.containing("document a has no text in 'body'")).hasSize(1);
+      assertThat(warnings.containing("document e has no text in 'body'")).hasSize(1);
     }
-    Manuals.assertHas(node, "leaflets", Manuals.chunk("a", 0, "new", "Oil it."));
+    Manuals.assertHas(
+        node,
+        "leaflets",
+        Manuals.chunk("a", 0, "new", "Oil it."),
+        Manuals.chunk("d", 0, "moved", "Dry it."));
   }
 
   @Test
