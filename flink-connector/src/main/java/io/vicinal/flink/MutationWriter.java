@@ -62,6 +62,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
   private final SubtaskKeys keys;
   private final SinkMetrics metrics;
   private final long vectorBytes;
+  private final int subtasks;
 
   /** Whether the collection shows what is acknowledged only after a checkpoint. */
   private final boolean staging;
@@ -88,7 +89,11 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     this.buffered = new BufferedElements<>(task.copier());
     this.staging = transport instanceof StagingTransport;
     this.stall = new Stall(options.patience());
+    this.subtasks = task.writer().members();
     this.keys = new SubtaskKeys(options, task);
+    if (!staging) {
+      keys.evidence().useAtLeastOnce();
+    }
     this.delivery =
         Delivery.start(
             transport,
@@ -185,6 +190,11 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     }
     if (staging) {
       throw truncate.impossible("the sink is exactly-once; one that is at-least-once can do it");
+    }
+    if (subtasks > 1) {
+      throw truncate.impossible(
+          "the sink's %d subtasks have no common order; a job with a parallelism of 1 can do it"
+              .formatted(subtasks));
     }
     writeDocuments();
     awaitAcknowledged();
@@ -375,7 +385,9 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     writeDocuments();
     keys.beforeCheckpoint();
     awaitAcknowledged();
-    if (!staging) {
+    if (staging) {
+      keys.evidence().sealed();
+    } else {
       keys.evidence().committed();
     }
     try {

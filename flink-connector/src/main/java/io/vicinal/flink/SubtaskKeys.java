@@ -3,9 +3,8 @@ package io.vicinal.flink;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.filter.FieldReference;
-import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.StoredFact;
+import io.vicinal.flink.connection.Emptying;
 import io.vicinal.flink.connection.PatientCalls;
 import io.vicinal.formats.KeyEvidence;
 import java.util.function.Function;
@@ -44,11 +43,7 @@ final class SubtaskKeys implements AutoCloseable {
 
   /** Deletes the records of all keys. */
   void deleteAll() throws InterruptedException {
-    calls.run(
-        collection -> {
-          FieldReference key = FieldReference.of(collection.schema().key().names().get(0));
-          collection.deleteWhere(new Filter.Not(new Filter.IsNull(key)));
-        });
+    Emptying.run(calls);
     evidence.committed();
   }
 

@@ -1,12 +1,10 @@
 package io.vicinal.flink.cdc;
 
-import io.vicinal.api.CommitMode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
-import io.vicinal.client.SharedWriters;
+import io.vicinal.flink.connection.Emptying;
 import io.vicinal.flink.connection.PatientCalls;
-import java.util.List;
 import java.util.Set;
 import org.apache.flink.api.dag.Transformation;
 import org.apache.flink.cdc.common.event.SchemaChangeEvent;
@@ -24,7 +22,6 @@ import org.slf4j.LoggerFactory;
  */
 record Truncation(Destination destination) {
   private static final Logger LOG = LoggerFactory.getLogger(Truncation.class);
-  private static final SharedWriters WRITERS = new SharedWriters("flink-cdc/truncate-");
 
   /** The events after which a table has no rows. */
   static final Set<SchemaChangeEventType> EVENTS =
@@ -51,7 +48,7 @@ record Truncation(Destination destination) {
           LOG.warn("The {}, and its collection keeps its records", Printable.of(happened));
       case APPLY -> {
         try (PatientCalls calls = destination.calls(name, null)) {
-          calls.call(collection -> WRITERS.commit(collection, List.of(), CommitMode.REPLACE));
+          Emptying.run(calls);
         }
         LOG.info("The {}, so its collection was emptied", Printable.of(happened));
       }

@@ -6,7 +6,14 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vicinal.api.Attribute;
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.Metric;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.ScalarType;
+import io.vicinal.api.VectorField;
 import io.vicinal.flink.Manuals;
 import io.vicinal.flink.SmallCluster;
 import io.vicinal.flink.TestNode;
@@ -16,6 +23,7 @@ import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
@@ -33,6 +41,9 @@ final class LackingValuesTest {
   @RegisterExtension static final MiniClusterExtension CLUSTER = SmallCluster.create();
 
   private static final String UNCHANGED = "'" + UnavailableValue.DEFAULT + "'";
+  private static final String MESSAGES =
+      "topic STRING, `partition` INT, `offset` BIGINT, `key` BYTES, `value` BYTES,"
+          + " headers MAP<STRING, BYTES>";
 
   private static TestNode node;
   private static MockEndpoint endpoint;
@@ -114,11 +125,7 @@ final class LackingValuesTest {
   @Test
   void messagesStopAtARenamedTextAndAtATruncateUntilTheyHaveTheirOptions() throws Exception {
     node.create(CollectionSpec.of("leaflets", Manuals.SCHEMA));
-    declare(
-        "leaflets",
-        "vicinal-messages",
-        "topic STRING, `partition` INT, `offset` BIGINT, `key` BYTES, `value` BYTES,"
-            + " headers MAP<STRING, BYTES>");
+    declare("leaflets", "vicinal-messages", MESSAGES);
     List<byte[]> events =
         Stream.of(
                 "{'op': 'c', 'after': {'doc': 'a', 'title': 'old', 'body': 'Oil it.'}}",
@@ -145,6 +152,55 @@ final class LackingValuesTest {
     run(insert.formatted(apply + rename));
 
     assertHas(node, "leaflets", chunk("b", 0, "new", "Drain it."));
+  }
+
+  @Test
+  void aTruncateForgetsTombstonesAndStopsWhereItWouldDeleteOtherRows() throws Exception {
+    CollectionSchema columns =
+        CollectionSchema.ofTable(
+            List.of(
+                new Attribute("id", ScalarType.STRING),
+                new Attribute("rev", ScalarType.INT64),
+                VectorField.of("v", 1, Metric.DOT)),
+            List.of("id"));
+    node.create(
+        CollectionSpec.of(
+            "parts", columns.withVersionField("rev").withTombstoneRetention(Duration.ofDays(1))));
+    node.collection("parts").write(List.of(Mutation.Delete.at(RecordId.of("a"), 9)));
+    declare("parts", "vicinal-messages", MESSAGES);
+    String row = "{'op': 'c', 'after': {'id': '%s', 'rev': 1, 'v': [1]}}";
+    String truncate = "{'op': 't'}";
+
+    run(messages("first", "apply", truncate, row.formatted("a")));
+    assertThat(node.records("parts")).containsOnlyKeys("a");
+
+    env.setParallelism(2);
+    sql.getConfig().set("parallelism.default", "2");
+    assertThatThrownBy(() -> run(messages("first", "apply", truncate)))
+        .hasStackTraceContaining("a parallelism of 1");
+    env.setParallelism(1);
+    sql.getConfig().set("parallelism.default", "1");
+
+    run(messages("second", "fail", row.formatted("b")));
+    assertThatThrownBy(() -> run(messages("first", "apply", truncate)))
+        .hasStackTraceContaining("rows of another topic");
+    assertThat(node.records("parts")).containsOnlyKeys("a", "b");
+  }
+
+  /** A statement that writes events of a topic to the table {@code parts}. */
+  private String messages(String topic, String truncate, String... events) {
+    List<byte[]> values =
+        Stream.of(events)
+            .map(event -> event.replace('\'', '"').getBytes(StandardCharsets.UTF_8))
+            .toList();
+    sql.dropTemporaryView("events");
+    sql.createTemporaryView(
+        "events", env.fromData(values).map(value -> value).returns(byte[].class));
+    return """
+        INSERT INTO parts /*+ OPTIONS('format' = 'debezium-json', 'format.id-field' = 'id',
+          'format.tombstones' = 'ignore', 'format.truncate' = '%s') */
+        SELECT '%s', 0, 0, CAST(NULL AS BYTES), f0, CAST(NULL AS MAP<STRING, BYTES>) FROM events"""
+        .formatted(truncate, topic);
   }
 
   private void declare(String collection, String connector, String columns) {
