@@ -51,6 +51,13 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- The jar has this allocator instead of Netty's pool; ConnectorClassLoader says why. -->
+    <dependency>
+      <groupId>org.apache.arrow</groupId>
+      <artifactId>arrow-memory-unsafe</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
     <!-- The jar has the embedder's own classes, so that they see its api in any class loader. -->
     <dependency>
       <groupId>io.vicinal</groupId>
@@ -249,6 +256,7 @@
                 <createDependencyReducedPom>false</createDependencyReducedPom>
                 <artifactSet>
                   <excludes>
+                    <exclude>org.apache.arrow:arrow-memory-netty</exclude>
                     <exclude>org.slf4j:*</exclude>
                     <exclude>org.jspecify:*</exclude>
                     <exclude>com.google.code.findbugs:*</exclude>
@@ -308,9 +316,10 @@
                     <pattern>io.grpc</pattern>
                     <shadedPattern>${shaded}.io.grpc</shadedPattern>
                   </relocation>
+                  <!-- Not where release 0.3.0 has it: that needs the pool which our properties turn off. -->
                   <relocation>
                     <pattern>io.netty</pattern>
-                    <shadedPattern>${shaded}.io.netty</shadedPattern>
+                    <shadedPattern>${shaded}.netty</shadedPattern>
                   </relocation>
                   <relocation>
                     <pattern>io.perfmark</pattern>

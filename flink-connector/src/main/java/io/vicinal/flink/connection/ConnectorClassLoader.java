@@ -16,9 +16,12 @@ public final class ConnectorClassLoader {
     // The flight recorder never forgets a listener, nor the class loaders of those who added it.
     System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
     if (get() != ClassLoader.getSystemClassLoader()) {
-      // A pool keeps its chunks until its classes are collected, which Flink's cache of generated
-      // code delays. So a job's own Netty has chunks of 128 KiB, and pools no larger buffer.
-      System.getProperties().putIfAbsent("io.netty.allocator.maxOrder", "4");
+      // Flink's cache of generated code holds a SQL job's class loader until metaspace is full.
+      // A pool would keep its direct memory for that long, and its finalizers would then keep the
+      // classes through the one collection that precedes an OutOfMemoryError.
+      System.getProperties().putIfAbsent("io.netty.allocator.type", "unpooled");
+      System.getProperties().putIfAbsent("io.netty.allocator.numHeapArenas", "0");
+      System.getProperties().putIfAbsent("io.netty.allocator.numDirectArenas", "0");
     }
   }
 

@@ -63,7 +63,7 @@ record FlinkProcesses(
     List<String> java = new ArrayList<>(flagsOfScripts(home));
     java.add(
         "-Dlog4j.configurationFile=" + Files.writeString(conf.resolve("log.properties"), LOGGING));
-    // Flink holds generated code softly, and with that code the class loader of a job's functions.
+    // Flink holds generated code softly, and with that code the class loader of its job.
     java.add("-XX:SoftRefLRUPolicyMSPerMB=0");
     java.addAll(List.of("-cp", Jars.classPath(libraries, home.resolve("lib/*"))));
     return new FlinkProcesses(

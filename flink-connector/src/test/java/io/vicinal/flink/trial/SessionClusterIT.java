@@ -10,6 +10,7 @@ import io.vicinal.testkit.BuiltInFolder;
 import io.vicinal.testkit.Prerequisite;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.flink.util.FileUtils;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
  * target/session-cluster}.
  */
 @Tag("slow") // Fifty jobs; FlinkProcessesIT sees the class loader of one collected.
-@Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Timeout(value = 60, unit = TimeUnit.MINUTES)
 final class SessionClusterIT {
   private static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
 
@@ -76,7 +77,10 @@ final class SessionClusterIT {
     for (int job = first; job <= last; job++) {
       jobs.insert(job);
     }
+    // Flink holds a job's generated code softly, which Java allows a second for each free MB.
     await("the class loaders of all jobs to be collected")
+        .atMost(Duration.ofMinutes(15))
+        .pollInterval(Duration.ofSeconds(10))
         .until(probe::usage, usage -> usage.keepsOnly(0));
     return probe.usage();
   }
