@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.spark.api.java.function.MapFunction;
 import org.apache.spark.sql.Encoders;
@@ -72,6 +73,22 @@ final class MergeLookupTest {
     assertThat(spark.rows("SELECT * FROM " + lookedUp + " ORDER BY doc, part"))
         .isNotEqualTo(before)
         .isEqualTo(spark.rows("SELECT * FROM " + scanned + " ORDER BY doc, part"));
+  }
+
+  /** A lookup would take the rows of the statement's own earlier batches for stored ones. */
+  @Test
+  void scansWhereItsWritesAreVisibleAtOnce() {
+    spark.catalog("looked_up_directly", spark.uri(), Map.of("write-mode", "direct"));
+    String insert =
+        "MERGE INTO %s t USING "
+            + SOURCE
+            + " s ON t.doc = s.doc AND t.part = 0"
+            + " WHEN NOT MATCHED THEN INSERT *";
+    String table = table();
+
+    assertThat(plan(insert.formatted(table))).contains("VicinalKeyLookup");
+    assertThat(plan(insert.formatted(table.replace("vec.", "looked_up_directly."))))
+        .doesNotContain("VicinalKeyLookup");
   }
 
   @Test

@@ -6,8 +6,10 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.spark.interop.Conversions;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -117,6 +119,16 @@ public final class PositionOptions {
                     .filter(kind -> value != null)
                     .ifPresent(kind -> given.add(new Given(kind, name, value.strip()))));
     return new PositionOptions(given.stream().filter(each -> !each.isDefault()).toList());
+  }
+
+  /**
+   * The options of a table without {@code tag} and {@code branch}. Spark passes a table's
+   * properties as options, and there these words are labels. A read still refuses them.
+   */
+  public static CaseInsensitiveStringMap withoutLabels(CaseInsensitiveStringMap ofTable) {
+    Map<String, String> others = new HashMap<>(ofTable.asCaseSensitiveMap());
+    others.keySet().removeIf(name -> name.matches("(?i)tag|branch"));
+    return new CaseInsensitiveStringMap(others);
   }
 
   /** Whether a name is that of such an option. */

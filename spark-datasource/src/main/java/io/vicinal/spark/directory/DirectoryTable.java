@@ -37,7 +37,7 @@ public final class DirectoryTable implements ColumnTable, SupportsRead, Supports
 
   /** The table at the option {@code path}; a read may override the others. */
   public DirectoryTable(CaseInsensitiveStringMap defaults) {
-    this.defaults = defaults;
+    this.defaults = PositionOptions.withoutLabels(defaults);
   }
 
   /** The versions of a directory that a plan reads because they were the latest when loaded. */

@@ -27,10 +27,10 @@ import org.apache.spark.sql.catalyst.expressions.IsNotNull;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
 import org.apache.spark.sql.catalyst.expressions.Not;
-import org.apache.spark.sql.catalyst.expressions.PythonUDF;
 import org.apache.spark.sql.catalyst.plans.Inner$;
 import org.apache.spark.sql.catalyst.plans.LeftAnti$;
 import org.apache.spark.sql.catalyst.plans.RightOuter$;
+import org.apache.spark.sql.catalyst.plans.logical.AppendData;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.Join;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
@@ -44,6 +44,7 @@ import org.apache.spark.sql.connector.write.RowLevelOperationTable;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.IntegralType;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /**
  * Replaces the join of a MERGE by a {@link KeyLookup} if its condition names the whole primary key.
@@ -60,7 +61,8 @@ public final class LookUpMergedKeys extends Rule<LogicalPlan> {
   @Override
   public LogicalPlan apply(LogicalPlan plan) {
     if (!(plan instanceof V2WriteCommand write
-        && write.table() instanceof DataSourceV2Relation target)) {
+            && write.table() instanceof DataSourceV2Relation target)
+        || readsItsOwnWrites(write, target)) {
       return plan;
     }
     return collectionOf(target)
@@ -70,6 +72,14 @@ public final class LookUpMergedKeys extends Rule<LogicalPlan> {
                     Functions.<LogicalPlan, Join>partial(
                         Join.class, join -> lookUp(join, written).orElse(join))))
         .orElse(plan);
+  }
+
+  /** The batches of a direct append are visible at once, so later lookups would find them. */
+  private static boolean readsItsOwnWrites(V2WriteCommand write, DataSourceV2Relation target) {
+    return write instanceof AppendData append
+        && target.table() instanceof VicinalTable table
+        && table.appendsDirectly(
+            new CaseInsensitiveStringMap(Conversions.toJava(append.writeOptions())));
   }
 
   private static Optional<CollectionHandle> collectionOf(DataSourceV2Relation relation) {
@@ -118,7 +128,6 @@ public final class LookUpMergedKeys extends Rule<LogicalPlan> {
                   isColumn(equal.left(), name)
                       && !rows.isUsedBy(equal.left())
                       && rows.gives(equal.right()))
-          .filter(equal -> !equal.right().exists(Functions.of(PythonUDF.class::isInstance)))
           .filter(equal -> new FilterTemplate(equal, rows, schema).obstacle().isEmpty())
           .findFirst()
           .ifPresent(keys::add);

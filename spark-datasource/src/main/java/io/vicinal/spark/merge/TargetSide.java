@@ -2,6 +2,7 @@ package io.vicinal.spark.merge;
 
 import io.vicinal.spark.interop.Aliases;
 import io.vicinal.spark.interop.Conjunctions;
+import io.vicinal.spark.interop.Functions;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.interop.Substitution;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.MonotonicallyIncreasingID;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.expressions.PythonUDF;
 import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
@@ -64,9 +66,14 @@ record TargetSide(
     return new TargetSide(relation, number, found, values, List.of());
   }
 
-  /** Whether it may be evaluated elsewhere, and more than once. */
+  /**
+   * Whether it may be evaluated elsewhere, and more than once. Spark calls a Python function for
+   * every row, so that would also get the nulls of a key without a record.
+   */
   static boolean isPlain(Expression expression) {
-    return expression.deterministic() && !SubqueryExpression.hasSubquery(expression);
+    return expression.deterministic()
+        && !SubqueryExpression.hasSubquery(expression)
+        && !expression.exists(Functions.of(PythonUDF.class::isInstance));
   }
 
   /** The same side, whose records must also pass a condition over its columns. */

@@ -7,12 +7,16 @@ import io.vicinal.spark.interop.Spark40;
 import io.vicinal.spark.interop.TaskSlots;
 import io.vicinal.spark.write.OnError;
 import io.vicinal.spark.write.Rehearsal;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.apache.spark.rdd.RDD;
+import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.StructField;
 
 /**
  * Prepares the rows of a sync that embeds, which costs far more than reading them twice. On the
@@ -23,6 +27,9 @@ import org.apache.spark.sql.catalyst.InternalRow;
  * task four times, and each attempt would pay for the rows before the invalid one.
  */
 record EmbeddingStage(SourceRows source, SyncOptions options) {
+  /** About the characters of a chunk. */
+  private static final int CHUNK_LENGTH = 1000;
+
   /** Fails as a load of these rows would, if one is invalid, without embedding any. */
   void checkLoad(Dataset<Row> rows, CollectionSpec spec) {
     if (isChecked()) {
@@ -37,7 +44,7 @@ record EmbeddingStage(SourceRows source, SyncOptions options) {
       return kept.addTo(rows);
     }
     int partitions = rows.queryExecution().toRdd().getNumPartitions();
-    int tasks = Math.max(partitions, TaskSlots.of(rows.sparkSession()).forCount(rows.count()));
+    int tasks = Math.max(partitions, tasksFor(rows));
     // The join with kept embeddings leaves partitions that are sized by their bytes.
     return tasks == partitions && kept.stored().isEmpty()
         ? kept.addTo(rows)
@@ -57,10 +64,26 @@ record EmbeddingStage(SourceRows source, SyncOptions options) {
       RecordBatches.Settings tasks = rehearsal(spec);
       Rehearsal.run(rows, spec, source.stored(), output -> new NetChanges(tasks.open(output)));
     }
-    int tasks = TaskSlots.of(rows.sparkSession()).forCount(shuffled.count());
+    int tasks = tasksFor(rows);
     return tasks > shuffled.getNumPartitions()
         ? NetChanges.sorted(rows, source.key(), OptionalInt.of(tasks))
         : rows;
+  }
+
+  /** A document counts as its chunks, but one task embeds all of them. */
+  private int tasksFor(Dataset<Row> rows) {
+    TaskSlots slots = TaskSlots.of(rows.sparkSession());
+    Optional<StructField> text =
+        ColumnNames.find(rows.schema(), source.mapping().text())
+            .filter(any -> source.mapping().hasChunks());
+    if (text.isEmpty()) {
+      return slots.forCount(rows.count());
+    }
+    Column length = functions.length(functions.col(ColumnNames.quoted(text.get().name())));
+    Row sizes = rows.agg(functions.count(functions.lit(1)), functions.sum(length)).first();
+    long documents = sizes.getLong(0);
+    long chunks = documents + (sizes.isNullAt(1) ? 0 : sizes.getLong(1) / CHUNK_LENGTH);
+    return (int) Math.min(Math.max(1, documents), slots.forCount(chunks));
   }
 
   private boolean isChecked() {

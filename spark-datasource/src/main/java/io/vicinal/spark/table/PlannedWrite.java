@@ -52,7 +52,8 @@ record PlannedWrite(Replacement overwritten, Optional<Dataset<Row>> merged) {
           "replaceWhere",
           condition.get(),
           "expected a batch write in mode overwrite, in a session"
-              + " that started with the connector's jar");
+              + " that started with the connector's jar, and with"
+              + " spark.sql.sources.partitionOverwriteMode set to static");
     }
     boolean merges = merged.isPresent() || TableOption.MERGE_SCHEMA.isTrue(options);
     StructType columns =

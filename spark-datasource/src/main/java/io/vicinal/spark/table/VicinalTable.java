@@ -238,6 +238,11 @@ public sealed class VicinalTable
     return () -> new RowChanges(this, info.command(), destination -> Evolution.NONE);
   }
 
+  /** Whether an append with these options makes each batch visible by itself. */
+  public boolean appendsDirectly(CaseInsensitiveStringMap options) {
+    return WriteSettings.of(TableOption.merge(defaults, options)).isDirect();
+  }
+
   WriteSettings writeSettings(LogicalWriteInfo info) {
     ForeignOptions.refuseInWrite(defaults);
     ForeignOptions.refuseInWrite(info.options());
