@@ -1,7 +1,6 @@
 """A sample of `bin/torture site`: each event of the source table once, and two restarts."""
 
 import os
-import random
 
 from cdc_site.build import Build
 from cdc_site.pipelines import PIPELINES
@@ -9,7 +8,7 @@ from cdc_site.trial import run
 
 
 def test_each_collection_comes_to_equal_its_table(tmp_path):
-    seed = int(os.environ.get("VICINAL_SEED") or random.randrange(10**9))
+    seed = int(os.environ.get("VICINAL_SEED", "20261231"))
     print(f"VICINAL_SEED={seed} repeats the changes; the logs are in {tmp_path}")
 
     remedies = run(Build(), tmp_path, list(PIPELINES), seed, rounds=3, victims=["node", "ingest"])

@@ -183,7 +183,8 @@ class FlinkMessages(FlinkJob):
                 "value.fields-include": "EXCEPT_KEY"}),
             create_table("target", columns.format(""), {
                 **sink, "connector": "vicinal-messages", "format": "debezium-json",
-                **self._format_options("format.")}),
+                # By default, an at-least-once sink only warns of an update without its record.
+                "format.absent-records": "fail", **self._format_options("format.")}),
             "INSERT INTO target SELECT * FROM messages",
         ]
 
