@@ -117,8 +117,14 @@ public final class VicinalSource
     if (!collection.equals(name)) {
       return new ChangesTable(table);
     }
-    // Spark does not say whether it is about to read or to write.
-    return PositionOptions.in(options).asOf().map(table::at).orElse(table).forWrite();
+    // Spark does not say whether it is about to read or to write. So each scan travels by itself,
+    // unless it needs other columns than those of the table.
+    return PositionOptions.in(options)
+        .asOf()
+        .map(table::at)
+        .filter(earlier -> !earlier.hasColumnsOf(table))
+        .orElse(table)
+        .forWrite();
   }
 
   private static void refuseShuffle(CaseInsensitiveStringMap options) {

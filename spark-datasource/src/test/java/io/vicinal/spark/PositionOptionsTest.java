@@ -141,17 +141,19 @@ final class PositionOptionsTest {
     assertThatThrownBy(
             () -> session.read().option("startingVersion", "before").table(CHANGES).count())
         .hasStackTraceContaining("vicinal_changes");
-    assertThatThrownBy(
-            () ->
-                session
-                    .table(TABLE)
-                    .write()
-                    .format("vicinal")
-                    .mode("append")
-                    .options(
-                        Map.of("uri", spark.uri(), "collection", NAME, "versionAsOf", "before"))
-                    .save())
-        .hasMessageContaining("leave the option out");
+  }
+
+  @Test
+  void anAppendThatSharesItsOptionsWithAReadGoesToThePresentRecords() {
+    NumberedRows table = NumberedRows.create(spark, "appended_as_of");
+    spark.sql("CALL vec.system.create_snapshot('appended_as_of', 'before')");
+    Map<String, String> options =
+        Map.of("uri", spark.uri(), "collection", "appended_as_of", "versionAsOf", "before");
+
+    table.rows(0, 2, "0").write().format("vicinal").mode("append").options(options).save();
+
+    assertThat(session.table(table.toString()).count()).isEqualTo(2);
+    assertThat(session.read().format("vicinal").options(options).load().count()).isZero();
   }
 
   @ParameterizedTest

@@ -210,12 +210,17 @@ public sealed class VicinalTable
       return collection;
     }
     VicinalTable earlier = at(wanted.get());
-    if (!earlier.shown().sameType(shown())) {
+    if (!earlier.hasColumnsOf(this)) {
       throw position.refusalOfAsOf(
           "table " + name + ", whose columns have changed since",
           "read it in SQL, with VERSION AS OF or TIMESTAMP AS OF");
     }
     return earlier.collection;
+  }
+
+  /** Whether a query that was planned for another table can read this one. */
+  public boolean hasColumnsOf(VicinalTable other) {
+    return shown().sameType(other.shown());
   }
 
   @Override
@@ -235,6 +240,7 @@ public sealed class VicinalTable
 
   @Override
   public RowLevelOperationBuilder newRowLevelOperationBuilder(RowLevelOperationInfo info) {
+    refuseTimeTravel(defaults);
     return () -> new RowChanges(this, info.command(), destination -> Evolution.NONE);
   }
 
@@ -246,19 +252,20 @@ public sealed class VicinalTable
   WriteSettings writeSettings(LogicalWriteInfo info) {
     ForeignOptions.refuseInWrite(defaults);
     ForeignOptions.refuseInWrite(info.options());
-    checkPositionOfWrite(merged(info.options()));
-    return WriteSettings.of(merged(info.options()));
+    CaseInsensitiveStringMap options = merged(info.options());
+    if (hasTravelled) {
+      refuseTimeTravel(options);
+    }
+    foreign.warnInWrite(options);
+    return WriteSettings.of(options);
   }
 
-  /**
-   * Where time travel is the table's own, a write would go to a snapshot, or read one to update.
-   */
-  private void checkPositionOfWrite(CaseInsensitiveStringMap options) {
-    PositionOptions position = PositionOptions.in(hasTravelled ? options : defaults);
+  /** Refuses a write that would go to a snapshot, or would read one to find what it changes. */
+  private static void refuseTimeTravel(CaseInsensitiveStringMap options) {
+    PositionOptions position = PositionOptions.in(options);
     if (position.asOf().isPresent()) {
       throw position.refusalOfAsOf("a write", "a snapshot never changes, so leave the option out");
     }
-    foreign.warnInWrite(options);
   }
 
   @Override
@@ -268,7 +275,7 @@ public sealed class VicinalTable
 
   @Override
   public void deleteWhere(Predicate[] predicates) {
-    checkPositionOfWrite(defaults);
+    refuseTimeTravel(defaults);
     PredicateTranslation.Translated condition =
         new PredicateTranslation(collection.schema())
             .translateAll(predicates)
