@@ -33,7 +33,7 @@ final class ResettingProxyTest {
   void repeatsAReadButNoWrite(int errorCode) throws Exception {
     RetryPolicy thrice =
         new RetryPolicy(3, Duration.ZERO, Duration.ZERO, RetryPolicy.UnknownOutcome.FAIL);
-    try (ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+    try (ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       FutureTask<Socket> served = new FutureTask<>(() -> reset(proxy.accept(), 4, errorCode));
       new Thread(served).start();
       ConnectionOptions options = ConnectionOptions.of("grpc://127.0.0.1:" + proxy.getLocalPort());
