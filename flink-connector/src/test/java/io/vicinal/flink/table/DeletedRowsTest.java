@@ -17,6 +17,7 @@ import io.vicinal.flink.Warnings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.runtime.jobgraph.OperatorID;
@@ -176,7 +177,8 @@ final class DeletedRowsTest {
     }
 
     assertThat(backfill(1, 2)).containsOnly("2");
-    assertThat(node.records(table).get("2").attributes()).containsEntry("rev", 2L);
+    assertThat(Objects.requireNonNull(node.records(table).get("2")).attributes())
+        .containsEntry("rev", 2L);
   }
 
   @Test

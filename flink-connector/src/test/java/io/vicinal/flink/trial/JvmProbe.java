@@ -46,6 +46,7 @@ final class JvmProbe implements AutoCloseable {
     this.beans = connector.getMBeanServerConnection();
   }
 
+  @SuppressWarnings("BanJNDI") // The address is that of a process which the test has started.
   static JvmProbe attach(ServerProcess process) throws IOException, AttachNotSupportedException {
     VirtualMachine machine = VirtualMachine.attach(Long.toString(process.pid()));
     try {
