@@ -271,7 +271,7 @@ interface SnapshotContract extends DatabaseUnderTest {
   }
 
   @Test
-  default void givesALaterColumnOfASnapshotNeitherModelNorTextIndex() {
+  default void givesALaterColumnOfASnapshotItsTextIndexAndNoModel() {
     points().upsert(List.of(point(1, 0, 0)));
     database().collection("points").createSnapshot("before", Optional.empty());
     VectorField later = VectorField.of("w", 2, Metric.DOT).asNullable();
@@ -291,7 +291,8 @@ interface SnapshotContract extends DatabaseUnderTest {
         database().restoreCollection("points@before", "points", Existing.REPLACED);
 
     assertThat(restored.schema().fieldNames()).contains("w", "note");
-    assertThat(restored.schema().layout().properties()).isEmpty();
+    assertThat(restored.schema().textField("note").analyzer()).isEqualTo(TextAnalyzer.ENGLISH);
+    assertThat(EmbeddingModel.nameIn(restored.schema(), "w")).isEmpty();
     assertThat(records(restored)).containsOnlyKeys(ids(1));
   }
 

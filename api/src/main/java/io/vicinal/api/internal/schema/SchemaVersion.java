@@ -149,7 +149,7 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
     return equals(other) && schema.isIdenticalTo(other.schema);
   }
 
-  /** The same version with other properties, which must be among those that it has had. */
+  /** The same version with other properties, which must fit its columns. */
   SchemaVersion withProperties(Map<String, String> properties) {
     return properties.equals(schema.layout().properties())
         ? this
@@ -159,11 +159,22 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
 
   /**
    * This version with the columns of a later one that were added since, if their names are free. It
-   * keeps its own properties, so those columns have neither a model nor a text index.
+   * keeps its own properties. The added columns bring their text indexes, so that a filter may
+   * match them, but no model, which would make a search by text ambiguous.
    */
   SchemaVersion extendedTo(SchemaVersion later) {
+    List<TableColumn> columns =
+        later.schema.columns().stream()
+            .filter(each -> later.ids.of(List.of(each.name())) > ids.last() && isFree(each.name()))
+            .toList();
+    Map<String, String> properties = new HashMap<>(schema.layout().properties());
+    for (TableColumn column : columns) {
+      for (String name : TextProperties.names(column.name())) {
+        properties.compute(name, (key, own) -> later.schema.layout().properties().get(key));
+      }
+    }
     if (later.continues(this)) {
-      SchemaVersion whole = later.withProperties(schema.layout().properties());
+      SchemaVersion whole = later.withProperties(properties);
       if (haveSameVersionedSettings(whole.schema, later.schema)) {
         return whole;
       }
@@ -171,20 +182,19 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
     CollectionSchema added = schema;
     Map<List<String>, Integer> allIds = new HashMap<>(later.ids.byPath());
     allIds.putAll(ids.byPath());
-    for (TableColumn column : later.schema.columns()) {
-      if (later.ids.of(List.of(column.name())) > ids.last() && isFree(column.name())) {
-        // Only a change refuses the parameters of an index that earlier releases took.
-        added =
-            column instanceof VectorField
-                ? added.withColumns(List.of(column))
-                : SchemaChange.applyAll(added, List.of(new SchemaChange.Add(column)));
-      }
+    for (TableColumn column : columns) {
+      // Only a change refuses the parameters of an index that earlier releases took.
+      added =
+          column instanceof VectorField
+              ? added.withColumns(List.of(column))
+              : SchemaChange.applyAll(added, List.of(new SchemaChange.Add(column)));
     }
     return new SchemaVersion(
-        new SchemaRef(id(), later.id()),
-        added,
-        new ColumnIds(allIds, later.ids.last()).fitting(added),
-        origin);
+            new SchemaRef(id(), later.id()),
+            added,
+            new ColumnIds(allIds, later.ids.last()).fitting(added),
+            origin)
+        .withProperties(properties);
   }
 
   /** Compares the properties that do not change within a version. */
