@@ -59,4 +59,4 @@ async def _install_with_rattler(specification: str, prefix: Path) -> None:
 
 
 if __name__ == "__main__":
-    print(program(*sys.argv[1:]).parent)
+    print(program(sys.argv[1], sys.argv[2]).parent)

@@ -38,8 +38,8 @@ import java.util.Map;
  *   <tr><td>{@code unavailable-value}<td>Debezium's {@code unavailable.value.placeholder}
  *   <tr><td>{@code absent-columns}<td>{@code fail}, {@code clear}: for a column that a message
  *       lacks; default: a table's row without its text fails
- *   <tr><td>{@code absent-records}<td>{@code fail}, {@code warn}, {@code ignore}: for an update that
- *       lacks values and has no record; default: the renewal of an expired record fails
+ *   <tr><td>{@code absent-records}<td>{@code fail}, {@code warn}, {@code ignore}: for an update
+ *       that lacks values and has no record; default: the renewal of an expired record fails
  *   <tr><td>{@code truncate}<td>{@code fail} (default), {@code apply}, {@code ignore}
  *   <tr><td>{@code ambiguous-messages}<td>{@code fail}; {@code warn} reads them as release 0.1.0
  * </table>
