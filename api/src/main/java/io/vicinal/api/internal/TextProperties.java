@@ -59,7 +59,7 @@ public final class TextProperties {
   }
 
   /** The names of the properties that may describe the index of a column. */
-  static List<String> names(String column) {
+  public static List<String> names(String column) {
     return Stream.of(ANALYZER, K1, B).map(setting -> name(column, setting)).toList();
   }
 
