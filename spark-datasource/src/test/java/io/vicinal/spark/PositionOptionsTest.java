@@ -121,8 +121,16 @@ final class PositionOptionsTest {
           .hasStackTraceContaining("'" + option + "'")
           .hasStackTraceContaining(remedy);
     }
+    String directory = "" + folder.resolve("written");
+    session
+        .sql("SELECT 1L AS id, array(0F, 1F) AS v")
+        .write()
+        .format("vicinal")
+        .option("vector.v.dimension", 2)
+        .option("shards", 1)
+        .save(directory);
     assertThatThrownBy(
-            () -> session.read().format("vicinal").option(option, value).load("" + folder))
+            () -> session.read().format("vicinal").option(option, value).load(directory).count())
         .hasMessageContainingAll("'" + option + "'", "'versionAsOf'");
   }
 

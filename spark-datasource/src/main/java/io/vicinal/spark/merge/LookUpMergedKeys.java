@@ -74,12 +74,16 @@ public final class LookUpMergedKeys extends Rule<LogicalPlan> {
         .orElse(plan);
   }
 
-  /** The batches of a direct append are visible at once, so later lookups would find them. */
+  /**
+   * The batches of a direct append are visible at once, so later lookups would find them. Spark 4.2
+   * has a command of its own for the append of a MERGE, without options.
+   */
   private static boolean readsItsOwnWrites(V2WriteCommand write, DataSourceV2Relation target) {
-    return write instanceof AppendData append
-        && target.table() instanceof VicinalTable table
-        && table.appendsDirectly(
-            new CaseInsensitiveStringMap(Conversions.toJava(append.writeOptions())));
+    CaseInsensitiveStringMap options =
+        write instanceof AppendData append
+            ? new CaseInsensitiveStringMap(Conversions.toJava(append.writeOptions()))
+            : target.options();
+    return target.table() instanceof VicinalTable table && table.appendsDirectly(options);
   }
 
   private static Optional<CollectionHandle> collectionOf(DataSourceV2Relation relation) {
