@@ -160,8 +160,11 @@ class IngestCommandTest {
 
   @Test
   void ingestsDebeziumsChangesWithTheOptionsOfTheGuide() throws IOException {
-    String options = "--format debezium-json --format-option unknown-fields=ignore";
-    assertThat(Files.readString(Path.of("../docs/kafka/debezium.md"))).contains(options);
+    String options =
+        "--format debezium-json --format-option unknown-fields=ignore"
+            + " --format-option absent-columns=fail";
+    String guide = Files.readString(Path.of("../docs/kafka/debezium.md"));
+    assertThat(guide.replace("\\\n", "")).containsIgnoringWhitespaces(options);
     Books books = platform.books(1);
     publishChange(books, "r", "a", "read");
     publishChange(books, "c", "b", "created");
