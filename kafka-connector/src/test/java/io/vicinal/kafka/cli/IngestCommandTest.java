@@ -180,7 +180,9 @@ class IngestCommandTest {
 
   private static void publishChange(Books books, String operation, String isbn, String title) {
     String row =
-        "{\"isbn\": \"%s\", \"embedding\": [1, 2], \"title\": \"%s\", \"pages\": 9, \"stock\": 3}"
+        """
+        {"isbn": "%s", "embedding": [1, 2], "title": "%s", "pages": 9, "printed": null, "stock": 3}\
+        """
             .formatted(isbn, title);
     String image = operation.equals("d") ? "before" : "after";
     books.publish(
