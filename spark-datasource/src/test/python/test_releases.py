@@ -78,19 +78,15 @@ def passing(version: str, tests: list[str], **variables: str) -> str:
     return done.stdout
 
 
-def passing_with_iceberg(tests: list[str]) -> str:
+def test_the_oldest_release_has_every_feature_and_is_told_of_the_vector_api() -> None:
     [iceberg] = maven_jars(ICEBERG[3, 5], ROOT / "target/lakes")
-    return passing(
+    output = passing(
         OLDEST,
-        tests,
+        ["trial_release.py", "trial_iceberg.py"],
         VICINAL_SPARK_MODULE="3.5",
         VICINAL_EXTRA_JAR=str(iceberg),
         VICINAL_SPARK_MASTER="local[2]",
     )
-
-
-def test_the_oldest_release_has_every_feature_and_is_told_of_the_vector_api() -> None:
-    output = passing_with_iceberg(["trial_release.py", "trial_iceberg.py", "-m", "not slow"])
 
     assert output.count("spark.driver.extraJavaOptions=--add-modules=jdk.incubator.vector") == 1
 
@@ -111,11 +107,6 @@ def test_the_oldest_release_has_every_feature_and_is_told_of_the_vector_api() ->
 )
 def test_a_jar_runs_on_a_cluster_of_its_release(version: str, module: str) -> None:
     passing(version, SUITE, VICINAL_SPARK_MODULE=module)
-
-
-@pytest.mark.slow
-def test_the_longer_syncs_from_iceberg() -> None:
-    passing_with_iceberg(["trial_iceberg.py", "-m", "slow"])
 
 
 @pytest.mark.slow  # Installs Hadoop's clients of Azure and S3: releases 3.3.4, 3.4.2 and 3.5.0.

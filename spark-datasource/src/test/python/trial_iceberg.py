@@ -3,7 +3,6 @@
 import os
 from pathlib import Path
 from types import ModuleType
-from typing import Any
 
 import pytest
 from lakes import KINDS, delete_by_equality
@@ -42,43 +41,24 @@ def test_follows_an_iceberg_table(spark: SparkSession, vicinal_spark: ModuleType
     assert sorted(row.doc for row in spark.table("vec.follower").collect()) == [0, 2, 7]
 
 
-@pytest.mark.slow  # Eight syncs.
-def test_follows_the_changes_of_a_table_that_shows_one_snapshot_as_in_nessie(
-    spark: SparkSession, vicinal_spark: ModuleType, warehouse: Path, tmp_path: Path
+def test_names_nessie_as_the_reason_of_a_reload(
+    spark: SparkSession, vicinal_spark: ModuleType
 ) -> None:
-    rows = "SELECT id AS doc, array(1f) AS v FROM range(0, 9, 1, 1)"
-    spark.sql(f"CREATE TABLE ice.db.hidden USING {KINDS['iceberg_mor']} AS {rows}")
-    targets = ["vec.hidden", str(tmp_path / "hidden")]
+    spark.sql(
+        "CREATE TABLE ice.db.hidden USING iceberg TBLPROPERTIES ('nessie.commit.id' = 'a1')"
+        " AS SELECT id AS doc, array(1f) AS v FROM range(0, 3, 1, 1)"
+    )
+    vicinal_spark.sync(spark, "ice.db.hidden", "vec.hidden", primary_key="doc")
+    spark.sql("DELETE FROM ice.db.hidden WHERE doc = 0")
+    table = spark._jvm.org.apache.iceberg.spark.Spark3Util.loadIcebergTable(
+        spark._jsparkSession, "ice.db.hidden"
+    )
+    table.expireSnapshots().expireOlderThan(2**62).cleanExpiredFiles(False).commit()
 
-    def sync_after(*statements: str) -> list[Any]:
-        for statement in statements:
-            spark.sql(statement)
-        jvm = spark._jvm
-        table = jvm.org.apache.iceberg.spark.Spark3Util.loadIcebergTable(
-            spark._jsparkSession, "ice.db.hidden")
-        table.expireSnapshots().expireOlderThan(2**62).cleanExpiredFiles(False).commit()
-        assert spark.table("ice.db.hidden.snapshots").count() == 1
-        return [vicinal_spark.sync(spark, "ice.db.hidden", to, primary_key="doc") for to in targets]
+    done = vicinal_spark.sync(spark, "ice.db.hidden", "vec.hidden")
 
-    sync_after()
-    for first in sync_after(
-        "ALTER TABLE ice.db.hidden SET TBLPROPERTIES ('nessie.commit.id' = 'a1')",
-        "DELETE FROM ice.db.hidden WHERE doc = 0",
-    ):
-        assert "Nessie shows only" in first.reason
-    for done in sync_after(
-        "UPDATE ice.db.hidden SET doc = 20 WHERE doc = 1", "DELETE FROM ice.db.hidden WHERE doc = 2"
-    ):
-        assert (done.action, done.upserted, done.deleted) == ("update", 1, 2)
-    expected = sorted(spark.table("ice.db.hidden").select("doc").collect())
-    for copy in (spark.table(targets[0]), spark.read.format("vicinal").load(targets[1])):
-        assert sorted(copy.select("doc").collect()) == expected
-
-    collected = list((warehouse / "db/hidden/metadata").glob("snap-*.avro"))
-    spark.sql("DELETE FROM ice.db.hidden WHERE doc = 3")
-    for manifest_list in collected:
-        manifest_list.unlink()
-    assert [done.action for done in sync_after()] == ["reload", "reload"]
+    assert "Nessie shows only the current snapshot" in done.reason
+    assert sorted(row.doc for row in spark.table("vec.hidden").collect()) == [1, 2]
 
 
 def test_loads_no_row_that_was_deleted_by_more_columns_than_the_key(

@@ -237,7 +237,7 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
   }
 
   private SyncPosition next(SyncedCollection target, long commit) {
-    return target.position().next(commit, table, target.collection().open());
+    return target.position().next(commit, table.commitId(), target.collection().open());
   }
 
   private NumberedJob claim(SyncedCollection target, CollectionSchema schema) {
@@ -270,7 +270,7 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
     try {
       CollectionHandle handle = CollectionHandle.find(connection, staged);
       NumberedJob job = NumberedJob.claim(handle, options.write(), source.stored(), writer);
-      SyncPosition first = SyncPosition.NONE.next(1, table, handle.open());
+      SyncPosition first = SyncPosition.NONE.next(1, table.commitId(), handle.open());
       WriteResult result = load(job, replaced, first, new Earlier.InRows(), kept);
       // Fails if another sync has committed meanwhile, and fences those that have not.
       replaced.ifPresent(

@@ -33,15 +33,14 @@ final class IcebergTable implements LakeTable {
   /** The version of a table without a snapshot. */
   private static final long EMPTY = 0;
 
+  /** Nessie gives every table this property, through its own catalog and through REST. */
+  private static final String NESSIE_COMMIT = "nessie.commit.id";
+
   private final String name;
   private final Reflected table;
   private final long version;
   private final Reflected schema;
   private final IcebergScans scans;
-  private final Optional<NessieSnapshots> nessie;
-
-  /** For a snapshot that Nessie no longer shows: a table whose current one has its files. */
-  private final Map<Long, Reflected> recalled = new HashMap<>();
 
   private IcebergTable(SparkSession session, String name, Reflected sparkTable) {
     this.name = name;
@@ -50,7 +49,6 @@ final class IcebergTable implements LakeTable {
     // After the snapshot, so that the schema has every column of its files.
     this.schema = table.call("schema");
     this.scans = new IcebergScans(session, sparkTable, columns());
-    this.nessie = NessieSnapshots.of(table);
   }
 
   static IcebergTable of(SparkSession session, String name, Table loaded, Identifier identifier) {
@@ -80,16 +78,14 @@ final class IcebergTable implements LakeTable {
   }
 
   @Override
-  public String locator() {
-    return nessie.flatMap(snapshots -> snapshots.manifestList(version)).orElse("");
+  public String whyNotFound() {
+    return properties().containsKey(NESSIE_COMMIT)
+        ? "Nessie shows only the current snapshot of a table, whatever its retention"
+        : LakeTable.super.whyNotFound();
   }
 
-  @Override
-  public String whyNotFound() {
-    return nessie.isPresent()
-        ? "Nessie shows only the current snapshot, and the target does not say where the files of"
-            + " the last sync are listed"
-        : LakeTable.super.whyNotFound();
+  private Map<?, ?> properties() {
+    return (Map<?, ?>) table.call("properties").value();
   }
 
   @Override
@@ -138,8 +134,7 @@ final class IcebergTable implements LakeTable {
   public Optional<String> declaredKey() {
     Set<?> identifiers = (Set<?>) schema.call("identifierFieldNames").value();
     if (identifiers.isEmpty()) {
-      Map<?, ?> properties = (Map<?, ?>) table.call("properties").value();
-      return Optional.ofNullable((String) properties.get(PrimaryKey.PROPERTY));
+      return Optional.ofNullable((String) properties().get(PrimaryKey.PROPERTY));
     }
     return Optional.of(
         identifiers.stream()
@@ -158,14 +153,7 @@ final class IcebergTable implements LakeTable {
   public OptionalLong find(SyncPosition position) {
     LongStream ids = table.call("snapshots").elements().stream().mapToLong(IcebergTable::idOf);
     long[] found = LongStream.concat(ids, LongStream.of(EMPTY)).filter(position::isAt).toArray();
-    return found.length == 1 ? OptionalLong.of(found[0]) : recall(position);
-  }
-
-  private OptionalLong recall(SyncPosition position) {
-    Optional<Reflected> earlier =
-        nessie.flatMap(snapshots -> snapshots.withManifestList(version, position.locator()));
-    earlier.ifPresent(copy -> recalled.put(position.commitId(), copy));
-    return earlier.isPresent() ? OptionalLong.of(position.commitId()) : OptionalLong.empty();
+    return found.length == 1 ? OptionalLong.of(found[0]) : OptionalLong.empty();
   }
 
   @Override
@@ -231,12 +219,7 @@ final class IcebergTable implements LakeTable {
     if (snapshot == EMPTY) {
       return List.of();
     }
-    Reflected earlier = recalled.get(snapshot);
-    Reflected scan =
-        earlier == null
-            ? table.call("newScan").call("useSnapshot", snapshot)
-            : earlier.call("newScan").call("useSnapshot", version);
-    Reflected plan = scan.call("planFiles");
+    Reflected plan = table.call("newScan").call("useSnapshot", snapshot).call("planFiles");
     try {
       return plan.elements();
     } finally {

@@ -39,11 +39,6 @@ public interface LakeTable extends AutoCloseable {
     return version();
   }
 
-  /** What a later sync needs beside the {@link #commitId} to read this version; often nothing. */
-  default String locator() {
-    return "";
-  }
-
   /** Why {@link #find} may lack a version, for the log. */
   default String whyNotFound() {
     return "the version of the last sync has expired, or is of another history";

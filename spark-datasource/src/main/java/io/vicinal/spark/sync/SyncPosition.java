@@ -2,7 +2,6 @@ package io.vicinal.spark.sync;
 
 import io.vicinal.api.CommitSummary;
 import io.vicinal.api.VectorCollection;
-import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -16,15 +15,12 @@ import java.util.Map;
  * @param commit a counter, which {@link SyncState} refers to; 0 before the first commit
  * @param commitId see {@link LakeTable#commitId}; only its last 12 digits if it was packed
  * @param isPacked whether the number is all that the collection has of it
- * @param locator see {@link LakeTable#locator}
  */
-public record SyncPosition(
-    long number, long commit, long commitId, boolean isPacked, String locator) {
-  static final SyncPosition NONE = new SyncPosition(0, 0, 0, true, "");
+public record SyncPosition(long number, long commit, long commitId, boolean isPacked) {
+  static final SyncPosition NONE = new SyncPosition(0, 0, 0, true);
 
   private static final String COMMIT = "sync.commit";
   static final String COMMIT_ID = "sync.source-commit-id";
-  static final String LOCATOR = "sync.source-locator";
   private static final long DIGITS = 1_000_000_000_000L;
 
   /** Leaves room for the commits that a new definition skips. */
@@ -34,22 +30,15 @@ public record SyncPosition(
     String commit = last.properties().get(COMMIT);
     String id = last.properties().get(COMMIT_ID);
     return commit == null || id == null
-        ? new SyncPosition(last.number(), last.number() / DIGITS, last.number() % DIGITS, true, "")
-        : new SyncPosition(
-            last.number(),
-            Long.parseLong(commit),
-            Long.parseLong(id),
-            false,
-            last.properties().getOrDefault(LOCATOR, ""));
+        ? new SyncPosition(last.number(), last.number() / DIGITS, last.number() % DIGITS, true)
+        : new SyncPosition(last.number(), Long.parseLong(commit), Long.parseLong(id), false);
   }
 
   /** The position of the next transaction, in the form that a collection can keep. */
-  SyncPosition next(long nextCommit, LakeTable source, VectorCollection collection) {
-    if (!collection.keepsCommitProperties()) {
-      return packed(nextCommit, source.commitId());
-    }
-    SyncPosition next = described(nextCommit, source.commitId());
-    return new SyncPosition(next.number(), nextCommit, next.commitId(), false, source.locator());
+  SyncPosition next(long nextCommit, long nextId, VectorCollection collection) {
+    return collection.keepsCommitProperties()
+        ? described(nextCommit, nextId)
+        : packed(nextCommit, nextId);
   }
 
   static SyncPosition packed(long commit, long id) {
@@ -62,20 +51,14 @@ public record SyncPosition(
    */
   SyncPosition described(long nextCommit, long nextId) {
     long next = isPacked && number > 0 ? (commit + 1) * DIGITS + DIGITS / 20 : number + 1;
-    return new SyncPosition(next, nextCommit, nextId, false, "");
+    return new SyncPosition(next, nextCommit, nextId, false);
   }
 
   /** Those of its transaction. */
   Map<String, String> properties() {
-    if (isPacked) {
-      return Map.of();
-    }
-    Map<String, String> properties =
-        new HashMap<>(Map.of(COMMIT, Long.toString(commit), COMMIT_ID, Long.toString(commitId)));
-    if (!locator.isEmpty()) {
-      properties.put(LOCATOR, locator);
-    }
-    return properties;
+    return isPacked
+        ? Map.of()
+        : Map.of(COMMIT, Long.toString(commit), COMMIT_ID, Long.toString(commitId));
   }
 
   boolean isAt(long id) {

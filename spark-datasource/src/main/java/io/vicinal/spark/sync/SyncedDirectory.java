@@ -53,9 +53,6 @@ record SyncedDirectory(String name, CollectionSpec spec, long records) implement
     // The field commits with the rows, so it needs neither a writer nor a first commit.
     properties.remove(SyncState.FIRST_COMMIT);
     properties.put(SyncPosition.COMMIT_ID, Long.toString(source.table().commitId()));
-    if (!source.table().locator().isEmpty()) {
-      properties.put(SyncPosition.LOCATOR, source.table().locator());
-    }
     if (hasSkipped) {
       properties.put(HAS_SKIPPED, "true");
     }
@@ -93,10 +90,7 @@ record SyncedDirectory(String name, CollectionSpec spec, long records) implement
   @Override
   public SyncPosition position() {
     String id = properties().get(SyncPosition.COMMIT_ID);
-    String locator = properties().getOrDefault(SyncPosition.LOCATOR, "");
-    return id == null
-        ? SyncPosition.NONE
-        : new SyncPosition(1, 1, Long.parseLong(id), false, locator);
+    return id == null ? SyncPosition.NONE : new SyncPosition(1, 1, Long.parseLong(id), false);
   }
 
   boolean hasSkipped() {
