@@ -4,6 +4,7 @@ The folder RUN has the file `started`, pytest's reports, and for each step that 
 STEP.status with its exit code and seconds. Maven's reports count if they are newer than `started`.
 """
 
+import re
 import sys
 from collections import Counter
 from collections.abc import Iterator
@@ -12,12 +13,14 @@ from typing import NamedTuple
 from xml.etree import ElementTree
 
 OUTCOMES = {"failure": "failed", "error": "failed", "skipped": "skipped"}
+FRAMES = 6
 
 
 class Result(NamedTuple):
     test: str
     outcome: str
     reason: str = ""
+    origin: tuple[str, ...] = ()
 
 
 def reports(checkout: Path, run: Path) -> list[Path]:
@@ -45,7 +48,13 @@ def results(report: Path) -> Iterator[Result]:
         else:
             trace = (detail.text or "").strip().partition("\n")[0]
             reason = " ".join((detail.get("message") or trace or "no reason given").split())
-            yield Result(test, OUTCOMES[detail.tag], reason[:200])
+            yield Result(test, OUTCOMES[detail.tag], reason[:200], origin(detail.text or ""))
+
+
+def origin(trace: str) -> tuple[str, ...]:
+    """The project's innermost frames in the root cause of a Java stack trace."""
+    cause = trace.rpartition("\nCaused by: ")[2]
+    return tuple(re.findall(r"^\s+(at io\.vicinal\.\S+)", cause, re.MULTILINE)[:FRAMES])
 
 
 def step_outcome(status: Path) -> str:
@@ -61,7 +70,9 @@ def summary(checkout: Path, run: Path, steps: list[str]) -> Iterator[str]:
     found = [result for report in reports(checkout, run) for result in results(report)]
     for reason, count in Counter(r.reason for r in found if r.outcome == "skipped").items():
         yield f"skipped {count}: {reason}"
-    yield from (f"FAILED {r.test}: {r.reason}" for r in found if r.outcome == "failed")
+    for failed in (result for result in found if result.outcome == "failed"):
+        yield f"FAILED {failed.test}: {failed.reason}"
+        yield from (f"    {frame}" for frame in failed.origin)
     counts = Counter(result.outcome for result in found)
     yield ", ".join(f"{counts[outcome]} {outcome}" for outcome in ("passed", "failed", "skipped"))
 

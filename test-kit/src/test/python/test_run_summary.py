@@ -13,6 +13,10 @@ def test_counts_the_tests_of_this_run_and_gives_the_reasons(tmp_path):
             </testsuite></testsuites>""",
         "a/b/target/surefire-reports/TEST-New.xml": """<testsuite>
             <testcase name="x"><system-out>seed 1</system-out></testcase>
+            <testcase classname="B" name="w"><error message="late">late
+              at io.vicinal.B.w(B.java:1)\nCaused by: null
+              at org.Other.get(Other.java:2)
+              at io.vicinal.C.read(C.java:3)</error></testcase>
             <testcase name="y"><skipped>needs cc\n at y</skipped></testcase>
             <testcase name="z"><skipped message="needs cc"/></testcase></testsuite>""",
         "a/target/surefire-reports/TEST-Old.xml": "<testsuite><testcase/></testsuite>",
@@ -27,6 +31,8 @@ def test_counts_the_tests_of_this_run_and_gives_the_reasons(tmp_path):
         "python        FAILED in 7 s",
         "spark         not finished",
         "skipped 2: needs cc",
+        "FAILED B.w: late",
+        "    at io.vicinal.C.read(C.java:3)",
         "FAILED test_b.test_c: no node",
-        "1 passed, 1 failed, 2 skipped",
+        "1 passed, 2 failed, 2 skipped",
     ]
