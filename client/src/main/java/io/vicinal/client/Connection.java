@@ -1,5 +1,7 @@
 package io.vicinal.client;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import io.grpc.ManagedChannel;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
@@ -358,11 +360,13 @@ final class Connection implements AutoCloseable {
 
   private void disconnect() throws InterruptedException {
     try {
-      client.close();
+      channel.shutdown().awaitTermination(ConnectionThreads.LONGEST_WAIT.toMillis(), MILLISECONDS);
     } finally {
       channel.shutdownNow();
       threads.stop();
     }
+    // Last, since it closes an allocator in which a callback may still hold an acknowledgement.
+    client.close();
   }
 
   private void requireOpen() {

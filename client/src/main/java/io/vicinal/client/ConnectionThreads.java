@@ -22,7 +22,8 @@ import java.util.concurrent.TimeUnit;
  * stays forever, with that loader and its memory.
  */
 final class ConnectionThreads {
-  private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
+  /** How long the closing of a connection waits for its calls, and then for its threads. */
+  static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
 
   private final Set<Thread> started = ConcurrentHashMap.newKeySet();
   private final EventLoopGroup socket = eventLoop();
