@@ -215,6 +215,22 @@ def test_a_text_without_its_vector_warns_also_in_a_later_process(node, db, name)
     assert f"'{name}': record 2 is the first that brings a 'name' and no 'embedding'" in logged
 
 
+def test_the_placeholder_of_debezium_is_logged_or_refused_as_the_collection_says(node, db, name):
+    unchanged = "__debezium_unavailable_value"
+    rows = {"id": [1], "body": ["Long."]}
+    lenient = db.create_collection(name, rows, embed="body")
+    strict = db.create_collection(
+        name + "_strict", rows, embed="body", properties={"refused-placeholder": unchanged}
+    )
+
+    lenient.upsert({"id": 1, "body": unchanged}, embed="body")
+    with pytest.raises(vicinal.VicinalError, match="record 1 has the placeholder"):
+        strict.upsert({"id": 1, "body": unchanged}, embed="body")
+
+    assert f"'{name}': record 1 has the placeholder" in (node.folder / "log").read_text()
+    assert strict.scan().to_arrow()["body"].to_pylist() == ["Long."]
+
+
 def test_a_blank_text_has_no_vector(db, name):
     films = db.create_collection(name, {"id": [1, 2], "title": ["Alien", None]}, embed="title")
     assert films.search("space", k=5).to_arrow()["id"].to_pylist() == [1]

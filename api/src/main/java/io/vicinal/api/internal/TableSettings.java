@@ -6,10 +6,11 @@ import io.vicinal.api.Expiry;
 public final class TableSettings {
   private TableSettings() {}
 
-  /** Whether a property may set a text index, the chunking or the expiry. */
+  /** Whether a property may set a text index, the chunking, the expiry or a placeholder. */
   public static boolean isSetting(String property) {
     return TextProperties.isSetting(property)
         || ChunkingProperties.isSetting(property)
-        || Expiry.isSetting(property);
+        || Expiry.isSetting(property)
+        || property.equals(PlaceholderProperty.NAME);
   }
 }

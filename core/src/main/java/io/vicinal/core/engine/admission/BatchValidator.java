@@ -36,6 +36,7 @@ public final class BatchValidator {
   private final List<Schema> layouts;
 
   private final UnembeddedTexts unembedded;
+  private final PlaceholderValidator placeholders;
 
   /** The validator of a collection, which its warnings name. */
   public BatchValidator(CollectionSpec spec) {
@@ -50,6 +51,7 @@ public final class BatchValidator {
   private BatchValidator(CollectionSchema schema, String owner) {
     this.schema = schema;
     this.unembedded = new UnembeddedTexts(owner);
+    this.placeholders = new PlaceholderValidator(schema, owner);
     this.layouts = WriteBatches.of(schema).schemas();
   }
 
@@ -86,6 +88,7 @@ public final class BatchValidator {
       checkKeys(batch);
       DigestValidator.check(batch, schema);
     }
+    schema.attributes().forEach(attribute -> placeholders.check(batch, attribute));
     unembedded.check(batch, schema);
   }
 

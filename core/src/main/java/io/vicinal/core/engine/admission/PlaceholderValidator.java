@@ -1,0 +1,114 @@
+package io.vicinal.core.engine.admission;
+
+import io.vicinal.api.Attribute;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Printable;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.PlaceholderProperty;
+import io.vicinal.arrow.WriteBatches;
+import io.vicinal.core.engine.write.ChangeColumn;
+import io.vicinal.core.segment.Keys;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.arrow.vector.BaseVariableWidthVector;
+import org.apache.arrow.vector.FieldVector;
+import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.arrow.vector.complex.ListVector;
+import org.apache.arrow.vector.complex.StructVector;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds a placeholder that change data capture has sent for an unchanged value, whichever writer
+ * has passed it on. A collection that names a {@linkplain PlaceholderProperty placeholder} refuses
+ * it. Any other collection stores Debezium's as a value, and warns once for each column. Thread
+ * safe.
+ */
+final class PlaceholderValidator {
+  private static final Logger logger = LoggerFactory.getLogger(PlaceholderValidator.class);
+
+  /** Owners with their columns. Some validators last for one batch, so the process remembers. */
+  private static final Set<List<String>> REPORTED = ConcurrentHashMap.newKeySet();
+
+  private final String owner;
+  private final boolean refuses;
+  private final String text;
+  private final byte[] bytes;
+
+  /** Its warnings begin with the owner, as in {@code collection 'films'}. */
+  PlaceholderValidator(CollectionSchema schema, String owner) {
+    this.owner = owner;
+    this.refuses = PlaceholderProperty.in(schema).isPresent();
+    this.text = PlaceholderProperty.in(schema).orElse(PlaceholderProperty.DEBEZIUM);
+    this.bytes = text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  /**
+   * Checks an attribute of a batch whose offsets are valid.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_RECORD}
+   */
+  void check(VectorSchemaRoot batch, Attribute attribute) {
+    FieldVector column = batch.getVector(attribute.name());
+    if (!holds(column, 0, batch.getRowCount())) {
+      return;
+    }
+    ChangeColumn changes = ChangeColumn.of(batch);
+    for (int row = 0; row < batch.getRowCount(); row++) {
+      if (changes.writes(row, attribute.name())
+          && !column.isNull(row)
+          && holds(column, row, row + 1)) {
+        report(Keys.id(WriteBatches.ids(batch), row).toString(), attribute.name());
+        return;
+      }
+    }
+  }
+
+  /** Whether a text or bytes within the rows {@code from} to {@code to − 1} is the placeholder. */
+  private boolean holds(FieldVector column, int from, int to) {
+    if (from == to) {
+      return false;
+    }
+    if (column instanceof BaseVariableWidthVector values) {
+      for (int row = from; row < to; row++) {
+        if (values.getValueLength(row) == bytes.length && Arrays.equals(values.get(row), bytes)) {
+          return true;
+        }
+      }
+      return false;
+    }
+    if (column instanceof ListVector lists) {
+      return holds(
+          lists.getDataVector(),
+          lists.getElementStartIndex(from),
+          lists.getElementEndIndex(to - 1));
+    }
+    return column instanceof StructVector
+        && column.getChildrenFromFields().stream().anyMatch(child -> holds(child, from, to));
+  }
+
+  private void report(String id, String column) {
+    String finding =
+        "record %s has the placeholder '%s' in '%s', in place of an unchanged value"
+            .formatted(id, text, column);
+    if (refuses) {
+      throw new VicinalException(
+          ErrorCode.INVALID_RECORD,
+          ("%s. Give the source table REPLICA IDENTITY FULL, and update the row again. If the"
+                  + " value is real, unset the collection's property '%s'")
+              .formatted(finding, PlaceholderProperty.NAME));
+    }
+    if (REPORTED.add(List.of(owner, column))) {
+      logger.warn(
+          "{}: {}, and is stored with it. Give the source table REPLICA IDENTITY FULL. To refuse"
+              + " such records, set the collection's property '{}' to that text",
+          owner,
+          Printable.of(finding),
+          PlaceholderProperty.NAME);
+    }
+  }
+}
