@@ -186,8 +186,9 @@ public sealed interface Mutation {
    * @param version of a removal, as that of a {@link Delete}; chunks bring their own
    * @param inherited the columns that keep the values which the document has when the change is
    *     applied. If the document is absent by then, they are null, and it stays absent if one of
-   *     them is required. The number of a chunk among them makes the change a patch: each present
-   *     chunk gets the other columns, and an absent document gets only the first chunk
+   *     them is required. The number of a chunk among them leaves out the chunks that are absent,
+   *     but for the first. With that number and a vector field, the change is a patch: each present
+   *     chunk stays, and gets the other columns
    */
   record Replace(
       RecordId id, List<VectorRecord> chunks, OptionalLong version, Set<String> inherited)

@@ -23,6 +23,7 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.WriteResult;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -175,6 +176,23 @@ interface DocumentContract extends DatabaseUnderTest {
                     .containsEntry("title", "Pumps"));
   }
 
+  @Test
+  default void aNewTextInheritsNoVectorThatItsWriterDoesNotKnow() {
+    VectorCollection writer =
+        create(
+            "chunks",
+            VERSIONED_CHUNKS.withAttributes(List.of(new Attribute("title", ScalarType.STRING))));
+    VectorField added = VectorField.of("w", 1, Metric.DOT).asNullable();
+    VectorCollection later =
+        database().updateSchema("chunks", List.of(new SchemaChange.Add(added)));
+    Map<String, DenseVector> vectors = Map.of("v", DenseVector.of(0, 1), "w", DenseVector.of(1));
+    later.upsert(List.of(new VectorRecord(id("a", 0), vectors, chunk("a", 0, 1).attributes())));
+
+    writer.write(List.of(titled("a", 2, "title")));
+
+    assertThat(records(later).values()).containsExactly(chunk("a", 0, 2), chunk("a", 1, 2));
+  }
+
   private static CollectionSchema chunked(CollectionSchema schema) {
     // With the digest's name taken, the records stay as they are written.
     return SchemaChange.applyAll(
@@ -208,6 +226,32 @@ interface DocumentContract extends DatabaseUnderTest {
     assertThat(records(chunks).values()).containsExactlyInAnyOrderElementsOf(expected);
     assertRefused(
         ErrorCode.UNKNOWN_FIELD, () -> chunks.write(List.of(titled("d", 12, "nope"))), "'nope'");
+  }
+
+  @Test
+  default void removesTheOtherChunksWhereOnlyTheirNumbersAreInherited() {
+    VectorCollection chunks = create("chunks", CHUNKS);
+    chunks.write(List.of(replace("a", 1, 0, 1, 2)));
+    List<VectorRecord> sent = List.of(chunk("a", 0, 2), chunk("a", 7, 2));
+
+    chunks.write(
+        List.of(new Mutation.Replace(id("a", 0), sent, OptionalLong.empty(), Set.of("chunk"))));
+
+    assertThat(records(chunks).values()).containsExactly(chunk("a", 0, 2));
+  }
+
+  @Test
+  default void takesPlainWritesUnderAChunkingThatCannotWork() {
+    CollectionSchema binary = chunksOf(ScalarType.BINARY).withVersionField("version");
+    VectorCollection chunks =
+        create(
+            "chunks",
+            binary.withLayout(binary.layout().withProperties(Map.of("chunking.text", "body"))));
+    RecordId id = binary.key().id(List.of(ByteBuffer.wrap(new byte[] {1}), 0));
+
+    chunks.upsert(List.of(VectorRecord.of(id, "v", DenseVector.of(1, 0))));
+
+    assertThat(records(chunks).keySet()).containsExactly(id);
   }
 
   private static Mutation.Replace titled(String document, long version, String... inherited) {

@@ -1,5 +1,6 @@
 package io.vicinal.testkit;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.LogicalType;
@@ -7,6 +8,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.internal.ReplaceRules;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -74,7 +76,11 @@ record ExactChange(SchemaChange change, CollectionSchema after) {
   private Set<String> inherited(Set<String> names) {
     Set<String> inherited = new HashSet<>(columns(names));
     if (change instanceof SchemaChange.Add add && add.parent().isEmpty() && !inherited.isEmpty()) {
-      inherited.add(add.column().name());
+      boolean isOfDocument =
+          add.column() instanceof Attribute && !ReplaceRules.keepsNumbers(after, inherited);
+      if (isOfDocument || ReplaceRules.isPatch(after, inherited)) {
+        inherited.add(add.column().name());
+      }
     }
     return inherited;
   }

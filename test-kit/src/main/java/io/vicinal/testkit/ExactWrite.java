@@ -1,6 +1,5 @@
 package io.vicinal.testkit;
 
-import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Condition;
 import io.vicinal.api.DocumentKey;
@@ -11,6 +10,7 @@ import io.vicinal.api.Timestamps;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
+import io.vicinal.api.internal.ChunkingProperties;
 import io.vicinal.api.internal.ReplaceRules;
 import io.vicinal.api.internal.document.ChunkDigest;
 import java.time.Instant;
@@ -112,7 +112,7 @@ final class ExactWrite {
   private List<VectorRecord> inheriting(Mutation.Replace replace, List<VectorRecord> former) {
     Set<String> inherited = new HashSet<>(replace.inherited());
     schema.key().names().forEach(inherited::remove);
-    boolean isPatch = ReplaceRules.keepsNumbers(schema, replace.inherited());
+    boolean keepsNumbers = ReplaceRules.keepsNumbers(schema, replace.inherited());
     List<VectorRecord> chunks = replace.chunks();
     Set<String> own = new HashSet<>(schema.layout().order());
     own.removeAll(inherited);
@@ -121,12 +121,19 @@ final class ExactWrite {
         own.add(ChunkDigest.COLUMN);
       }
       return chunks.stream()
-          .limit(isPatch ? 1 : chunks.size())
+          .limit(keepsNumbers ? 1 : chunks.size())
           .map(each -> each.only(own))
           .toList();
     }
-    if (!isPatch) {
+    if (!keepsNumbers) {
       return chunks.stream().map(each -> overlaid(each, former.get(0), inherited)).toList();
+    }
+    if (!ReplaceRules.isPatch(schema, replace.inherited())) {
+      former.forEach(each -> own.addAll(new Mutation.Patch(each).fields()));
+      return chunks.stream()
+          .filter(each -> each.equals(chunks.get(0)) || records.containsKey(each.id()))
+          .map(each -> each.only(own))
+          .toList();
     }
     schema.key().names().forEach(own::remove);
     Map<RecordId, VectorRecord> sent = new HashMap<>();
@@ -153,7 +160,7 @@ final class ExactWrite {
   }
 
   private boolean hasWholeDocuments() {
-    return schema.versionField().isPresent() && Chunking.in(schema).isPresent();
+    return schema.versionField().isPresent() && ChunkingProperties.isInUse(schema);
   }
 
   private boolean isOlderThanItsDocument(VectorRecord chunk) {

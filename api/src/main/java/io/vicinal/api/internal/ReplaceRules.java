@@ -80,7 +80,15 @@ public final class ReplaceRules {
     return version.stream().filter(at -> at > Long.MIN_VALUE).map(at -> at - 1).findFirst();
   }
 
-  /** Whether a replacement is a patch: it changes the present chunks, and adds none to them. */
+  /**
+   * Whether a replacement is a patch, which changes each present chunk and leaves it its vector.
+   */
+  public static boolean isPatch(CollectionSchema schema, Set<String> inherited) {
+    return keepsNumbers(schema, inherited)
+        && schema.vectorFields().stream().anyMatch(field -> inherited.contains(field.name()));
+  }
+
+  /** Whether a replacement adds no chunk to those that are present. */
   public static boolean keepsNumbers(CollectionSchema schema, Set<String> inherited) {
     return inherited.contains(number(schema));
   }

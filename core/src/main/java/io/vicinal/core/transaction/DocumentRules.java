@@ -29,15 +29,14 @@ public enum DocumentRules {
   WHOLE_DOCUMENTS;
 
   /**
-   * The rules for any write to a collection. Only the chunking property tells that the records
-   * which share a key prefix are one document; they may as well be the records of one tenant.
+   * The rules for any write to a collection. Only a valid chunking tells that the records which
+   * share a key prefix are one document; they may as well be the records of one tenant.
    */
   public static DocumentRules of(CollectionSchema schema) {
     if (!DocumentKey.fits(schema)) {
       return BASIC;
     }
-    return schema.versionField().isPresent()
-            && schema.layout().properties().containsKey(ChunkingProperties.TEXT)
+    return schema.versionField().isPresent() && ChunkingProperties.isInUse(schema)
         ? WHOLE_DOCUMENTS
         : REPLACEMENTS;
   }

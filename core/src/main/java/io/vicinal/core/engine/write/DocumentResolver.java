@@ -91,8 +91,11 @@ final class DocumentResolver {
             .mapToObj(row -> new StoredRow(head.columns(), row))
             .toList();
     Set<String> inherited = new HashSet<>(WriteBatches.inherited(head.columns(), head.row()));
-    if (rules != DocumentRules.BASIC && !inherited.isEmpty()) {
-      inherited.addAll(laterColumns);
+    boolean isPatch = ReplaceRules.isPatch(schema, inherited);
+    boolean isFilled =
+        rules != DocumentRules.BASIC && (isPatch || !ReplaceRules.keepsNumbers(schema, inherited));
+    if (isFilled && !inherited.isEmpty()) {
+      laterColumns.stream().filter(name -> isPatch || !isOfText(name)).forEach(inherited::add);
     }
     boolean inheritsVersion =
         rules != DocumentRules.BASIC && ReplaceRules.inheritsVersion(schema, inherited);
@@ -114,7 +117,7 @@ final class DocumentResolver {
       return List.of();
     }
     Map<RecordId, StoredRow> written =
-        rules == DocumentRules.BASIC || former.isEmpty() || chunks.isEmpty()
+        !isFilled || former.isEmpty() || chunks.isEmpty()
             ? appendAsSent(chunks, inherited, former, rows)
             : appendInheriting(chunks, inherited, former, rows);
     former.forEach(records::remove);
@@ -128,6 +131,11 @@ final class DocumentResolver {
                       .forEach(id -> records.addTombstone(id, at)));
     }
     return former;
+  }
+
+  /** Whether a column may be computed from a chunk's text, so that no new text can inherit it. */
+  private boolean isOfText(String column) {
+    return column.equals(ChunkDigest.COLUMN) || schema.findAttribute(column).isEmpty();
   }
 
   /** Appends chunks whose inherited columns are null where no present chunk has a value. */
