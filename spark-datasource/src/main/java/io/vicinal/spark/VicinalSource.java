@@ -113,18 +113,12 @@ public final class VicinalSource
     String name = TableOption.COLLECTION.require(options, "glosses");
     String collection = name.replaceFirst("^([^@]+)\\." + ChangesTable.NAME + "$", "$1");
     VicinalTable table =
-        VicinalTable.load(collection, collection, ConnectionSettings.of(options), options);
-    if (!collection.equals(name)) {
-      return new ChangesTable(table);
-    }
-    // Spark does not say whether it is about to read or to write. So each scan travels by itself,
-    // unless it needs other columns than those of the table.
-    return PositionOptions.in(options)
-        .asOf()
-        .map(table::at)
-        .filter(earlier -> !earlier.hasColumnsOf(table))
-        .orElse(table)
-        .forWrite();
+        VicinalTable.load(
+            collection,
+            collection,
+            ConnectionSettings.of(options),
+            PositionOptions.withoutLabels(options));
+    return collection.equals(name) ? table.forWrite() : new ChangesTable(table);
   }
 
   private static void refuseShuffle(CaseInsensitiveStringMap options) {

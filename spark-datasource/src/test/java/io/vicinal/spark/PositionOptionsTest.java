@@ -75,6 +75,7 @@ final class PositionOptionsTest {
         List.of(
             format(NAME).option("versionAsOf", "before").load(),
             format(NAME).option("timestampAsOf", moment).load(),
+            format(NAME + "@before").option("versionAsOf", "before").load(),
             session.read().option("versionAsOf", "before").table(TABLE),
             session.read().option("timestamp-as-of", moment).table(TABLE),
             session.table("vec_before." + NAME))) {
@@ -83,8 +84,14 @@ final class PositionOptionsTest {
     }
     assertThat(format(NAME).option("branch", "main").option("readChangeFeed", false).load().count())
         .isEqualTo(6);
-    assertThatThrownBy(() -> session.sql("DELETE FROM vec_before." + NAME + " WHERE id = 5"))
-        .hasMessageContaining("'versionAsOf' = 'before' to a write");
+    for (String statement :
+        List.of(
+            "DELETE FROM vec_before.%s WHERE id = 5",
+            "MERGE INTO vec_before.%1$s t USING vec.%1$s s ON t.id = s.id"
+                + " WHEN NOT MATCHED THEN INSERT *")) {
+      assertThatThrownBy(() -> session.sql(statement.formatted(NAME)))
+          .hasMessageContaining("'versionAsOf' = 'before' to a write");
+    }
   }
 
   @Test
@@ -93,8 +100,9 @@ final class PositionOptionsTest {
     spark.sql("CALL vec.system.create_snapshot('repositioned', 'before')");
     spark.sql("ALTER TABLE " + table + " RENAME COLUMN n TO m");
 
-    assertThat(format("repositioned").option("versionAsOf", "before").load().columns())
-        .contains("n");
+    assertThatThrownBy(() -> format("repositioned").option("versionAsOf", "before").load().count())
+        .hasMessageContaining("'collection' = 'repositioned@before'");
+    assertThat(format("repositioned@before").load().select("n").count()).isZero();
     assertThatThrownBy(
             () -> session.read().option("version-as-of", "before").table("" + table).count())
         .hasMessageContainingAll("columns have changed", "VERSION AS OF");
@@ -136,12 +144,17 @@ final class PositionOptionsTest {
 
   @Test
   void refusesTimeTravelThatHasNoMeaning() {
-    assertThatThrownBy(() -> format(NAME).option("timestampAsOf", "noon").load())
+    assertThatThrownBy(() -> format(NAME).option("timestampAsOf", "noon").load().count())
         .hasMessageContaining("expected a time");
     assertThatThrownBy(
-            () -> format(NAME).option("timestampAsOf", "2030").option("versionAsOf", 1).load())
+            () ->
+                format(NAME)
+                    .option("timestampAsOf", "2030")
+                    .option("versionAsOf", 1)
+                    .load()
+                    .count())
         .hasMessageContaining("keep one of the two");
-    assertThatThrownBy(() -> format(NAME + "@before").option("versionAsOf", 1).load())
+    assertThatThrownBy(() -> format(NAME + "@before").option("versionAsOf", 1).load().count())
         .hasMessageContaining("name either");
     assertThatThrownBy(
             () -> session.read().option("versionAsOf", "before").table(TABLE + ".shards").count())
@@ -162,6 +175,51 @@ final class PositionOptionsTest {
 
     assertThat(session.table(table.toString()).count()).isEqualTo(2);
     assertThat(session.read().format("vicinal").options(options).load().count()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"versionAsOf, before", "versionAsOf, missing", "snapshot-id, 7"})
+  void anOverwriteByAConditionReplacesThePresentRecords(String option, String value) {
+    String name = "overwritten_as_of_" + value;
+    NumberedRows table = NumberedRows.create(spark, name);
+    table.append(table.rows(0, 1, "1"));
+    spark.sql("CALL vec.system.create_snapshot('%s', 'before')".formatted(name));
+    table.append(table.rows(0, 2, "2 - id"));
+
+    table
+        .rows(5, 6, "1")
+        .write()
+        .format("vicinal")
+        .mode("overwrite")
+        .options(Map.of("uri", spark.uri(), "collection", name, option, value))
+        .option("replaceWhere", "n = 1")
+        .save();
+
+    assertThat(table.content()).isEqualTo("[[0,2], [5,1]]");
+  }
+
+  @Test
+  void aDataFrameOfThePresentDoesNotFallBackToASnapshot() {
+    NumberedRows table = NumberedRows.create(spark, "overtaken");
+    spark.sql("CALL vec.system.create_snapshot('overtaken', 'before')");
+    table.append(table.rows(0, 2, "1"));
+    String now = spark.rows("SELECT string(current_timestamp())").get(0).getString(0);
+    Dataset<Row> present = format("overtaken").option("timestampAsOf", now).load();
+    assertThat(present.count()).isEqualTo(2);
+
+    table.append(table.rows(2, 3, "1"));
+
+    assertThatThrownBy(present::count).hasStackTraceContaining("it was written since");
+  }
+
+  @Test
+  void aTablePropertyNamedTagIsALabel() {
+    spark.sql(
+        "CREATE TABLE labelled USING vicinal OPTIONS (uri '%s', collection '%s')"
+                .formatted(spark.uri(), NAME)
+            + " TBLPROPERTIES ('tag' = 'prod')");
+
+    assertThat(session.table("labelled").count()).isEqualTo(6);
   }
 
   @ParameterizedTest

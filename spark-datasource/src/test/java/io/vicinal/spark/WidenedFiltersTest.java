@@ -255,6 +255,7 @@ final class WidenedFiltersTest {
         "price < 9.995D AND f > 0.1D",
         "NOT (l = 9007199254740992D OR i > 2.5)",
         "f IN (0.1D, 2.5D, double('NaN'))",
+        "l NOT IN (9223372036854775807D, -9223372036854775808D, 0.5D)",
         "array_contains(groups, 'a') OR NOT array_contains(ints, 2.5)",
         "array_contains(ds, 0.1D)",
         "NOT arrays_overlap(groups, array('a', 'b'))",

@@ -49,6 +49,7 @@ final class Deferral extends Rule<LogicalPlan> {
       return withTarget(plan, TABLE, update.table());
     }
     if (plan instanceof MergeIntoTable merge) {
+      MergeAnalysis.refuseTimeTravel(merge);
       boolean awaitsSource =
           merge.targetTable().collectLeaves().head() instanceof DataSourceV2Relation target
               && target.table() instanceof Deferred deferred

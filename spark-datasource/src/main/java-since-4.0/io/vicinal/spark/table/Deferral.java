@@ -65,6 +65,7 @@ final class Deferral extends Rule<LogicalPlan> {
           : plan;
     }
     if (plan instanceof MergeIntoTable merge) {
+      MergeAnalysis.refuseTimeTravel(merge);
       return merge.withSchemaEvolution()
           ? MergeAnalysis.deferred(merge)
           : MergeAnalysis.deferredPlain(merge);

@@ -131,6 +131,13 @@ public final class PositionOptions {
     return new CaseInsensitiveStringMap(others);
   }
 
+  /** Some options, without those of a position. */
+  public static CaseInsensitiveStringMap without(CaseInsensitiveStringMap options) {
+    Map<String, String> others = new HashMap<>(options.asCaseSensitiveMap());
+    others.keySet().removeIf(PositionOptions::isOption);
+    return new CaseInsensitiveStringMap(others);
+  }
+
   /** Whether a name is that of such an option. */
   public static boolean isOption(String name) {
     return Kind.of(name).isPresent();

@@ -195,9 +195,13 @@ record ComparedColumn(StoredField field, DataType type, Optional<WideningCast> c
         .map(any -> negated ? negation(any) : any);
   }
 
-  /** Of a filter that is unknown only where the column is null, or that nothing passes. */
+  /** A range that ends where the type does is false for a null, and not unknown. */
   private Filter negation(Filter filter) {
-    return filter.equals(Filters.NONE) ? isNotNull() : new Filter.Not(filter);
+    if (filter.equals(Filters.NONE)) {
+      return isNotNull();
+    }
+    Filter negated = new Filter.Not(filter);
+    return cast.isEmpty() ? negated : Filters.all(List.of(isNotNull(), negated));
   }
 
   /** For elements: {@code array_contains}, or its negation. */

@@ -34,6 +34,14 @@ import scala.Option;
 final class MergeAnalysis {
   private MergeAnalysis() {}
 
+  /** Spark plans a MERGE that only inserts as a read and an append, and asks no table about it. */
+  static void refuseTimeTravel(MergeIntoTable merge) {
+    if (merge.targetTable().collectLeaves().head() instanceof DataSourceV2Relation relation
+        && relation.table() instanceof VicinalTable table) {
+      table.refuseTimeTravel();
+    }
+  }
+
   /** Before resolution. */
   static LogicalPlan deferred(MergeIntoTable merge) {
     return withTarget(

@@ -119,7 +119,7 @@ final class MergePlanning extends ResolvedWriteRule {
     return destination -> {
       // Spark has made the write for the draft.
       destination.advance(table.collection());
-      return new PlannedWrite(Replacement.NONE, Optional.of(rows))
+      return new PlannedWrite(Replacement.NONE, Optional.of(rows), Optional.empty())
           .evolve(destination, rows.schema(), Map.of(), WriteSettings.of(table.defaults()));
     };
   }

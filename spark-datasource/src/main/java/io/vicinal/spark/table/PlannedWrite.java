@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.connector.write.LogicalWriteInfo;
@@ -33,12 +34,17 @@ import org.slf4j.LoggerFactory;
  *
  * @param overwritten the records that go if it is an overwrite
  * @param merged its rows, if it adds columns to the table
+ * @param query gives its rows, for an estimate of their number
  */
-record PlannedWrite(Replacement overwritten, Optional<Dataset<Row>> merged) {
+record PlannedWrite(
+    Replacement overwritten,
+    Optional<Dataset<Row>> merged,
+    Optional<Supplier<Dataset<Row>>> query) {
   private static final Logger logger = LoggerFactory.getLogger(PlannedWrite.class);
 
   /** Of a stream, and of a job that needs no rule. */
-  static final PlannedWrite NONE = new PlannedWrite(Replacement.ALL, Optional.empty());
+  static final PlannedWrite NONE =
+      new PlannedWrite(Replacement.ALL, Optional.empty(), Optional.empty());
 
   /** The builder of the write; refuses options that no rule has put into effect. */
   WriteBuilder builder(
@@ -66,6 +72,7 @@ record PlannedWrite(Replacement overwritten, Optional<Dataset<Row>> merged) {
         options,
         settings,
         overwritten,
+        query,
         () -> evolve(destination, columns, declared, settings));
   }
 

@@ -82,6 +82,9 @@ public sealed class VicinalTable
   /** Whether {@link #at} has made it, so that no option of time travel is left to apply. */
   private final boolean hasTravelled;
 
+  /** What {@link #at} gave the first scan, so that all actions of a DataFrame read one state. */
+  private final Map<String, VicinalTable> pinned = new ConcurrentHashMap<>();
+
   /** A stream builds a write for each epoch, and is warned only at the first. */
   private final AtomicBoolean isFirstWrite = new AtomicBoolean(true);
 
@@ -201,26 +204,29 @@ public sealed class VicinalTable
   }
 
   /**
-   * Applies an option of time travel that Spark has not: any on Spark 3.5, and that of a catalog.
-   * The query is planned by then, so the snapshot must have the present columns.
+   * Applies an option of time travel that Spark has not: any on Spark 3.5, that of a catalog, and
+   * that of the format, which is not told whether it is about to be read or written. The query is
+   * planned by then, so the snapshot must have the present columns.
    */
   private CollectionHandle readAt(PositionOptions position) {
     Optional<String> wanted = position.asOf();
     if (wanted.isEmpty() || hasTravelled) {
       return collection;
     }
-    VicinalTable earlier = at(wanted.get());
-    if (!earlier.hasColumnsOf(this)) {
+    VicinalTable earlier = pinned.computeIfAbsent(wanted.get(), this::at);
+    if (!earlier.shown().sameType(shown())) {
       throw position.refusalOfAsOf(
           "table " + name + ", whose columns have changed since",
-          "read it in SQL, with VERSION AS OF or TIMESTAMP AS OF");
+          "read it in SQL with VERSION AS OF, or give the format the option 'collection' = '%s'"
+              .formatted(earlier.collection.name()));
     }
     return earlier.collection;
   }
 
-  /** Whether a query that was planned for another table can read this one. */
-  public boolean hasColumnsOf(VicinalTable other) {
-    return shown().sameType(other.shown());
+  /** This table without the options that would make a scan read another state, or refuse. */
+  VicinalTable present() {
+    return new VicinalTable(
+        name, collection, PositionOptions.without(defaults), showsSparseFields, hasTravelled);
   }
 
   @Override
@@ -240,7 +246,7 @@ public sealed class VicinalTable
 
   @Override
   public RowLevelOperationBuilder newRowLevelOperationBuilder(RowLevelOperationInfo info) {
-    refuseTimeTravel(defaults);
+    refuseTimeTravel();
     return () -> new RowChanges(this, info.command(), destination -> Evolution.NONE);
   }
 
@@ -260,7 +266,11 @@ public sealed class VicinalTable
     return WriteSettings.of(options);
   }
 
-  /** Refuses a write that would go to a snapshot, or would read one to find what it changes. */
+  /** Refuses a statement that would read a snapshot to find the records that it changes. */
+  void refuseTimeTravel() {
+    refuseTimeTravel(defaults);
+  }
+
   private static void refuseTimeTravel(CaseInsensitiveStringMap options) {
     PositionOptions position = PositionOptions.in(options);
     if (position.asOf().isPresent()) {
@@ -275,7 +285,7 @@ public sealed class VicinalTable
 
   @Override
   public void deleteWhere(Predicate[] predicates) {
-    refuseTimeTravel(defaults);
+    refuseTimeTravel();
     PredicateTranslation.Translated condition =
         new PredicateTranslation(collection.schema())
             .translateAll(predicates)
@@ -303,7 +313,11 @@ public sealed class VicinalTable
    * @param wanted its name, a sequence number or a moment; see {@link SnapshotAddress}
    */
   public VicinalTable at(String wanted) {
-    if (SnapshotAddress.parse(collection.name()).isPresent()) {
+    Optional<SnapshotAddress> named = SnapshotAddress.parse(collection.name());
+    if (named.isPresent() && named.get().snapshot().equals(wanted)) {
+      return new VicinalTable(name, collection, defaults, showsSparseFields, true);
+    }
+    if (named.isPresent()) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           ("Cannot read the snapshot '%s' as of '%s'; name either the snapshot, or its"

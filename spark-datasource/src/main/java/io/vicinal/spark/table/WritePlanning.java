@@ -11,6 +11,7 @@ import io.vicinal.spark.interop.SparkRelease;
 import io.vicinal.spark.write.Replacement;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -55,18 +56,21 @@ final class WritePlanning extends ResolvedWriteRule {
           TableOption.REPLACE_WHERE.find(WriteRules.options(write, relation, table));
       Optional<Column> condition = condition(overwrite, option);
       if (condition.isPresent()) {
-        overwritten = matching(table, condition.get());
+        overwritten = matching(table.present(), condition.get());
         planned = CaseClasses.with(planned, "deleteExpr", Literal.TrueLiteral());
       }
       if (option.isPresent()) {
         planned = CaseClasses.with(planned, "query", within(option.get(), query, table));
       }
     }
+    LogicalPlan written = ((V2WriteCommand) planned).query();
+    Supplier<Dataset<Row>> rows = () -> Spark40.rows(session, written);
     Optional<Dataset<Row>> merged =
         relation.output().size() > table.columns().length
-            ? Optional.of(Spark40.rows(session, ((V2WriteCommand) planned).query()))
+            ? Optional.of(rows.get())
             : Optional.empty();
-    WriteTarget target = new WriteTarget(table, new PlannedWrite(overwritten, merged));
+    WriteTarget target =
+        new WriteTarget(table, new PlannedWrite(overwritten, merged, Optional.of(rows)));
     return CaseClasses.with(planned, "table", CaseClasses.with(relation, "table", target));
   }
 

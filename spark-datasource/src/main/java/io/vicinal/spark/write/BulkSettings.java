@@ -5,7 +5,6 @@ import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.interop.TaskSlots;
 import java.io.Serializable;
 import java.util.List;
-import java.util.OptionalDouble;
 import org.apache.spark.TaskContext;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -39,13 +38,9 @@ public record BulkSettings(boolean isShuffled, @Nullable Integer tasks, @Nullabl
         tasks == null ? TaskSlots.of(rows.sparkSession()).forRowsOf(rows) : tasks, shards);
   }
 
-  /** The same for rows of which nothing is known. On the driver. */
+  /** The same for a micro-batch, which takes the slots that there are. On the driver. */
   int tasksFor(int shards) {
-    return roundedUp(
-        tasks == null
-            ? TaskSlots.of(SparkSession.active()).forEstimate(OptionalDouble.empty())
-            : tasks,
-        shards);
+    return roundedUp(tasks == null ? TaskSlots.of(SparkSession.active()).present() : tasks, shards);
   }
 
   private static int roundedUp(int least, int shards) {

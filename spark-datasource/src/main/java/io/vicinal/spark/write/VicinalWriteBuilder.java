@@ -9,6 +9,8 @@ import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.connection.TableOption;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
 import org.apache.spark.sql.connector.write.LogicalWriteInfo;
 import org.apache.spark.sql.connector.write.SupportsDynamicOverwrite;
 import org.apache.spark.sql.connector.write.SupportsTruncate;
@@ -28,6 +30,7 @@ public final class VicinalWriteBuilder
   private final CaseInsensitiveStringMap options;
   private final WriteSettings settings;
   private final Replacement overwritten;
+  private final Optional<Supplier<Dataset<Row>>> query;
   private final Supplier<Evolution> preparation;
   private Replacement replacement = Replacement.NONE;
 
@@ -35,6 +38,7 @@ public final class VicinalWriteBuilder
    * The builder of one write.
    *
    * @param overwritten the records that go if the write is an overwrite
+   * @param query gives its rows; empty for a stream
    * @param preparation see {@link PreparedWrite}
    */
   public VicinalWriteBuilder(
@@ -43,12 +47,14 @@ public final class VicinalWriteBuilder
       CaseInsensitiveStringMap options,
       WriteSettings settings,
       Replacement overwritten,
+      Optional<Supplier<Dataset<Row>>> query,
       Supplier<Evolution> preparation) {
     this.destination = destination;
     this.info = info;
     this.options = options;
     this.settings = settings;
     this.overwritten = overwritten;
+    this.query = query;
     this.preparation = preparation;
   }
 
@@ -92,7 +98,11 @@ public final class VicinalWriteBuilder
 
   private Write shuffled(MeteredWrite write, ShuffledWrite.Unit unit) {
     CollectionHandle collection = destination.collection();
-    int tasks = settings.bulk().tasksFor(collection.spec().shards());
+    int shards = collection.spec().shards();
+    int tasks =
+        query.isPresent()
+            ? settings.bulk().tasksFor(shards, query.get().get())
+            : settings.bulk().tasksFor(shards);
     return new ShuffledWrite(write, collection.schema(), info.schema(), unit, tasks);
   }
 
