@@ -70,7 +70,9 @@ public final class EndpointClient {
       embedOrSplit(texts.subList(first, first + inputs.size()), inputs, timeout, result);
       first += inputs.size();
     }
-    // Only now, or each failed attempt would count them again.
+    // Only now, or a call that never fits a quota would be waited for without end.
+    pauses.noteSuccess();
+    // Likewise, or each failed attempt would count them again.
     cut.forEach(truncated::accept);
     return result.inOrder(texts);
   }
@@ -103,7 +105,6 @@ public final class EndpointClient {
     EndpointKey key = readKey();
     HttpResponse<byte[]> response = send(inputs, key, timeout);
     if (response.statusCode() == 200) {
-      pauses.noteSuccess();
       return new Reply.Vectors(json.vectors(response.body(), inputs.size()));
     }
     Refusal refusal = Refusal.of(response.statusCode(), response.body(), key);

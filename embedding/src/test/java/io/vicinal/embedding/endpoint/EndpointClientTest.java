@@ -201,6 +201,19 @@ class EndpointClientTest {
         .contains(Duration.ofSeconds(15));
   }
 
+  @Test
+  void endsThePausesOfACallThatNeverFitsTheQuota() throws IOException {
+    EndpointClient client = client("'max_texts': 1");
+    List<Optional<Duration>> pauses = new ArrayList<>();
+    for (int minute = 0; minute <= 11; minute++) {
+      mock.thenEmbeds().thenResponds(429, "{}", Map.of("Retry-After", "60"));
+      pauses.add(RateLimitedException.retryAfter(failure(client, "a", "b")));
+      now = now.plusSeconds(60);
+    }
+
+    assertThat(pauses).startsWith(Optional.of(Duration.ofMinutes(1))).endsWith(Optional.empty());
+  }
+
   private Optional<Duration> pauseAfter429(EndpointClient client) {
     mock.thenResponds(429, "{}", Map.of("Retry-After", "60"));
     VicinalException error = failure(client, "a");
