@@ -64,7 +64,7 @@ final class Conversion<IN> {
     }
     Chunking chunking = documents.requiredChunking();
     if (converter instanceof DocumentConverter aware) {
-      aware.openForDocuments(chunking.documents(schema), chunking.text());
+      aware.openForDocuments(schema, chunking);
       if (aware.lacksText(chunking.text())) {
         LackingValues.refuseOrWarnOfTextlessRows(schema, chunking);
       }

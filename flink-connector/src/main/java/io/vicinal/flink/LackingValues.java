@@ -68,21 +68,23 @@ final class LackingValues {
   }
 
   private void requireAvailable(VectorRecord record) {
-    record
-        .attributes()
-        .forEach(
-            (column, value) -> {
-              if (placeholder.isPartOf(value)) {
-                throw refusal(record, column);
-              }
-            });
-    if (chunkedText.map(record.attributes()::get).orElse(null) instanceof String text
-        && text.contains(placeholder.text())
+    record.attributes().forEach((column, value) -> requireAvailable(record, column, value));
+  }
+
+  /** Only for the text of a document is a placeholder at its start or end proof enough. */
+  private void requireAvailable(VectorRecord record, String column, Object value) {
+    boolean isChunked = chunkedText.filter(column::equals).isPresent();
+    boolean isPart = placeholder.isPartOf(value);
+    if (isPart && (isChunked || placeholder.isValueIn(value))) {
+      throw refusal(record, column);
+    }
+    if ((isPart || (isChunked && value instanceof String text && text.contains(placeholder.text())))
         && Long.bitCount(++mentions) == 1) {
       LOG.warn(
-          "The text of document {} has Debezium's placeholder within it ({} so far). If a query has"
-              + " joined it from columns, their table needs REPLICA IDENTITY FULL",
+          "Record {} has Debezium's placeholder within '{}' ({} so far). If a query has joined that"
+              + " text from columns, their table needs REPLICA IDENTITY FULL",
           Printable.of(record.id().toString()),
+          Printable.of(column),
           mentions);
     }
   }

@@ -28,6 +28,7 @@ final class SubtaskKeys implements AutoCloseable {
     this.calls = new PatientCalls(options.target(), options.patience());
     this.restored = task.restored();
     this.evidence = KeyEvidence.in(this::ask, topic -> isUpgraded());
+    evidence.useWithoutKafka();
   }
 
   KeyEvidence evidence() {

@@ -142,8 +142,12 @@ final class AbsentColumns {
 
   private VicinalException refusal(String column, Fields fields) {
     return Refusal.advising(
-        "%s, which is not the same as a null; expected %s",
-        finding(column, fields), remedy(column, fields));
+        "%s, which is not the same as a null; expected %s%s",
+        finding(column, fields),
+        remedy(column, fields),
+        stored.contains(column) && candidates(column, fields).isEmpty()
+            ? ". If the row is older than the column, leave that option out until such rows are read"
+            : "");
   }
 
   private String finding(String column, Fields fields) {

@@ -131,7 +131,8 @@ final class AbsentRecords {
     if (certain
         && choice.map(AbsentRecord.FAIL::equals).orElse(renews && !evidence.isAtLeastOnce())) {
       throw Refusal.advising(
-          "%s. %s. To go on behind this message, set %s",
+          "%s. %s. If the row was deleted since, Debezium has repeated this update, and nothing is"
+              + " missing. To go on behind this message, set %s",
           finding, WHOLE_ROWS, Remedy.waive(FormatOptions.ABSENT_RECORDS, AbsentRecord.WARN));
     }
     // Each is logged, since each row has to be updated again.

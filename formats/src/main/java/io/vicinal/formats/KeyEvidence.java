@@ -47,6 +47,7 @@ public final class KeyEvidence {
   private boolean hadRecords;
   private boolean hasDecoder;
   private boolean atLeastOnce;
+  private boolean withoutKafka;
   private boolean decidesTombstones;
 
   private KeyEvidence(@Nullable Calls calls, boolean stores, Predicate<String> upgraded) {
@@ -98,6 +99,15 @@ public final class KeyEvidence {
    */
   public void useAtLeastOnce() {
     atLeastOnce = true;
+  }
+
+  /** Notes that the reader cannot ask Kafka which topics and partitions feed its collection. */
+  public void useWithoutKafka() {
+    withoutKafka = true;
+  }
+
+  boolean isWithoutKafka() {
+    return withoutKafka;
   }
 
   boolean isAtLeastOnce() {

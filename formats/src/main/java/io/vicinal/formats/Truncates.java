@@ -22,7 +22,7 @@ final class Truncates {
   private final boolean notesSources;
 
   Truncates(FormatOptions options, KeyEvidence evidence) {
-    this.notesSources = evidence.isAtLeastOnce() && options.format.isDebezium();
+    this.notesSources = evidence.isWithoutKafka() && options.format.isDebezium();
     this.sources = new SourcePartitions(evidence);
     this.options = options;
   }

@@ -1,6 +1,7 @@
 package io.vicinal.formats;
 
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.PlaceholderProperty;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UnavailableValue {
   /** Debezium's default of {@code unavailable.value.placeholder}. */
-  public static final String DEFAULT = "__debezium_unavailable_value";
+  public static final String DEFAULT = PlaceholderProperty.DEBEZIUM;
 
   private final String text;
   private final byte[] bytes;
@@ -72,16 +74,31 @@ public final class UnavailableValue {
    * that has it elsewhere than at an end may just mention it.
    */
   public boolean isPartOf(@Nullable Object value) {
-    if (is(value)) {
+    return anyPart(
+        value,
+        part ->
+            is(part)
+                || (part instanceof String found
+                    && (found.startsWith(text) || found.endsWith(text))));
+  }
+
+  /** As {@link #isPartOf(Object)}, but no longer text counts. */
+  public boolean isValueIn(@Nullable Object value) {
+    return anyPart(value, this::is);
+  }
+
+  private static boolean anyPart(@Nullable Object value, Predicate<@Nullable Object> test) {
+    if (test.test(value)) {
       return true;
     }
     if (PlainValues.isSimple(value)) {
-      return value instanceof String found && (found.startsWith(text) || found.endsWith(text));
+      return false;
     }
     if (value instanceof Map<?, ?> fields) {
-      return fields.values().stream().anyMatch(this::isPartOf);
+      return fields.values().stream().anyMatch(field -> anyPart(field, test));
     }
-    return value instanceof List<?> elements && elements.stream().anyMatch(this::isPartOf);
+    return value instanceof List<?> elements
+        && elements.stream().anyMatch(element -> anyPart(element, test));
   }
 
   /** As {@link #isPartOf(Object)}, of a text in the first bytes of an array. Allocates nothing. */

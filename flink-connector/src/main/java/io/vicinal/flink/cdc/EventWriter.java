@@ -187,7 +187,9 @@ final class EventWriter implements StatefulSinkWriter<Event, KnownCollection> {
       if (moved.isPresent()) {
         flush();
         try (PatientCalls calls = destination.calls(Destination.collection(id), null)) {
-          calls.run(moved.get()::copyIn);
+          if (calls.call(moved.get()::isStoredIn)) {
+            throw moved.get().stop();
+          }
         }
       }
       for (RowConverter.Change change : converter.changes(event)) {

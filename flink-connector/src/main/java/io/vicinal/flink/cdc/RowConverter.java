@@ -2,6 +2,7 @@ package io.vicinal.flink.cdc;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
+import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Condition;
 import io.vicinal.api.DenseVector;
@@ -45,6 +46,9 @@ final class RowConverter implements MutationConverter<RowConverter.Change>, Docu
   /** The nullable column that is chunked, if rows are documents. */
   private transient @Nullable String text;
 
+  /** Whether a row without a text has a record. */
+  private transient boolean keepsTextlessRows;
+
   private transient boolean warnedOfKeptText;
   private transient boolean warnedOfNoText;
 
@@ -87,11 +91,10 @@ final class RowConverter implements MutationConverter<RowConverter.Change>, Docu
     if (before == null || haveOneKey(before, event.after())) {
       return List.of(new Change(event.after(), false, before));
     }
-    RecordData copied = movedText(event).isPresent() ? before : null;
-    return List.of(new Change(before, true), new Change(event.after(), false, copied));
+    return List.of(new Change(before, true), new Change(event.after(), false));
   }
 
-  /** The text that must be copied before the {@link #changes} of an event are written. */
+  /** Present if the {@link #changes} of an event move a document without its text. */
   Optional<MovedText> movedText(DataChangeEvent event) {
     RecordData before = event.before();
     RecordData after = event.after();
@@ -145,9 +148,11 @@ final class RowConverter implements MutationConverter<RowConverter.Change>, Docu
   }
 
   @Override
-  public void openForDocuments(CollectionSchema documents, String textColumn) {
+  public void openForDocuments(CollectionSchema chunks, Chunking chunking) {
+    CollectionSchema documents = chunking.documents(chunks);
     open(documents);
-    text = documents.attribute(textColumn).nullable() ? textColumn : null;
+    text = documents.attribute(chunking.text()).nullable() ? chunking.text() : null;
+    keepsTextlessRows = chunks.vectorField(chunking.vector()).nullable();
   }
 
   @Override
@@ -210,7 +215,9 @@ final class RowConverter implements MutationConverter<RowConverter.Change>, Docu
     nulls.removeAll(bound.schema().key().names());
     nulls.removeAll(new Mutation.Patch(upsert.record()).fields());
     nulls.remove(column);
-    return new Mutation.Patch(upsert.record(), nulls, Condition.NONE);
+    return keepsTextlessRows
+        ? new Mutation.Merge(upsert.record(), nulls, Condition.NONE)
+        : new Mutation.Patch(upsert.record(), nulls, Condition.NONE);
   }
 
   private static void warnOfText(Mutation change, String column, String consequence) {

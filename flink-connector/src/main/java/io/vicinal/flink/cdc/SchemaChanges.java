@@ -48,13 +48,14 @@ record SchemaChanges(
 
   /**
    * Under {@code lenient}, Flink CDC leaves out both events of a {@link Truncation} unasked. So
-   * there, and where the sink's own option is set, that option decides.
+   * there the sink's own option decides about a truncation, and where it is set, about both.
    */
   @Override
   public boolean acceptsSchemaEvolutionType(SchemaChangeEventType type) {
     boolean optionDecides =
         destination.options().contains(Destination.TRUNCATE)
             || (behavior == SchemaChangeBehavior.LENIENT
+                && type == SchemaChangeEventType.TRUNCATE_TABLE
                 && Collections.disjoint(accepted, Truncation.EVENTS));
     return accepted.contains(type) || (Truncation.EVENTS.contains(type) && optionDecides);
   }

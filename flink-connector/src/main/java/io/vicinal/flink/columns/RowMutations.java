@@ -2,6 +2,7 @@ package io.vicinal.flink.columns;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
+import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Condition;
 import io.vicinal.api.DenseVector;
@@ -152,8 +153,8 @@ public final class RowMutations
   }
 
   @Override
-  public void openForDocuments(CollectionSchema documents, String textColumn) {
-    binding = binding(documents, textColumn);
+  public void openForDocuments(CollectionSchema chunks, Chunking chunking) {
+    binding = binding(chunking.documents(chunks), chunking.text());
   }
 
   @Override

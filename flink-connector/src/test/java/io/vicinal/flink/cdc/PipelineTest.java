@@ -174,14 +174,16 @@ final class PipelineTest {
             before.insert("c", "old", "Dry it."),
             rename,
             after.update(after.row("a", "old", "Oil it."), "a", "new", "Oil it."),
-            after.update(after.row("c", "old", "Dry it."), "d", "moved", "Dry it."),
-            after.insert("e", "new", "Shut it."));
+            after.insert("e", "new", "Shut it."),
+            after.update(after.row("e", "new", "Shut it."), "f", "moved", "Shut it."),
+            after.update(after.row("c", "old", "Dry it."), "d", "moved", "Dry it."));
 
     try (MockEndpoint endpoint = MockEndpoint.start();
         Warnings warnings = Warnings.of("io.vicinal.flink.cdc")) {
       Map<String, String> options =
           Map.of("sink.embedding-model", endpoint.folder(model).toString());
-      Pipeline.run(sink(options), SchemaChangeBehavior.LENIENT, events);
+      assertThatThrownBy(() -> Pipeline.run(sink(options), SchemaChangeBehavior.LENIENT, events))
+          .hasStackTraceContaining("Cannot move document c to the key d");
 
       assertThat(warnings.containing("document a has no text in 'body'")).hasSize(1);
       assertThat(warnings.containing("document e has no text in 'body'")).hasSize(1);
@@ -190,7 +192,7 @@ final class PipelineTest {
         node,
         "leaflets",
         Manuals.chunk("a", 0, "new", "Oil it."),
-        Manuals.chunk("d", 0, "moved", "Dry it."));
+        Manuals.chunk("c", 0, "old", "Dry it."));
   }
 
   @Test
@@ -442,6 +444,9 @@ final class PipelineTest {
     Pipeline.run(sink(Map.of("sink.truncate", "apply")), SchemaChangeBehavior.LENIENT, more);
     assertThat(node.records("emptied")).containsOnlyKeys("2");
     assertThat(node.records("discarded")).isEmpty();
+
+    Pipeline.run(sink(Map.of()), SchemaChangeBehavior.LENIENT, more.subList(4, 7));
+    assertThat(node.records("discarded")).containsOnlyKeys("3");
   }
 
   @Test

@@ -118,8 +118,10 @@ final class LackingValuesTest {
 
       assertThat(warnings.containing("Record 7 has no value in the version column 'rev'"))
           .hasSize(1);
+      assertThat(warnings.containing("Record 2 has Debezium's placeholder within 'note'"))
+          .hasSize(1);
     }
-    assertThat(node.records("items")).containsOnlyKeys("6", "7");
+    assertThat(node.records("items")).containsOnlyKeys("2", "6", "7");
   }
 
   @Test
@@ -181,7 +183,10 @@ final class LackingValuesTest {
     env.setParallelism(1);
     sql.getConfig().set("parallelism.default", "1");
 
-    run(messages("second", "fail", row.formatted("b")));
+    env.enableCheckpointing(100);
+    String exactlyOnce =
+        "OPTIONS('sink.delivery-guarantee' = 'exactly-once', 'sink.transactional-id' = 'b', ";
+    run(messages("second", "fail", row.formatted("b")).replace("OPTIONS(", exactlyOnce));
     assertThatThrownBy(() -> run(messages("first", "apply", truncate)))
         .hasStackTraceContaining("rows of another topic");
     assertThat(node.records("parts")).containsOnlyKeys("a", "b");
