@@ -9,42 +9,17 @@ ROOT = Path(__file__).resolve().parents[4]
 PAGES = ROOT / "docs" / "benchmarks"
 NUMBER = r"\d+(?:[,.]\d+)*"
 FIGURES = re.compile(r"<!-- figures: (\S+) -->(.*?)<!-- (end of figures|figures:)", re.DOTALL)
-TO_PEERS = [
-    (f"{matches}, {load}", "Vicinal to the best peer")
-    for load in ("idle", "under writes")
-    for matches in ("no filter", "10 %", "0.1 %")
-]
 # For each row of the README's table, the cells that it quotes: a row's first cells, and a column.
 QUOTED = {
-    "REST latency": [
-        (f"{system}, open loop", column)
-        for system in ("REST", "Redis 8.8.0")
-        for column in ("p50, µs", "p99, µs")
-    ],
-    "CPU of a REST search": [(row, "CPU, µs") for row in ("REST", "Redis 8.8.0", "pgvector 0.8.1")],
-    "embedded search": TO_PEERS,
-    "served search": TO_PEERS,
-    "resident memory": [
-        (system, "resident, MiB")
-        for system in (
-            "Vicinal, embedded",
-            "Qdrant Edge, embedded",
-            "Vicinal, served",
-            "Redis, int8, served",
-        )
-    ],
-    "index alone": [("vicinal", "queries/s at 0.95"), ("vicinal", "to hnswlib")],
-    "exact search": [("wordnet-cosine", "vicinal queries/s"), ("wordnet-cosine", "to faiss")],
-    "beyond memory": [("CPU of a warm search", system) for system in ("Vicinal", "LanceDB")],
     "k-NN join in Spark": [
-        ("rectified | 1,000,000 | APPROX 0.95", "CPU, s"),
-        ("rectified | 1,000,000 | APPROX 0.95", "recall"),
-        ("rectified | 1,000,000 | hnswlib", "CPU, s"),
+        (f"rectified | 1,000,000 | {way}", "CPU, s") for way in ("APPROX 0.95", "hnswlib")
     ],
-    "self-join of texts": [
-        (f"wordnet | 117,791 | {way}", "CPU, s") for way in ("APPROX 0.95", "hnswlib")
+    "search beyond memory": [("CPU of a warm search", system) for system in ("Vicinal", "LanceDB")],
+    "embedded search": [("no filter, idle", system) for system in ("Vicinal", "Qdrant Edge")],
+    "search on a server": [("no filter, idle", system) for system in ("Vicinal", "Redis, int8")],
+    "resident memory of a server": [
+        (f"{system}, served", "resident, MiB") for system in ("Vicinal", "Redis, int8")
     ],
-    "Flink sink": [("default | exactly once | * | the highest", "records/s")],
 }
 
 
@@ -77,8 +52,8 @@ def performance():
 
 
 def headlines():
-    """The link, the data and the result of each row of the README's table."""
-    rows = re.findall(r"(?m)^\| \[([^]]+)\]\(([^)]+)\).*\| (.*) \| (.*) \|$", performance())
+    """The link, the data and the two results of each row of the README's table."""
+    rows = re.findall(r"(?m)^\| \[([^]]+)\]\(([^)]+)\).*\| (.*) \| (.* \| .*) \|$", performance())
     assert len(rows) == performance().count("\n|") - 2, "each row begins with a link to its page"
     return {title: rest for title, *rest in rows}
 
