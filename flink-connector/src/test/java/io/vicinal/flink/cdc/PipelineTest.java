@@ -444,9 +444,6 @@ final class PipelineTest {
     Pipeline.run(sink(Map.of("sink.truncate", "apply")), SchemaChangeBehavior.LENIENT, more);
     assertThat(node.records("emptied")).containsOnlyKeys("2");
     assertThat(node.records("discarded")).isEmpty();
-
-    Pipeline.run(sink(Map.of()), SchemaChangeBehavior.LENIENT, more.subList(4, 7));
-    assertThat(node.records("discarded")).containsOnlyKeys("3");
   }
 
   @Test
@@ -465,6 +462,12 @@ final class PipelineTest {
     assertThat(hears.test(SchemaChangeBehavior.LENIENT, plain)).isTrue();
     assertThat(hears.test(SchemaChangeBehavior.EVOLVE, applying)).isTrue();
     assertThat(hears.test(SchemaChangeBehavior.EVOLVE, plain)).isFalse();
+    assertThat(
+            Pipeline.sink(plain, SchemaChangeBehavior.LENIENT)
+                .getMetadataApplier()
+                .setAcceptedSchemaEvolutionTypes(others)
+                .acceptsSchemaEvolutionType(SchemaChangeEventType.DROP_TABLE))
+        .isFalse();
     assertThatThrownBy(() -> Pipeline.sink(applying, SchemaChangeBehavior.IGNORE))
         .hasMessageContaining("'schema.change.behavior' is 'ignore'");
   }

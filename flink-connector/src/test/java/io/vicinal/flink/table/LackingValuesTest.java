@@ -184,6 +184,7 @@ final class LackingValuesTest {
     sql.getConfig().set("parallelism.default", "1");
 
     env.enableCheckpointing(100);
+    sql.getConfig().set("restart-strategy.type", "none");
     String exactlyOnce =
         "OPTIONS('sink.delivery-guarantee' = 'exactly-once', 'sink.transactional-id' = 'b', ";
     run(messages("second", "fail", row.formatted("b")).replace("OPTIONS(", exactlyOnce));
