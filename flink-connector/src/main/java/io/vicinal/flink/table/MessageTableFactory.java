@@ -52,7 +52,9 @@ public final class MessageTableFactory implements DynamicTableSinkFactory {
       ConfigOptions.key(PRODUCER_PREFIX + "bootstrap.servers")
           .stringType()
           .noDefaultValue()
-          .withDescription("Its brokers. Other properties of the producer have the same prefix.");
+          .withDescription(
+              "Kafka brokers of the dead-letter topic. Other producer properties also take the"
+                  + " prefix 'properties.'.");
 
   private static final DependentOptions<?> OF_DEAD_LETTERS =
       new DependentOptions<>(

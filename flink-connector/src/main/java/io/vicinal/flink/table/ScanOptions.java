@@ -22,20 +22,24 @@ final class ScanOptions {
           .stringType()
           .noDefaultValue()
           .withDescription(
-              "Snapshot name, timestamp or sequence number; by default the job takes a snapshot.");
+              "The snapshot to read, given by name, timestamp or sequence number. By default, the"
+                  + " job takes a new snapshot.");
 
   static final ConfigOption<StartupMode> STARTUP_MODE =
       ConfigOptions.key("scan.startup.mode")
           .enumType(StartupMode.class)
           .defaultValue(StartupMode.INITIAL)
           .withDescription(
-              "Where a new changelog starts: all records (initial) or new changes (latest).");
+              "Where a new changelog starts. With initial, the source first reads all existing"
+                  + " records. With latest, it reads only new changes.");
 
   static final ConfigOption<Duration> POLL_INTERVAL =
       ConfigOptions.key("scan.poll-interval")
           .durationType()
           .defaultValue(VicinalSourceBuilder.DEFAULT_POLL_INTERVAL)
-          .withDescription("How often a changelog polls once it has caught up.");
+          .withDescription(
+              "How often the source polls for new changes once it has caught up with the"
+                  + " changelog.");
 
   static final ConfigOption<Duration> POSITION_RETENTION =
       ConfigOptions.key("scan.position-retention")

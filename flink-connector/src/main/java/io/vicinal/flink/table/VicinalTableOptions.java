@@ -53,7 +53,8 @@ public final class VicinalTableOptions {
       ConfigOptions.key(PrimaryKey.PROPERTY)
           .stringType()
           .noDefaultValue()
-          .withDescription("Key columns of a table without PRIMARY KEY, separated by commas.");
+          .withDescription(
+              "Comma-separated key columns, for a table that declares no PRIMARY KEY.");
 
   /** The column that decides which of two rows of a key is the newer. */
   static final ConfigOption<String> VERSION_FIELD =
@@ -61,7 +62,8 @@ public final class VicinalTableOptions {
           .stringType()
           .noDefaultValue()
           .withDescription(
-              "Version column of a new collection: the highest version of a key wins.");
+              "Version column of a new collection. Among the writes to a key, the write with the"
+                  + " highest version wins.");
 
   /** Rows of a batch. */
   public static final ConfigOption<Integer> MAX_ROWS =
@@ -89,14 +91,18 @@ public final class VicinalTableOptions {
       ConfigOptions.key("sink.max-in-flight")
           .intType()
           .defaultValue(Batching.DEFAULT.maxInFlight())
-          .withDescription("Unacknowledged batches per subtask before back pressure.");
+          .withDescription(
+              "Maximum number of unacknowledged batches per subtask. At this limit, the sink"
+                  + " applies back pressure.");
 
   /** How long to try again. */
   public static final ConfigOption<Duration> RETRY_TIMEOUT =
       ConfigOptions.key("sink.retry-timeout")
           .durationType()
           .defaultValue(Patience.DEFAULT.retryTimeout())
-          .withDescription("How long to retry without an acknowledgement before the job fails.");
+          .withDescription(
+              "How long the sink retries without receiving an acknowledgement before the job"
+                  + " fails.");
 
   /** How long a node may be silent. */
   public static final ConfigOption<Duration> REQUEST_TIMEOUT =
@@ -133,28 +139,35 @@ public final class VicinalTableOptions {
       ConfigOptions.key("sink.delivery-guarantee")
           .enumType(DeliveryGuarantee.class)
           .defaultValue(DeliveryGuarantee.AT_LEAST_ONCE)
-          .withDescription("With exactly-once, the rows of a checkpoint appear when it completes.");
+          .withDescription(
+              "Either at-least-once or exactly-once. With exactly-once, the rows of a checkpoint"
+                  + " become visible when the checkpoint completes.");
 
   /** The name of an exactly-once sink. */
   public static final ConfigOption<String> TRANSACTIONAL_ID =
       ConfigOptions.key("sink.transactional-id")
           .stringType()
           .noDefaultValue()
-          .withDescription("Identifies an exactly-once sink; unique per collection.");
+          .withDescription(
+              "Identifies an exactly-once sink. Each sink that writes to a collection needs a"
+                  + " different id.");
 
   /** How long staged rows are kept. */
   public static final ConfigOption<Duration> TRANSACTION_TIMEOUT =
       ConfigOptions.key("sink.transaction.timeout")
           .durationType()
           .defaultValue(TransactionOptions.DEFAULT_TIMEOUT)
-          .withDescription("How long staged rows wait for their commit; at most 7 days.");
+          .withDescription(
+              "How long the node keeps staged rows that are not yet committed, at most 7 days.");
 
   /** Bytes of a transaction. */
   public static final ConfigOption<MemorySize> TRANSACTION_BYTES =
       ConfigOptions.key("sink.transaction.max-bytes")
           .memoryType()
           .defaultValue(new MemorySize(TransactionOptions.DEFAULT_MAX_BYTES))
-          .withDescription("A larger checkpoint becomes several transactions; at most 256 mb.");
+          .withDescription(
+              "Maximum size of a transaction, at most 256 mb. A larger checkpoint is split into"
+                  + " several transactions.");
 
   /** What a row does to its record. */
   public static final ConfigOption<WriteMode> WRITE_MODE =
@@ -162,15 +175,18 @@ public final class VicinalTableOptions {
           .enumType(WriteMode.class)
           .defaultValue(WriteMode.UPSERT)
           .withDescription(
-              "With patch, a row updates only its columns of an existing record."
-                  + " With merge, it also inserts a new one.");
+              "One of upsert, patch and merge. With upsert, a row replaces the whole record. With"
+                  + " patch, a row updates only the written columns of an existing record. A merge"
+                  + " is a patch that also inserts the record if it is missing.");
 
   /** Off unless asked for: a join retracts a row and inserts it again with the same version. */
   public static final ConfigOption<Boolean> VERSIONED_DELETES =
       ConfigOptions.key("sink.versioned-deletes")
           .booleanType()
           .defaultValue(false)
-          .withDescription("Whether a deleted row can come back only with a higher version.");
+          .withDescription(
+              "Whether a delete carries the version of its row. The deleted record can then be"
+                  + " written again only with a higher version.");
 
   /** Off unless asked for: the tombstone of a -U would hide a +U of the same version. */
   public static final ConfigOption<Boolean> VERSIONED_UPDATES =
@@ -178,22 +194,27 @@ public final class VicinalTableOptions {
           .booleanType()
           .defaultValue(false)
           .withDescription(
-              "Whether each update raises the version, so that a row which leaves a filter is"
-                  + " deleted with its version too.");
+              "Set to true if every update raises the version. When an update takes a row out of"
+                  + " the query's filter, the resulting delete then also carries a version."
+                  + " Requires sink.versioned-deletes.");
 
   /** Off unless asked for: it adds an operator, which drops the deletes of keys it has not seen. */
   public static final ConfigOption<Boolean> WHOLE_DELETES =
       ConfigOptions.key("sink.whole-deletes")
           .booleanType()
           .defaultValue(false)
-          .withDescription("Whether Flink keeps rows in state to complete deletes of only a key.");
+          .withDescription(
+              "Whether Flink keeps every row in state, so that it can fill in the other columns of"
+                  + " a delete that has only a key.");
 
   /** The model of a sink of documents. */
   public static final ConfigOption<String> EMBEDDING_MODEL =
       ConfigOptions.key("sink.embedding-model")
           .stringType()
           .defaultValue(DocumentOptions.BUILT_IN_MODEL)
-          .withDescription("Folder of the model or endpoint that embeds the chunks of documents.");
+          .withDescription(
+              "Folder that holds the model, or the settings of the endpoint, that embeds the chunks"
+                  + " of documents.");
 
   /** See {@link VicinalSinkBuilder#setUnavailableValue}. */
   public static final ConfigOption<String> UNAVAILABLE_VALUE =
@@ -201,7 +222,8 @@ public final class VicinalTableOptions {
           .stringType()
           .defaultValue(UnavailableValue.DEFAULT)
           .withDescription(
-              "Debezium's placeholder for an unchanged value; a row with it is invalid.");
+              "Debezium's placeholder for an unchanged value. A row that contains the placeholder"
+                  + " is invalid.");
 
   /** The column of a table whose rows are documents that are cut already. */
   public static final ConfigOption<String> CHUNKS_COLUMN =
@@ -209,7 +231,8 @@ public final class VicinalTableOptions {
           .stringType()
           .noDefaultValue()
           .withDescription(
-              "Array column with the chunks that replace those of the row's document.");
+              "Array column that holds the chunks of the row's document. These chunks replace all"
+                  + " stored chunks of the document.");
 
   /** Where rows go that cannot be written. */
   public static final ConfigOption<String> DEAD_LETTER_PATH =
@@ -223,7 +246,9 @@ public final class VicinalTableOptions {
       ConfigOptions.key("sink.schema-tag")
           .stringType()
           .noDefaultValue()
-          .withDescription("Change it to make a restored sink write in the current schema.");
+          .withDescription(
+              "Any text. Change the tag to make a restored sink choose its schema as a new job"
+                  + " does, instead of keeping its checkpointed schema.");
 
   /** Subtasks of the sink. */
   public static final ConfigOption<Integer> PARALLELISM = FactoryUtil.SINK_PARALLELISM;

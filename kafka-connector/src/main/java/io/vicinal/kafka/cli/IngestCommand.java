@@ -42,8 +42,9 @@ import picocli.CommandLine.Spec;
     description = {
       "Ingests Kafka topics into a collection, exactly once.",
       "",
-      "Offsets are stored in the collection, in the same transactions as the records. Processes of",
-      "one group share the partitions. SIGTERM and Ctrl-C commit and exit with code 0.",
+      "Offsets are stored in the collection, in the same transactions as the records. Processes in"
+          + " the same consumer group share the partitions. On SIGTERM or Ctrl-C, the command"
+          + " commits and exits with code 0.",
       ""
     },
     abbreviateSynopsis = true,

@@ -62,8 +62,8 @@ final class IngestFlags {
       names = "--collection",
       paramLabel = "NAME",
       description =
-          "Existing collection to write; $${topic} or $${table} in it gives each topic its own."
-              + " Only a dry run does without.")
+          "The existing collection to write to. Use $${topic} or $${table} in the name to write"
+              + " each topic to its own collection. Required except with --dry-run.")
   private String collection = "";
 
   @Option(
@@ -91,7 +91,8 @@ final class IngestFlags {
       names = "--group",
       paramLabel = "GROUP",
       description =
-          "Consumer group, which also names the stored offsets. Default:" + " vicinal-COLLECTION.")
+          "Consumer group. The collection stores the offsets under this name. Default:"
+              + " vicinal-COLLECTION.")
   private @Nullable String group;
 
   @Option(
@@ -114,8 +115,8 @@ final class IngestFlags {
       paramLabel = "KEY=VALUE",
       completionCandidates = FormatOptionNames.class,
       description =
-          "An option of the format, as in id-field=isbn: rename.FIELD, timestamp-unit.FIELD,"
-              + " ${COMPLETION-CANDIDATES}.")
+          "An option of the format, as in id-field=isbn. The keys are rename.FIELD,"
+              + " timestamp-unit.FIELD, ${COMPLETION-CANDIDATES}.")
   private Map<String, String> formatOptions = new HashMap<>();
 
   @Option(
@@ -144,19 +145,22 @@ final class IngestFlags {
       names = "--chunk-texts",
       paramLabel = "FIELD",
       description =
-          "A field that lists the texts of a document's chunks, which replace its former ones.")
+          "The message field that lists the texts of a document's chunks. These chunks replace all"
+              + " stored chunks of the document.")
   private @Nullable String chunkTexts;
 
   @Option(
       names = "--chunk-objects",
       paramLabel = "FIELD",
-      description = "The same for a list of objects, each with the columns of a chunk.")
+      description =
+          "Like --chunk-texts, but the field lists objects, each with the columns of a chunk.")
   private @Nullable String chunkObjects;
 
   @Option(
       names = "--dead-letter-topic",
       paramLabel = "TOPIC",
-      description = "Existing topic for invalid messages. Default: stop at the first one.")
+      description =
+          "Existing topic for invalid messages. Default: stop at the first invalid message.")
   private @Nullable String deadLetterTopic;
 
   @Option(
@@ -165,11 +169,13 @@ final class IngestFlags {
       arity = "0..1",
       fallbackValue = "10",
       description =
-          "Write nothing. Print how the next N messages of each partition would be stored, and the"
-              + " options that fit. Default N: ${FALLBACK-VALUE}.")
+          "Write nothing. Print how the next N messages of each partition would be stored, and"
+              + " which options fit those messages. Default N: ${FALLBACK-VALUE}.")
   private @Nullable Integer dryRun;
 
-  @Option(names = "--until-end", description = "Exit at the end offsets seen at startup.")
+  @Option(
+      names = "--until-end",
+      description = "Exit after reaching the end offsets that the topics had at startup.")
   private boolean untilEnd;
 
   @Option(

@@ -33,8 +33,8 @@ final class EmbedSettings {
             ConfigDef.Type.STRING,
             null,
             Importance.MEDIUM,
-            "The folder of a sentence-transformers model in ONNX, or with the endpoint.json of an"
-                + " OpenAI-compatible endpoint, on every worker. Default: "
+            "Folder that holds a sentence-transformers model in ONNX, or the endpoint.json of an"
+                + " OpenAI-compatible endpoint. The folder must exist on every worker. Default: "
                 + SentenceEmbedder.BUILT_IN)
         .define(
             THREADS,
@@ -48,13 +48,15 @@ final class EmbedSettings {
             ConfigDef.Type.STRING,
             null,
             Importance.MEDIUM,
-            "A field that lists the texts of a document's chunks, which replace its former ones.")
+            "The message field that lists the texts of a document's chunks. These chunks replace"
+                + " all stored chunks of the document.")
         .define(
             CHUNK_OBJECTS,
             ConfigDef.Type.STRING,
             null,
             Importance.MEDIUM,
-            "The same for a list of objects, each with the columns of a chunk.");
+            "The message field that lists a document's chunks as objects, each with the columns of"
+                + " a chunk. These chunks replace all stored chunks of the document.");
   }
 
   static EmbedOptions of(AbstractConfig config, Map<String, String> formatOptions) {

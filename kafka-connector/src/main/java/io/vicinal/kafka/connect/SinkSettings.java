@@ -101,7 +101,8 @@ record SinkSettings(
                 COLLECTION,
                 ConfigDef.Type.STRING,
                 Importance.HIGH,
-                "Existing collection to write; ${topic} or ${table} gives each topic its own.")
+                "The existing collection to write to. Use ${topic} or ${table} in the name to write"
+                    + " each topic to its own collection.")
             .define(
                 OffsetSettings.START,
                 ConfigDef.Type.STRING,
@@ -116,21 +117,23 @@ record SinkSettings(
                 BOOTSTRAP_SERVERS,
                 ConfigDef.Type.STRING,
                 Importance.HIGH,
-                "The worker's brokers, which tell whether a topic has lost messages. Other"
-                    + " properties of that client have the same prefix.")
+                "The Kafka brokers that the worker reads from. The connector uses its own client to"
+                    + " check whether a topic has lost messages. Other properties of this client"
+                    + " also take the prefix 'vicinal.kafka.'.")
             .define(
                 ISOLATION_LEVEL,
                 ConfigDef.Type.STRING,
                 NO_DEFAULT_VALUE,
                 ValidString.in("read_committed"),
                 Importance.HIGH,
-                "Without it the worker hands over the messages of aborted transactions.")
+                "Must be read_committed. Otherwise the worker would pass the messages of aborted"
+                    + " transactions to the connector.")
             .define(
                 FORMAT,
                 ConfigDef.Type.STRING,
                 "json",
                 Importance.HIGH,
-                "The format of messages. Its options have this name and a dot as their prefix."));
+                "The message format. Its options have the prefix 'vicinal.format.'."));
   }
 
   private static ConfigDef limits(ConfigDef definition) {
@@ -141,21 +144,21 @@ record SinkSettings(
             BatchLimits.DEFAULT.rows(),
             Range.between(1, BatchLimits.MAX_ROWS),
             Importance.LOW,
-            "A partition is committed at so many messages.")
+            "Maximum number of messages per commit of a partition.")
         .define(
             BATCH_BYTES,
             ConfigDef.Type.INT,
             BatchLimits.DEFAULT.bytes(),
             Range.between(1, BatchLimits.MAX_BYTES),
             Importance.LOW,
-            "A partition is committed at so many bytes; a larger record is a bad message.")
+            "Maximum number of bytes per commit of a partition. A larger record is invalid.")
         .define(
             BATCH_INTERVAL,
             ConfigDef.Type.LONG,
             BatchLimits.DEFAULT.interval().toMillis(),
             Range.atLeast(0),
             Importance.LOW,
-            "A partition is committed when a message has waited so long.")
+            "Maximum time in milliseconds that a message waits before its partition is committed.")
         .define(
             RETRY_TIMEOUT,
             ConfigDef.Type.LONG,

@@ -43,19 +43,21 @@ final class AlterCommand implements Runnable {
   @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private String name;
 
-  @Option(names = "--drop", paramLabel = "PATH", description = "Drop it, with its values.")
+  @Option(names = "--drop", paramLabel = "PATH", description = "Drop a column and its values.")
   private List<String> drops = List.of();
 
-  @Option(names = "--rename", paramLabel = "PATH:NAME", description = "Give it another name.")
+  @Option(names = "--rename", paramLabel = "PATH:NAME", description = "Rename a column.")
   private List<String> renames = List.of();
 
   @Option(
       names = "--widen",
       paramLabel = "PATH:TYPE",
-      description = "Give it, or a vector's components, a type that holds all its values.")
+      description =
+          "Change a column, or the components of a vector, to a wider type that holds all values of"
+              + " the old type.")
   private List<String> widenings = List.of();
 
-  @Option(names = "--nullable", paramLabel = "PATH", description = "Let records lack it.")
+  @Option(names = "--nullable", paramLabel = "PATH", description = "Make a column nullable.")
   private List<String> nullable = List.of();
 
   @Option(names = "--add", paramLabel = "PATH:TYPE", description = "Add a nullable attribute.")
@@ -70,10 +72,14 @@ final class AlterCommand implements Runnable {
   @Option(
       names = ColumnFlags.PRECISION,
       paramLabel = "FIELD:float16",
-      description = "Store an added vector field rounded, in half the bytes. Default: float32.")
+      description =
+          "Store an added vector field as float16, which rounds the components and halves their"
+              + " size. Default: float32.")
   private List<String> precisions = List.of();
 
-  @Option(names = "--yes", description = "Confirm --drop, which only a snapshot can undo.")
+  @Option(
+      names = "--yes",
+      description = "Confirm --drop. Only restoring a snapshot can undo a drop.")
   private boolean confirmed;
 
   @Override

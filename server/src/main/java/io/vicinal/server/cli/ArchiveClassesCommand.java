@@ -26,10 +26,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "archive-classes",
     description = {
-      "Archives the node's classes, so that it and its commands start faster.",
+      "Creates a class archive, so that the node and the commands start faster.",
       "",
-      "Writes one file beside the jars, for this build of Java. Run it again after an upgrade of",
-      "either; until then the file is ignored."
+      "Writes one file next to the jars, for the current build of Java. Run this command again"
+          + " after you upgrade Vicinal or Java. An outdated file is ignored."
     },
     mixinStandardHelpOptions = true,
     versionProvider = Vicinal.Version.class,

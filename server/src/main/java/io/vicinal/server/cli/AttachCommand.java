@@ -26,7 +26,8 @@ final class AttachCommand implements Runnable {
       index = "1",
       paramLabel = "LOCATION",
       description =
-          "The directory, as s3://BUCKET/PATH or file:/PATH, below one of lake.locations.")
+          "The directory, as s3://BUCKET/PATH or file:/PATH. It must be under one of the prefixes"
+              + " in the node's option lake.locations.")
   @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private String location;
 

@@ -28,8 +28,8 @@ import picocli.CommandLine.Parameters;
     name = "backup",
     description = {
       "Backs up snapshots to another disk or to S3, and restores them.",
-      "Backups are incremental. The node's options backups.directory and backups.s3.uri",
-      "say where they go. Each runs as a job: see vicinal jobs."
+      "Backups are incremental. The node's options backups.directory and backups.s3.uri set where"
+          + " backups are stored. Each backup runs as a job: see vicinal jobs."
     },
     mixinStandardHelpOptions = true,
     versionProvider = Vicinal.Version.class,
@@ -196,7 +196,7 @@ final class BackupCommand extends CommandGroup {
 
     @Parameters(
         paramLabel = ADDRESS,
-        description = "The backup, or COLLECTION@TIMESTAMP for the newest at that time.")
+        description = "The backup. COLLECTION@TIMESTAMP selects the newest backup as of that time.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String address;
 
@@ -307,7 +307,9 @@ final class BackupCommand extends CommandGroup {
   /** Takes a store over. */
   @Command(
       name = "claim",
-      description = "Lets this cluster change a store and prune the backups of its predecessor.",
+      description =
+          "Makes this cluster the owner of a backup store, so that it can write to the store and"
+              + " prune the previous owner's backups.",
       mixinStandardHelpOptions = true,
       versionProvider = Vicinal.Version.class,
       footerHeading = "%nExample:%n",
@@ -315,7 +317,7 @@ final class BackupCommand extends CommandGroup {
   static final class Claim implements Runnable {
     @Mixin private final NodeTarget target = new NodeTarget();
 
-    @Parameters(paramLabel = "STORE", description = "directory or s3.")
+    @Parameters(paramLabel = "STORE", description = "The backup store: directory or s3.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String store;
 

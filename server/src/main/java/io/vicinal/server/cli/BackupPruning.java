@@ -20,7 +20,7 @@ final class BackupPruning {
 
   @Option(
       names = "--unverified",
-      description = "Prune without first verifying the newest backup that stays.")
+      description = "Prune without first verifying the newest of the backups that are kept.")
   private boolean unverified;
 
   /**

@@ -43,13 +43,16 @@ import picocli.CommandLine.Spec;
       "Stop the node or close the embedded database first. Nothing is",
       "changed.",
       "",
-      "Prints a line for each segment, shard and collection, one for each problem or note",
-      "('PATH: what is wrong; what can be done'), and one that sums up. A note is no damage: it",
-      "names what the next start deletes or completes, or does not need.",
+      "Prints a line for each segment, shard and collection, a line for each problem or note"
+          + " ('PATH: what is wrong; what can be done'), and a summary line. A note does not report"
+          + " damage. It names something that the next start deletes, completes or does not need.",
       "",
-      "Exit codes: 0 sound, 1 damaged, 2 wrong command line, 3 the directory cannot be opened: it",
-      "is in use, there is none, or it is not Vicinal's, 4 not everything could be checked, and",
-      "nothing of the rest is damaged."
+      "Exit codes:",
+      "  0  No damage was found.",
+      "  1  The directory is damaged.",
+      "  2  The command line is wrong.",
+      "  3  The directory cannot be opened: it is in use, is missing, or is not Vicinal's.",
+      "  4  Not everything could be checked. No damage was found in what was checked."
     },
     mixinStandardHelpOptions = true,
     versionProvider = Vicinal.Version.class,
@@ -80,7 +83,7 @@ final class CheckCommand implements Callable<Integer> {
       names = "--key",
       paramLabel = "WHERE",
       description = {
-        "Where the key of an encrypted directory is, as in file:/etc/vicinal/key.",
+        "Location of the key of an encrypted directory, as in file:/etc/vicinal/key.",
         "Default: VICINAL__ENCRYPTION__KEY."
       })
   private @Nullable String key;

@@ -84,7 +84,7 @@ final class ClusterBackupCommand extends CommandGroup {
       name = "create",
       description = {
         "Backs up all collections, aliases, federations and API keys.",
-        "With --keep-last or --keep-within, it prunes after a success."
+        "With --keep-last or --keep-within, older backups are pruned after the backup succeeds."
       },
       mixinStandardHelpOptions = true,
       versionProvider = Vicinal.Version.class,
@@ -106,7 +106,7 @@ final class ClusterBackupCommand extends CommandGroup {
     @Parameters(
         arity = "0..1",
         paramLabel = "NAME",
-        description = "The name of the backup. Default: --prefix and the time in UTC.")
+        description = "The name of the backup. Default: the --prefix followed by the time in UTC.")
     private @Nullable String name;
 
     @Option(names = "--verify", description = "Read the whole backup back before pruning.")
@@ -184,7 +184,8 @@ final class ClusterBackupCommand extends CommandGroup {
   /** Restores one. */
   @Command(
       name = "restore",
-      description = "Restores the collections and API keys of a backup, and keeps others.",
+      description =
+          "Restores the collections and API keys of a backup. Other collections and keys are kept.",
       mixinStandardHelpOptions = true,
       versionProvider = Vicinal.Version.class,
       footerHeading = "%nExample:%n",
@@ -201,12 +202,14 @@ final class ClusterBackupCommand extends CommandGroup {
 
     @Option(
         names = "--replace",
-        description = "Replace collections of the same names, with their snapshots.")
+        description =
+            "Replace existing collections that have the same names, and delete their snapshots.")
     private boolean replace;
 
     @Option(
         names = "--without-keys",
-        description = "Skip the API keys, which may include revoked ones.")
+        description =
+            "Do not restore the API keys. The backup may contain keys that were revoked later.")
     private boolean withoutKeys;
 
     @Override

@@ -56,12 +56,13 @@ final class ClusterCommand extends CommandGroup {
   @Command(
       name = "status",
       description = {
-        "Shows the nodes, this node's Raft logs (one for the metadata and one per shard),",
-        "and the shard placement, unless every node holds every shard.",
+        "Shows the nodes, this node's Raft logs and the shard placement.",
         "",
-        "Only the metadata leader hears from all nodes. An entry is committed when a",
-        "majority of the replicas has it, and",
-        "applied when it is visible on this node."
+        "There is one Raft log for the metadata and one for each shard. A log entry is committed"
+            + " when a majority of the replicas has it, and applied when it is visible on this"
+            + " node.",
+        "The placement is omitted if every node holds every shard. Only the metadata leader is in"
+            + " contact with all nodes."
       },
       mixinStandardHelpOptions = true,
       versionProvider = Vicinal.Version.class,
@@ -127,9 +128,9 @@ final class ClusterCommand extends CommandGroup {
   @Command(
       name = "split",
       description = {
-        "Splits every shard of a collection, also on a standalone node, and waits until",
-        "that is done. Searches continue, and writes pause briefly. The new shards are on",
-        "the nodes of the old ones until 'balance' spreads them."
+        "Splits every shard of a collection, and waits until the split is done.",
+        "Searches continue, and writes pause briefly. The new shards stay on the nodes of the old"
+            + " shards until you run 'balance'. The command also works on a standalone node."
       },
       mixinStandardHelpOptions = true,
       versionProvider = Vicinal.Version.class,
@@ -139,7 +140,7 @@ final class ClusterCommand extends CommandGroup {
     @Mixin private final NodeTarget target = new NodeTarget();
     @Mixin private final AnswerFormat format = new AnswerFormat();
 
-    @Parameters(index = "0", paramLabel = "COLLECTION", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "COLLECTION", description = "The collection.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String collection;
 
@@ -172,7 +173,7 @@ final class ClusterCommand extends CommandGroup {
     @Mixin private final AnswerFormat format = new AnswerFormat();
     @Mixin private final MoveWait wait = new MoveWait();
 
-    @Parameters(index = "0", paramLabel = "COLLECTION", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "COLLECTION", description = "The collection.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String collection;
 
@@ -219,8 +220,8 @@ final class ClusterCommand extends CommandGroup {
   @Command(
       name = "drain",
       description = {
-        "Moves all shards off a node and assigns it no new ones, before maintenance",
-        "or removal. Prints the number of moves."
+        "Moves all shards off a node, and assigns no new shards to the node.",
+        "Run this command before maintenance or removal. Prints the number of moves."
       },
       mixinStandardHelpOptions = true,
       versionProvider = Vicinal.Version.class,
@@ -245,7 +246,9 @@ final class ClusterCommand extends CommandGroup {
   /** Takes back a drain. */
   @Command(
       name = "undrain",
-      description = {"Lets a drained node hold shards again. Run 'balance' to move some to it."},
+      description = {
+        "Lets a drained node hold shards again. Run 'balance' to move shards to the node."
+      },
       mixinStandardHelpOptions = true,
       versionProvider = Vicinal.Version.class,
       footerHeading = "%nExample:%n",
@@ -270,8 +273,9 @@ final class ClusterCommand extends CommandGroup {
   @Command(
       name = "maintenance",
       description = {
-        "Puts a node under maintenance: its replicas are not replaced, however long it is",
-        "unavailable, and it gets no replacements. Moves that have begun go on."
+        "Puts a node under maintenance, so that its replicas are not replaced.",
+        "The node's replicas are kept however long the node is unavailable, and the node receives"
+            + " no replacement replicas. Moves that have already begun continue."
       },
       mixinStandardHelpOptions = true,
       versionProvider = Vicinal.Version.class,
@@ -285,7 +289,7 @@ final class ClusterCommand extends CommandGroup {
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String node;
 
-    @Option(names = "--end", description = "End its maintenance.")
+    @Option(names = "--end", description = "End the node's maintenance.")
     private boolean end;
 
     @Override
@@ -304,8 +308,10 @@ final class ClusterCommand extends CommandGroup {
   @Command(
       name = "add",
       description = {
-        "Adds a node. Then start it with all nodes in its 'cluster.members', itself",
-        "included. The others need no new configuration. Run 'balance' to give it shards."
+        "Adds a node to the cluster.",
+        "After this command, start the new node with a 'cluster.members' that lists all nodes,"
+            + " including the new node. The other nodes need no new configuration. Run 'balance' to"
+            + " move shards to the new node."
       },
       mixinStandardHelpOptions = true,
       versionProvider = Vicinal.Version.class,
@@ -336,7 +342,7 @@ final class ClusterCommand extends CommandGroup {
   @Command(
       name = "remove",
       description = {
-        "Removes a drained node. Send this to a different node.",
+        "Removes a drained node. Send this command to a different node.",
         "Then stop the removed node."
       },
       mixinStandardHelpOptions = true,

@@ -89,7 +89,7 @@ final class CollectionsCommand extends CommandGroup {
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String name;
 
-    @Option(names = "--table", description = "Show a line for each column instead.")
+    @Option(names = "--table", description = "Print one line for each column instead of JSON.")
     private boolean table;
 
     @Override
@@ -126,15 +126,17 @@ final class CollectionsCommand extends CommandGroup {
         required = true,
         paramLabel = "FIELD:DIMENSION:METRIC",
         description =
-            "A vector field; metrics are cosine, euclidean, dot and manhattan. A last part"
-                + " :float16 or :float64 declares the type in which tables show the components.")
+            "A vector field. The metrics are cosine, euclidean, dot and manhattan. Append :float16"
+                + " or :float64 to set the type in which tables show the vector's components.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private List<String> vectors;
 
     @Option(
         names = ColumnFlags.PRECISION,
         paramLabel = "FIELD:float16",
-        description = "Store a vector field rounded, in half the bytes. Default: float32.")
+        description =
+            "Store a vector field as float16, which rounds the components and halves their size."
+                + " Default: float32.")
     private List<String> precisions = List.of();
 
     @Option(
@@ -152,7 +154,9 @@ final class CollectionsCommand extends CommandGroup {
     @Option(
         names = "--key",
         paramLabel = "FIELD",
-        description = "An attribute that is the primary key in place of id; repeat it for several.")
+        description =
+            "An attribute to use as the primary key instead of id. Repeat the option for a"
+                + " composite key.")
     private List<String> key = List.of();
 
     @Option(
@@ -171,7 +175,9 @@ final class CollectionsCommand extends CommandGroup {
         names = "--order",
         paramLabel = "FIELD",
         split = ",",
-        description = "All columns in the table's order. Default: id, vectors, attributes.")
+        description =
+            "All columns, in the order in which tables show them. Default: id, vectors,"
+                + " attributes.")
     private List<String> order = List.of();
 
     @Option(
@@ -185,8 +191,8 @@ final class CollectionsCommand extends CommandGroup {
         names = "--partition-key",
         paramLabel = "FIELD",
         description =
-            "The attribute that decides a record's shard, so that a filter on it asks one shard."
-                + " Writes are cheapest if it is also a --key.")
+            "The attribute that decides a record's shard, so that a filter on the attribute reads"
+                + " only one shard. Writes are cheapest if the attribute is also a --key.")
     private @Nullable String partitionKey;
 
     @Option(
@@ -266,7 +272,8 @@ final class CollectionsCommand extends CommandGroup {
   /** Renames one. */
   @Command(
       name = "rename",
-      description = "Renames a collection. Its aliases follow it; API keys do not.",
+      description =
+          "Renames a collection. Aliases are updated to the new name, but API keys are not.",
       mixinStandardHelpOptions = true,
       versionProvider = Vicinal.Version.class,
       footerHeading = "%nExample:%n",
@@ -278,7 +285,10 @@ final class CollectionsCommand extends CommandGroup {
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String name;
 
-    @Parameters(index = "1", paramLabel = "NEW_NAME", description = "The name that it gets.")
+    @Parameters(
+        index = "1",
+        paramLabel = "NEW_NAME",
+        description = "The new name of the collection.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String newName;
 
@@ -294,7 +304,9 @@ final class CollectionsCommand extends CommandGroup {
   /** Removes one. */
   @Command(
       name = "drop",
-      description = "Drops a collection: for ever, unless the node has data.drop-retention.",
+      description =
+          "Drops a collection. The drop is permanent unless data.drop-retention is set on the"
+              + " node.",
       mixinStandardHelpOptions = true,
       versionProvider = Vicinal.Version.class,
       footerHeading = "%nExample:%n",
@@ -309,7 +321,9 @@ final class CollectionsCommand extends CommandGroup {
     @Option(names = "--yes", description = "Confirm the drop.")
     private boolean confirmed;
 
-    @Option(names = "--purge", description = "Delete it now, whatever the retention.")
+    @Option(
+        names = "--purge",
+        description = "Delete the collection permanently now, regardless of data.drop-retention.")
     private boolean purge;
 
     @Override

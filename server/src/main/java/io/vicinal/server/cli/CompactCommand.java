@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "compact",
     description =
-        "Merges small segments and those with many deleted rows, in one replica of each shard."
+        "Merges small segments and segments with many deleted rows, in one replica of each shard."
             + " To erase deleted values, use 'purge'.",
     mixinStandardHelpOptions = true,
     versionProvider = Vicinal.Version.class,

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 /** Counts records, in all or by the values of an attribute. */
 @Command(
     name = "count",
-    description = "Counts records, in all or by the values of an attribute.",
+    description = "Counts records, in total or for each value of an attribute.",
     mixinStandardHelpOptions = true,
     versionProvider = Vicinal.Version.class,
     footerHeading = "%nExample:%n",
@@ -24,13 +24,14 @@ final class CountCommand extends ReadCommand {
   @Option(
       names = "--by",
       paramLabel = "ATTRIBUTE",
-      description = "Count by its values, the most frequent first.")
+      description =
+          "Count the records for each value of this attribute, most frequent value first.")
   private @Nullable String by;
 
   @Option(
       names = "--limit",
       paramLabel = "N",
-      description = "The most values of --by. Default: ${DEFAULT-VALUE}.")
+      description = "Maximum number of values that --by shows. Default: ${DEFAULT-VALUE}.")
   private int limit = FacetRequest.DEFAULT_LIMIT;
 
   @Override

@@ -30,7 +30,8 @@ final class DroppedCommand extends CommandGroup {
   /** Shows all. */
   @Command(
       name = "list",
-      description = "Lists the dropped and replaced collections, the last one last.",
+      description =
+          "Lists the dropped and replaced collections, in the order in which they were dropped.",
       mixinStandardHelpOptions = true,
       versionProvider = Vicinal.Version.class,
       footerHeading = "%nExample:%n",
@@ -57,7 +58,7 @@ final class DroppedCommand extends CommandGroup {
   /** Deletes one. */
   @Command(
       name = "delete",
-      description = "Deletes a dropped collection now, for ever.",
+      description = "Permanently deletes a dropped collection now.",
       mixinStandardHelpOptions = true,
       versionProvider = Vicinal.Version.class,
       footerHeading = "%nExample:%n",
@@ -65,11 +66,17 @@ final class DroppedCommand extends CommandGroup {
   static final class Delete implements Runnable {
     @Mixin private final NodeTarget target = new NodeTarget();
 
-    @Parameters(paramLabel = "NAME", description = "The name that it had.")
+    @Parameters(
+        paramLabel = "NAME",
+        description = "The name that the collection had when it was dropped.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String name;
 
-    @Option(names = "--id", required = true, paramLabel = "ID", description = "Its id in the list.")
+    @Option(
+        names = "--id",
+        required = true,
+        paramLabel = "ID",
+        description = "The collection's id in 'collections dropped list'.")
     private long id;
 
     @Option(names = "--yes", description = "Confirm the deletion, which cannot be undone.")

@@ -8,8 +8,8 @@ final class ExpiryOption {
   @Option(
       names = "--without-expiry",
       description =
-          "Leave out the properties of the expiry, which would at once delete the records that"
-              + " have expired since.")
+          "Do not restore the collection's expiry properties. With those properties, the records"
+              + " that have expired in the meantime are deleted at once.")
   private boolean isLeftOut;
 
   /** The key {@code expiry} of the request. It is absent by default, as older nodes refuse it. */

@@ -37,7 +37,9 @@ final class FederateCommand implements Runnable {
       names = "--member",
       required = true,
       paramLabel = "CLUSTER/COLLECTION[:TIMEOUT]",
-      description = "A collection of a cluster in federation.clusters-file. Default timeout: PT5S.")
+      description =
+          "A member collection. Its cluster must be listed in federation.clusters-file. Default"
+              + " timeout: PT5S.")
   @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private List<String> members;
 

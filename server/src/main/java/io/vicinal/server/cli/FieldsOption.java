@@ -11,7 +11,7 @@ final class FieldsOption {
       names = "--fields",
       paramLabel = "NAME",
       split = ",",
-      description = "The fields to show, or all. Default: the attributes.")
+      description = "The fields to show, or 'all' for every field. Default: the attributes.")
   private List<String> names = new ArrayList<>();
 
   Projection projection() {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 /** Shows records by their ids, or a page of those that pass a filter. */
 @Command(
     name = "get",
-    description = "Shows records by their ids, or a page of those that pass a filter.",
+    description = "Shows records by their ids, or a page of the records that match a filter.",
     mixinStandardHelpOptions = true,
     versionProvider = Vicinal.Version.class,
     footerHeading = "%nExample:%n",
@@ -33,7 +33,9 @@ final class GetCommand extends ReadCommand {
   @Parameters(
       index = "1..*",
       paramLabel = "ID",
-      description = "Ids; a composite one is a JSON array. Without any, a page is shown.")
+      description =
+          "The ids of the records. Write a composite id as a JSON array. Without ids, the command"
+              + " shows a page of records.")
   private List<String> ids = new ArrayList<>();
 
   @Option(names = "--filter", paramLabel = "SQL", description = FILTER_HELP)
@@ -43,16 +45,19 @@ final class GetCommand extends ReadCommand {
       names = "--order-by",
       paramLabel = "FIELD[:desc]",
       split = ",",
-      description = "The order of a page. Default: the primary key.")
+      description = "The fields to sort the records by. Default: the primary key.")
   private List<String> orderBy = new ArrayList<>();
 
   @Option(
       names = "--limit",
       paramLabel = "N",
-      description = "The most records of a page. Default: " + DEFAULT_LIMIT + ".")
+      description = "Maximum number of records per page. Default: " + DEFAULT_LIMIT + ".")
   private @Nullable Long limit;
 
-  @Option(names = "--cursor", paramLabel = "CURSOR", description = "Where the previous page ended.")
+  @Option(
+      names = "--cursor",
+      paramLabel = "CURSOR",
+      description = "The cursor of the previous page, to continue where that page ended.")
   private @Nullable String cursor;
 
   @Override

@@ -22,7 +22,9 @@ final class HelpCommand implements Runnable {
   @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private CommandSpec spec;
 
-  @Parameters(paramLabel = "COMMAND", description = "The command; vicinal itself if there is none.")
+  @Parameters(
+      paramLabel = "COMMAND",
+      description = "The command to explain. Default: vicinal itself.")
   private List<String> words = List.of();
 
   @Override

@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 /** Watches and cancels long work, at any node of its cluster. */
 @Command(
     name = "jobs",
-    description = "Watches and cancels backups, restores and other long work.",
+    description = "Watches and cancels backups, restores and other long-running jobs.",
     mixinStandardHelpOptions = true,
     versionProvider = Vicinal.Version.class,
     synopsisSubcommandLabel = "COMMAND",
@@ -129,7 +129,8 @@ final class JobsCommand extends CommandGroup {
   /** Stops one. */
   @Command(
       name = "cancel",
-      description = "Cancels a job, and waits for its end. One that is nearly done still succeeds.",
+      description =
+          "Cancels a job and waits until it ends. A job that is nearly done still succeeds.",
       mixinStandardHelpOptions = true,
       versionProvider = Vicinal.Version.class,
       footerHeading = "%nExample:%n",

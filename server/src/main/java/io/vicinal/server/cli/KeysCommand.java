@@ -62,7 +62,8 @@ final class KeysCommand extends CommandGroup {
     @Option(
         names = "--expires-in",
         paramLabel = "DURATION",
-        description = "The lifetime from now, as in P90D or PT12H, or 'never'.")
+        description =
+            "How long the key is valid from now, as in P90D or PT12H, or 'never' for no expiry.")
     private @Nullable String text;
 
     @Nullable String checked() {
@@ -77,7 +78,7 @@ final class KeysCommand extends CommandGroup {
     @Option(
         names = "--rate-limit",
         paramLabel = "N",
-        description = "Requests a second on each node; 0 for any number.")
+        description = "Maximum requests per second on each node. With 0, there is no limit.")
     private @Nullable Integer perSecond;
   }
 
@@ -138,7 +139,7 @@ final class KeysCommand extends CommandGroup {
         required = true,
         paramLabel = "ROLE",
         description =
-            "The role: read; write, which includes read; or admin, which can also"
+            "The role: read, write or admin. The role write includes read. The role admin can also"
                 + " create, drop and restore collections.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String role;
@@ -166,8 +167,9 @@ final class KeysCommand extends CommandGroup {
   @Command(
       name = "rotate",
       description = {
-        "Gives a key a new secret and prints it once. The old one works until the overlap ends.",
-        "The key keeps its role and rate limit, and its lifetime begins anew."
+        "Gives a key a new secret, and prints the secret once.",
+        "The old secret works until the overlap ends. The key keeps its role and rate limit, and"
+            + " its lifetime starts again."
       },
       mixinStandardHelpOptions = true,
       versionProvider = Vicinal.Version.class,
@@ -197,7 +199,7 @@ final class KeysCommand extends CommandGroup {
   /** Changes the limits of one. */
   @Command(
       name = "update",
-      description = "Changes the expiry or the rate limit of a key, which keeps its secret.",
+      description = "Changes the expiry or the rate limit of a key. The key keeps its secret.",
       mixinStandardHelpOptions = true,
       versionProvider = Vicinal.Version.class,
       footerHeading = "%nExamples:%n",

@@ -14,8 +14,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "purge",
     description =
-        "Removes deleted and replaced values and dropped columns from the files of every replica,"
-            + " and lists what may still hold them.",
+        "Erases deleted values, replaced values and dropped columns from the files of every"
+            + " replica. Also lists the places that may still hold this data.",
     mixinStandardHelpOptions = true,
     versionProvider = Vicinal.Version.class,
     footerHeading = "%nExample:%n",

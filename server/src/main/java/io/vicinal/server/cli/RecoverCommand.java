@@ -21,11 +21,11 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "recover",
     description = {
-      "Makes a standalone node from the survivors of a cluster that has lost its majority.",
-      "Stop the survivors first. Their directories are only read.",
+      "Builds a standalone node from the surviving nodes of a cluster that has lost its majority.",
+      "Stop the surviving nodes first. The command does not change their directories.",
       "",
-      "Each shard comes from its most advanced survivor. Prints which shards and writes",
-      "may be missing; without --yes it does nothing else."
+      "Each shard is taken from the surviving node that has its most recent state. The command"
+          + " prints which shards and writes may be missing. Without --yes, it does nothing else."
     },
     mixinStandardHelpOptions = true,
     versionProvider = Vicinal.Version.class,
@@ -62,8 +62,9 @@ final class RecoverCommand implements Runnable {
       names = "--key",
       paramLabel = "WHERE",
       description = {
-        "Where the key of encrypted survivors is, as in file:/etc/vicinal/key.",
-        "It encrypts the new directory too. Default: VICINAL__ENCRYPTION__KEY."
+        "Location of the surviving nodes' encryption key, as in file:/etc/vicinal/key. The same key"
+            + " encrypts the new directory.",
+        "Default: VICINAL__ENCRYPTION__KEY."
       })
   private @Nullable String key;
 
@@ -71,7 +72,7 @@ final class RecoverCommand implements Runnable {
       names = "--former-key",
       paramLabel = "WHERE",
       description = {
-        "The other key, if the cluster was changing keys.",
+        "Location of the other encryption key, if the cluster was rotating its key.",
         "Default: VICINAL__ENCRYPTION__FORMER_KEY."
       })
   private @Nullable String formerKey;

@@ -13,15 +13,18 @@ import picocli.CommandLine.Option;
 final class Retention {
   private static final int MOST_NAMED = 10;
 
-  @Option(names = "--keep-last", paramLabel = "N", description = "Keep the newest N.")
+  @Option(
+      names = "--keep-last",
+      paramLabel = "N",
+      description = "Keep the newest N snapshots or backups.")
   private @Nullable Integer kept;
 
   @Option(
       names = "--keep-within",
       paramLabel = "DURATION",
       description =
-          "Keep those younger than this, as in P30D, in addition to --keep-last. The"
-              + " newest is always kept.")
+          "Keep the snapshots or backups that are younger than this duration, as in P30D, in"
+              + " addition to those that --keep-last keeps. The newest is always kept.")
   private @Nullable String within;
 
   @Option(

@@ -9,7 +9,8 @@ import picocli.CommandLine.Mixin;
 /** Shows what a node knows of damage to its files. */
 @Command(
     name = "scrub",
-    description = "Shows a node's damaged replicas, and the last pass of its scrub.",
+    description =
+        "Shows a node's damaged replicas, and the last pass of its background checksum scrub.",
     mixinStandardHelpOptions = true,
     versionProvider = Vicinal.Version.class,
     footerHeading = "%nExample:%n",

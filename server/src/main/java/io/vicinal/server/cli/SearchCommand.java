@@ -34,39 +34,46 @@ final class SearchCommand extends ReadCommand {
   @Option(
       names = {"-k", "--k"},
       paramLabel = "N",
-      description = "How many neighbors. Default: ${DEFAULT-VALUE}.")
+      description = "Number of neighbors to return. Default: ${DEFAULT-VALUE}.")
   private int neighbors = 10;
 
   @Option(
       names = "--field",
       paramLabel = "NAME",
-      description = "The field searched; of --hybrid, the vector field. Default: the only one.")
+      description =
+          "The field to search. With --hybrid, this is the vector field. Required only if there are"
+              + " several such fields.")
   private @Nullable String field;
 
   @Option(
       names = "--text-field",
       paramLabel = "NAME",
-      description = "The text field of --hybrid. Default: the only one.")
+      description =
+          "The text field that --hybrid searches. Required only if there are several such fields.")
   private @Nullable String textField;
 
   @Option(
       names = "--ef",
       paramLabel = "N",
-      description = "The search effort. Default: the field's.")
+      description = "The search effort (ef). Default: the setting of the vector field.")
   private @Nullable Integer ef;
 
-  @Option(names = "--exact", description = "Compare with every record.")
+  @Option(
+      names = "--exact",
+      description = "Run an exact search, which compares the query with every record.")
   private boolean exact;
 
   @Option(
       names = "--operator",
       paramLabel = "NAME",
-      description = "Of --match or --hybrid: any, all or phrase. Default: any.")
+      description = "How --match or --hybrid combines the words: any, all or phrase. Default: any.")
   private @Nullable String operator;
 
   @Option(
       names = "--highlight",
-      description = "Show what --match or --hybrid matched. With --json, offsets in code points.")
+      description =
+          "Highlight the words that --match or --hybrid matched. With --json, the matches are given"
+              + " as offsets in code points.")
   private boolean highlight;
 
   /** Exactly one of these is given. */
@@ -74,25 +81,34 @@ final class SearchCommand extends ReadCommand {
     @Option(
         names = "--text",
         paramLabel = "TEXT",
-        description = "A text for the field's model to embed.")
+        description = "Search by a text, which the model of the vector field embeds.")
     private @Nullable String text;
 
-    @Option(names = "--match", paramLabel = "TEXT", description = "Words to find by a text index.")
+    @Option(
+        names = "--match",
+        paramLabel = "TEXT",
+        description = "Search for keywords in a text index.")
     private @Nullable String match;
 
-    @Option(names = "--hybrid", paramLabel = "TEXT", description = "A text to match and to embed.")
+    @Option(
+        names = "--hybrid",
+        paramLabel = "TEXT",
+        description =
+            "Run a hybrid search, which uses the text for both keyword and vector search.")
     private @Nullable String hybrid;
 
     @Option(
         names = "--vector",
         paramLabel = "NUMBERS",
-        description = "A vector, as in 1,0,0.5 or [1,0,0.5].")
+        description = "Search by a vector, as in 1,0,0.5 or [1,0,0.5].")
     private @Nullable String vector;
 
     @Option(
         names = "--like",
         paramLabel = "ID",
-        description = "A record, which is left out of the result.")
+        description =
+            "Search for the neighbors of the record with this id. The record itself is left out of"
+                + " the result.")
     private @Nullable String like;
 
     ObjectNode toJson() {

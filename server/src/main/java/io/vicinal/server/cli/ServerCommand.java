@@ -22,9 +22,9 @@ import picocli.CommandLine.Spec;
     description = {
       "Runs a node.",
       "",
-      "Prints one line when it is ready, with the addresses of REST and Arrow Flight; log lines go",
-      "to standard error. SIGTERM and Ctrl-C shut it down cleanly, also during startup:",
-      "exit code 0."
+      "When the node is ready, it prints one line with the addresses of REST and Arrow Flight. The"
+          + " log goes to standard error. SIGTERM and Ctrl-C shut the node down cleanly with exit"
+          + " code 0, even during startup."
     },
     mixinStandardHelpOptions = true,
     versionProvider = Vicinal.Version.class,
@@ -44,7 +44,8 @@ final class ServerCommand implements Callable<Integer> {
   @Option(
       names = "--stop-on-eof",
       description =
-          "Also shut down when standard input ends, as a pipe does when the parent process dies.")
+          "Also shut down when standard input ends. If standard input is a pipe from the parent"
+              + " process, the node then stops when the parent dies.")
   private boolean stopOnEof;
 
   @Override

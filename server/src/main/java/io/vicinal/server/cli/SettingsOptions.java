@@ -25,8 +25,8 @@ final class SettingsOptions {
       names = "--data",
       paramLabel = "DIR",
       description =
-          "Keep files in DIR (data.directory). It is created if missing, and must"
-              + " hold nothing else.")
+          "Keep the node's files in DIR (data.directory). The directory is created if it is"
+              + " missing, and must hold no other files.")
   private @Nullable String data;
 
   @Option(

@@ -226,7 +226,8 @@ final class SnapshotCommand extends CommandGroup {
 
     @Parameters(
         paramLabel = ADDRESS,
-        description = "The snapshot, or COLLECTION@TIMESTAMP for the newest at that time.")
+        description =
+            "The snapshot. COLLECTION@TIMESTAMP selects the newest snapshot as of that time.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String address;
 
@@ -241,8 +242,9 @@ final class SnapshotCommand extends CommandGroup {
     @Option(
         names = "--replace",
         description =
-            "Replace an existing collection. A rollback keeps its snapshots; replacing"
-                + " a different collection deletes them.")
+            "Replace an existing collection. A collection that is rolled back to its own snapshot"
+                + " keeps its snapshots. If a different collection is replaced, its snapshots are"
+                + " deleted.")
     private boolean replace;
 
     @Override

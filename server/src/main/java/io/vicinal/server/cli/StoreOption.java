@@ -14,7 +14,9 @@ final class StoreOption {
   @Option(
       names = "--store",
       paramLabel = "NAME",
-      description = "directory or s3. Default: directory if the node has one, otherwise s3.")
+      description =
+          "The backup store: directory or s3. Default: directory if the node has a backup"
+              + " directory, otherwise s3.")
   private @Nullable String store;
 
   /** Lists backups, with their details if the node knows of those. */

@@ -13,8 +13,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "undrop",
     description =
-        "Brings back a dropped or replaced collection with its snapshots, within"
-            + " data.drop-retention.",
+        "Restores a dropped or replaced collection with its snapshots, if data.drop-retention has"
+            + " not yet passed.",
     mixinStandardHelpOptions = true,
     versionProvider = Vicinal.Version.class,
     footerHeading = "%nExamples:%n",
@@ -25,17 +25,24 @@ import picocli.CommandLine.Parameters;
 final class UndropCommand implements Runnable {
   @Mixin private final NodeTarget target = new NodeTarget();
 
-  @Parameters(paramLabel = "NAME", description = "The name that it had.")
+  @Parameters(
+      paramLabel = "NAME",
+      description = "The name that the collection had when it was dropped.")
   @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private String name;
 
   @Option(
       names = "--id",
       paramLabel = "ID",
-      description = "Its id in 'collections dropped list'. Default: the last of that name.")
+      description =
+          "The collection's id in 'collections dropped list'. Default: the most recently dropped"
+              + " collection with this name.")
   private @Nullable Long id;
 
-  @Option(names = "--as", paramLabel = "NEW_NAME", description = "Its new name. Default: NAME.")
+  @Option(
+      names = "--as",
+      paramLabel = "NEW_NAME",
+      description = "The name of the restored collection. Default: NAME.")
   private @Nullable String newName;
 
   @Override

@@ -35,9 +35,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "  vicinal help server",
       "",
       "Exit codes: 0 done, 1 failed, 2 wrong command line, 3 wrong configuration, 4 data directory",
-      "in use, 5 port in use, 6 damaged or unreadable files, 7 node unavailable."
-          + " Those of check are",
-      "in vicinal help check."
+      "in use, 5 port in use, 6 damaged or unreadable files, 7 node unavailable.",
+      "The command check has its own exit codes: see vicinal help check."
     })
 public final class Vicinal implements Runnable {
   private static final int REPLACEMENT = 0xFFFD;

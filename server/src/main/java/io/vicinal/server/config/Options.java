@@ -26,7 +26,8 @@ public final class Options {
           "data.drop-retention",
           ValueType.retention(),
           "none",
-          "How long dropped and replaced collections can be brought back, as in 168h, or none.");
+          "How long dropped and replaced collections can be restored with undrop, as in 168h. With"
+              + " none, they are not kept.");
 
   /** The key under which the files are encrypted. */
   public static final Option<Optional<KeyReference>> ENCRYPTION_KEY =
@@ -34,7 +35,7 @@ public final class Options {
           "encryption.key",
           ValueType.keyReference(),
           "",
-          "Location of the key that encrypts the data directory, never the key itself.");
+          "Location of the key that encrypts the data directory. Do not put the key itself here.");
 
   /** The key that was in its place. */
   public static final Option<Optional<KeyReference>> ENCRYPTION_FORMER_KEY =
@@ -42,7 +43,7 @@ public final class Options {
           "encryption.former-key",
           ValueType.keyReference(),
           "",
-          "Location of the previous key, during a rotation.");
+          "Location of the previous encryption key, during a key rotation.");
 
   /** A key that opens everything. */
   public static final Option<Optional<Path>> ACCESS_ADMIN_KEY_FILE =
@@ -50,7 +51,7 @@ public final class Options {
           "access.admin-key-file",
           ValueType.optionalPath(),
           "",
-          "File with admin API keys of at least 32 characters, one a line.");
+          "File with admin API keys, one per line. Each key must have at least 32 characters.");
 
   /** How long a node that may miss revocations trusts its keys. */
   public static final Option<Optional<Duration>> ACCESS_LEADERLESS_TIMEOUT =
@@ -58,7 +59,8 @@ public final class Options {
           "access.leaderless-timeout",
           ValueType.durationOrNone(),
           "none",
-          "How long a node without a leader still accepts stored API keys; none for no limit.");
+          "How long a node that has no leader still accepts stored API keys. With none, there is no"
+              + " limit.");
 
   /** Where the audit log is. */
   public static final Option<Optional<Path>> AUDIT_DIRECTORY =
@@ -66,7 +68,8 @@ public final class Options {
           "audit.directory",
           ValueType.optionalPath(),
           "",
-          "Directory of the audit log, outside the data directory. Without it there is none.");
+          "Directory of the audit log, which must be outside the data directory. If empty, the node"
+              + " writes no audit log.");
 
   /** How much of the audit log is kept. */
   public static final Option<Long> AUDIT_MAX_SIZE =
@@ -74,7 +77,8 @@ public final class Options {
           "audit.max-size",
           ValueType.size(),
           "300MiB",
-          "Disk space of the audit log, at least 1MiB. Deletes by filter take up to a third more.");
+          "Maximum disk space of the audit log, at least 1MiB. The log of deletes by filter can"
+              + " take a third of this size in addition.");
 
   /** What the node shows of itself over TLS. */
   public static final Option<Optional<Path>> TLS_CERTIFICATE =
@@ -87,7 +91,10 @@ public final class Options {
   /** Its private key. */
   public static final Option<Optional<Path>> TLS_KEY =
       new Option<>(
-          "tls.key", ValueType.optionalPath(), "", "Its private key, in PEM, not encrypted.");
+          "tls.key",
+          ValueType.optionalPath(),
+          "",
+          "Private key of the server certificate, in PEM. The key must not be encrypted.");
 
   /** Whose certificates clients show. */
   public static final Option<Optional<Path>> TLS_CLIENT_AUTHORITIES =
@@ -95,7 +102,8 @@ public final class Options {
           "tls.client-authorities",
           ValueType.optionalPath(),
           "",
-          "Trust store in PEM. If set, clients need a certificate.");
+          "Trust store for client certificates, in PEM. If set, clients must present a"
+              + " certificate.");
 
   /** Where backups are. */
   public static final Option<Optional<Path>> BACKUPS_DIRECTORY =
@@ -119,7 +127,8 @@ public final class Options {
           "backups.s3.uri",
           ValueType.bucketUri(),
           "",
-          "Bucket and prefix for backups, as in s3://bucket/prefix. The same on all nodes.");
+          "Bucket and prefix for backups, as in s3://bucket/prefix. Use the same value on all"
+              + " nodes.");
 
   /** The region of that bucket. */
   public static final Option<String> BACKUPS_S3_REGION =
@@ -127,7 +136,8 @@ public final class Options {
           "backups.s3.region",
           ValueType.word(),
           "",
-          "Its region. If empty, AWS_REGION or else us-east-1.");
+          "Region of the backup bucket. If empty, the node uses AWS_REGION, or us-east-1 if that"
+              + " variable is not set.");
 
   /** Where that store answers. */
   public static final Option<Optional<URI>> BACKUPS_S3_ENDPOINT =
@@ -135,7 +145,7 @@ public final class Options {
           "backups.s3.endpoint",
           ValueType.endpoint(),
           "",
-          "Address of a compatible store. Empty for AWS.");
+          "Address of an S3-compatible object store. Leave it empty for AWS.");
 
   /** How requests name the bucket. */
   public static final Option<S3Options.Addressing> BACKUPS_S3_ADDRESSING =
@@ -143,7 +153,8 @@ public final class Options {
           "backups.s3.addressing",
           ValueType.oneOf(S3Options.Addressing.class),
           "auto",
-          "path, virtual (the bucket in the host name), or auto: path if there is an endpoint.");
+          "How requests name the bucket: path (in the URL path), virtual (in the host name) or"
+              + " auto. With auto, the node uses path only if an endpoint is set.");
 
   /** Who signed the certificate of the store. */
   public static final Option<Optional<Path>> BACKUPS_S3_AUTHORITIES =
@@ -151,7 +162,8 @@ public final class Options {
           "backups.s3.authorities",
           ValueType.optionalPath(),
           "",
-          "Trust store in PEM for the endpoint. If empty, the JVM's.");
+          "Trust store for the S3 endpoint, in PEM. If empty, the JVM's default trust store is"
+              + " used.");
 
   /** The keys of the store. */
   public static final Option<Optional<Path>> BACKUPS_S3_CREDENTIALS_FILE =
@@ -159,7 +171,8 @@ public final class Options {
           "backups.s3.credentials-file",
           ValueType.optionalPath(),
           "",
-          "AWS credentials file with a default profile. If empty, the AWS SDK's sources.");
+          "AWS credentials file with a default profile. If empty, the AWS SDK looks for credentials"
+              + " in its usual sources.");
 
   /** How long a failing store is tried. */
   public static final Option<Integer> BACKUPS_S3_ATTEMPTS =
@@ -167,7 +180,8 @@ public final class Options {
           "backups.s3.attempts",
           ValueType.integer(1, 1000),
           "12",
-          "Attempts of each request before a job fails, with pauses that grow to 20 seconds.");
+          "Maximum number of attempts for each S3 request before the job fails. The pause between"
+              + " attempts grows to 20 seconds.");
 
   /** How fast merged segments are written. */
   public static final Option<Long> MERGE_PACE =
@@ -175,7 +189,8 @@ public final class Options {
           "merge.pace",
           ValueType.pace(),
           "64MiB",
-          "Bytes per second that compaction writes, over all collections, or unlimited.");
+          "Maximum bytes per second that compaction writes, in total for all collections. The value"
+              + " unlimited removes the limit.");
 
   /** How often all files are verified. */
   public static final Option<Optional<Duration>> SCRUB_PERIOD =
@@ -183,7 +198,8 @@ public final class Options {
           "scrub.period",
           ValueType.periodOrNone(),
           "24h",
-          "How often the checksums of all files are verified in the background, or none.");
+          "How often the scrub verifies the checksums of all files in the background. The value"
+              + " none turns the scrub off.");
 
   /** How fast they are read for that. */
   public static final Option<Long> SCRUB_PACE =
@@ -191,7 +207,7 @@ public final class Options {
           "scrub.pace",
           ValueType.pace(),
           "16MiB",
-          "Bytes per second that the scrub reads, or unlimited.");
+          "Maximum bytes per second that the scrub reads. The value unlimited removes the limit.");
 
   /** What opened snapshots take of the memory. */
   public static final Option<OptionalLong> SNAPSHOT_MEMORY =
@@ -199,7 +215,8 @@ public final class Options {
           "snapshot.memory",
           ValueType.orAuto(ValueType.size()),
           "auto",
-          "Memory for recently read snapshots. The last one always stays open.");
+          "Memory for keeping recently read snapshots open. The most recently read snapshot always"
+              + " stays open.");
 
   /** What the results of filters take of the memory. */
   public static final Option<OptionalLong> FILTER_MEMORY =
@@ -215,7 +232,8 @@ public final class Options {
           "search.cache",
           ValueType.orAuto(ValueType.sizeOrNone()),
           "auto",
-          "Memory for the results of repeated searches, or none.");
+          "Memory for caching the results of repeated searches. The value none turns the cache"
+              + " off.");
 
   /** How long a node may warm up. */
   public static final Option<Duration> SEARCH_WARM_UP =
@@ -223,7 +241,9 @@ public final class Options {
           "search.warm-up",
           ValueType.duration(),
           "30s",
-          "How long a node may search its own data, a tenth before it is ready; 0s is off.");
+          "Maximum warm-up time, during which the node searches its own data so that the JVM"
+              + " compiles the search code. Readiness waits for at most a tenth of this time. The"
+              + " value 0s turns the warm-up off.");
 
   /** The address of REST. */
   public static final Option<String> REST_HOST =
@@ -231,7 +251,11 @@ public final class Options {
 
   /** The port of REST. */
   public static final Option<Integer> REST_PORT =
-      new Option<>("rest.port", ValueType.port(), "8740", "Port of REST; 0 means any free one.");
+      new Option<>(
+          "rest.port",
+          ValueType.port(),
+          "8740",
+          "Port of the REST API. With 0, the node picks a free port.");
 
   /** The longest request. */
   public static final Option<Long> REST_MAX_BODY =
@@ -251,7 +275,8 @@ public final class Options {
           "rest.idle-timeout",
           ValueType.duration(),
           "620s",
-          "How long an unused connection stays open; keep it above a load balancer's timeout.");
+          "How long an idle REST connection stays open. Keep this value above the idle timeout of"
+              + " your load balancer.");
 
   /** The address of Flight. */
   public static final Option<String> FLIGHT_HOST =
@@ -260,7 +285,10 @@ public final class Options {
   /** The port of Flight. */
   public static final Option<Integer> FLIGHT_PORT =
       new Option<>(
-          "flight.port", ValueType.port(), "8741", "Port of Arrow Flight; 0 means any free one.");
+          "flight.port",
+          ValueType.port(),
+          "8741",
+          "Port of Arrow Flight. With 0, the node picks a free port.");
 
   /** What a cluster is called. */
   public static final Option<String> CLUSTER_NAME =
@@ -276,7 +304,8 @@ public final class Options {
           "cluster.node",
           ValueType.word(),
           "",
-          "Name of this node in cluster.members, or the first label of its host there.");
+          "Name of this node in cluster.members. You can also give the first label of the node's"
+              + " host name, such as db1 for db1.example.com.");
 
   /** Who keeps the records together. */
   public static final Option<List<LogMember>> CLUSTER_MEMBERS =
@@ -284,7 +313,8 @@ public final class Options {
           "cluster.members",
           ValueType.members(),
           "",
-          "NAME=HOST:PORT of all nodes, comma-separated. Empty for a standalone node.");
+          "Comma-separated list of all nodes, each as NAME=HOST:PORT. Leave it empty for a"
+              + " standalone node.");
 
   /** How many nodes have each shard. */
   public static final Option<Integer> CLUSTER_REPLICAS =
@@ -292,8 +322,8 @@ public final class Options {
           "cluster.replicas",
           ValueType.replicas(),
           "0",
-          "Replication factor of new collections, 3 to 99. 0, or more than"
-              + " there are nodes, means all.");
+          "Replication factor of new collections, from 3 to 99. If the value is 0 or exceeds the"
+              + " number of nodes, every node holds every shard.");
 
   /** The failure domain of this node. */
   public static final Option<String> CLUSTER_ZONE =
@@ -306,7 +336,8 @@ public final class Options {
           "cluster.host",
           ValueType.optionalHost(),
           "",
-          "Bind address of the Raft port, if not this node's host in cluster.members.");
+          "Bind address of the Raft port. If empty, the node binds to its host in"
+              + " cluster.members.");
 
   /** Whose certificates nodes show each other. */
   public static final Option<Optional<Path>> CLUSTER_AUTHORITIES =
@@ -314,7 +345,8 @@ public final class Options {
           "cluster.authorities",
           ValueType.optionalPath(),
           "",
-          "Trust store in PEM for mutual TLS. Required between machines.");
+          "Trust store for mutual TLS between nodes, in PEM. Required unless all nodes use loopback"
+              + " addresses.");
 
   /** Whether the replicas of unavailable nodes are replaced. */
   public static final Option<Replacement.Mode> REPLACEMENT_MODE =
@@ -322,8 +354,9 @@ public final class Options {
           "cluster.replacement.mode",
           ValueType.oneOf(Replacement.Mode.class),
           "auto",
-          "Whether the replicas of an unavailable node are made anew on others: always, never, or"
-              + " auto, which does so unless a release before 0.3 made the cluster.");
+          "Whether the replicas of an unavailable node are rebuilt on other nodes: always, never or"
+              + " auto. With auto, they are rebuilt unless a release before 0.3 created the"
+              + " cluster.");
 
   /** After how long they are. */
   public static final Option<Duration> REPLACEMENT_AFTER =
@@ -339,7 +372,8 @@ public final class Options {
           "cluster.replacement.copies",
           ValueType.integer(1, 1000),
           "2",
-          "No replacement begins while this many replicas are being copied in the cluster.");
+          "Limit on concurrent replica copies. No replacement begins while this many replicas are"
+              + " being copied in the cluster.");
 
   /** The clusters that federations may read. */
   public static final Option<Optional<Path>> FEDERATION_CLUSTERS_FILE =
@@ -347,7 +381,8 @@ public final class Options {
           "federation.clusters-file",
           ValueType.optionalPath(),
           "",
-          "The clusters that federations can read, named alike on all nodes. Read at startup.");
+          "File that lists the clusters that federations can read. Each cluster must have the same"
+              + " name on all nodes. The file is read at startup.");
 
   /** Where directories may be attached from. */
   public static final Option<List<LakeLocation>> LAKE_LOCATIONS =
@@ -355,7 +390,8 @@ public final class Options {
           "lake.locations",
           ValueType.locations(),
           "",
-          "Where directories may be attached from, as in s3://bucket/prefix,file:/mnt/lake.");
+          "Comma-separated prefixes under which index directories may be attached, as in"
+              + " s3://bucket/prefix,file:/mnt/lake.");
 
   /** How soon new versions are served. */
   public static final Option<Duration> LAKE_POLL_INTERVAL =
@@ -363,7 +399,7 @@ public final class Options {
           "lake.poll-interval",
           ValueType.interval(),
           "10s",
-          "How often an attached directory is listed for a new version.");
+          "How often the node checks an attached directory for a new version.");
 
   /** Where the cache of the lake is. */
   public static final Option<Optional<Path>> LAKE_CACHE_DIRECTORY =
@@ -371,7 +407,8 @@ public final class Options {
           "lake.cache-directory",
           ValueType.optionalPath(),
           "",
-          "Directory of its cache, used by one node. If empty, lake-cache in the data directory.");
+          "Directory of the cache for attached directories. Each node needs its own. If empty, the"
+              + " cache is in lake-cache in the data directory.");
 
   /** How large that is. */
   public static final Option<Long> LAKE_CACHE_SIZE =
@@ -387,7 +424,8 @@ public final class Options {
           "lake.s3.region",
           ValueType.word(),
           "",
-          "Region of the buckets. If empty, AWS_REGION or else us-east-1.");
+          "Region of the buckets that hold attached directories. If empty, the node uses"
+              + " AWS_REGION, or us-east-1 if that variable is not set.");
 
   /** Where their store answers. */
   public static final Option<Optional<URI>> LAKE_S3_ENDPOINT =
@@ -395,7 +433,7 @@ public final class Options {
           "lake.s3.endpoint",
           ValueType.endpoint(),
           "",
-          "Address of a compatible store. Empty for AWS.");
+          "Address of an S3-compatible object store. Leave it empty for AWS.");
 
   /** How requests name the bucket. */
   public static final Option<S3Options.Addressing> LAKE_S3_ADDRESSING =
@@ -403,7 +441,8 @@ public final class Options {
           "lake.s3.addressing",
           ValueType.oneOf(S3Options.Addressing.class),
           "auto",
-          "path, virtual (the bucket in the host name), or auto: path if there is an endpoint.");
+          "How requests name the bucket: path (in the URL path), virtual (in the host name) or"
+              + " auto. With auto, the node uses path only if an endpoint is set.");
 
   /** Who signed the certificate of the store. */
   public static final Option<Optional<Path>> LAKE_S3_AUTHORITIES =
@@ -411,7 +450,8 @@ public final class Options {
           "lake.s3.authorities",
           ValueType.optionalPath(),
           "",
-          "Trust store in PEM for the endpoint. If empty, the JVM's.");
+          "Trust store for the S3 endpoint, in PEM. If empty, the JVM's default trust store is"
+              + " used.");
 
   /** The keys of the store. */
   public static final Option<Optional<Path>> LAKE_S3_CREDENTIALS_FILE =
@@ -419,7 +459,8 @@ public final class Options {
           "lake.s3.credentials-file",
           ValueType.optionalPath(),
           "",
-          "AWS credentials file with a default profile. If empty, the AWS SDK's sources.");
+          "AWS credentials file with a default profile. If empty, the AWS SDK looks for credentials"
+              + " in its usual sources.");
 
   /** How long a failing store is tried. */
   public static final Option<Integer> LAKE_S3_ATTEMPTS =
@@ -427,7 +468,8 @@ public final class Options {
           "lake.s3.attempts",
           ValueType.integer(1, 1000),
           "5",
-          "Attempts of each request before a read fails, with pauses that grow to a second.");
+          "Maximum number of attempts for each S3 request before the read fails. The pause between"
+              + " attempts grows to one second.");
 
   /** When the store counts as stalled. */
   public static final Option<Duration> LAKE_S3_TIMEOUT =
@@ -435,7 +477,7 @@ public final class Options {
           "lake.s3.timeout",
           ValueType.interval(),
           "3s",
-          "How long the store may be silent before an attempt fails.");
+          "How long the node waits for data from the object store before an attempt fails.");
 
   /** Embedding models beside the built-in one. */
   public static final Option<Optional<Path>> EMBEDDING_MODELS =
@@ -443,7 +485,8 @@ public final class Options {
           "embedding.models",
           ValueType.optionalPath(),
           "",
-          "A directory with a folder for each model of searches by text. Read at startup.");
+          "Directory of the embedding models for searches by text, with one folder for each model."
+              + " The directory is read at startup.");
 
   /** How log lines look. */
   public static final Option<LogFormat> LOG_FORMAT =
@@ -451,7 +494,8 @@ public final class Options {
           "log.format",
           ValueType.oneOf(LogFormat.class),
           "text",
-          "Plain text, or ecs for JSON lines in the Elastic Common Schema.");
+          "Format of the log: text for plain text, or ecs for JSON lines in the Elastic Common"
+              + " Schema.");
 
   /** Which log lines there are. */
   public static final Option<LogLevel> LOG_LEVEL =
@@ -467,7 +511,8 @@ public final class Options {
           "log.slow-search",
           ValueType.durationOrNone(),
           "1s",
-          "Searches that take this long are logged with their plans; or none.");
+          "Searches that take at least this long are logged with their plans. The value none turns"
+              + " this logging off.");
 
   /** How long the node still takes requests after it was told to stop. */
   public static final Option<Duration> SHUTDOWN_DRAIN =
@@ -475,7 +520,8 @@ public final class Options {
           "shutdown.drain",
           ValueType.duration(),
           "0s",
-          "How long a stopping node keeps serving, so that load balancers notice.");
+          "How long a stopping node keeps serving requests, so that load balancers have time to"
+              + " notice the shutdown.");
 
   /** How long requests may take to finish. */
   public static final Option<Duration> SHUTDOWN_DEADLINE =
@@ -483,7 +529,8 @@ public final class Options {
           "shutdown.deadline",
           ValueType.duration(),
           "30s",
-          "How long it then waits for running requests.");
+          "How long a stopping node waits for running requests to finish, after shutdown.drain has"
+              + " passed.");
 
   /** The table, in the order of the documentation. */
   public static final List<Option<?>> ALL =

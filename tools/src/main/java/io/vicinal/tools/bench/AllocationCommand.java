@@ -17,23 +17,25 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "allocation",
     description = {
-      "Builds an index over the base vectors, full and quantized, and counts the bytes that",
-      "its searches allocate when they are warm. Prints JSON objects, one a line.",
+      "Measures how many bytes a search allocates after warm-up.",
+      "Builds an index over the base vectors, and searches it with full and with quantized vectors."
+          + " Prints one JSON object per line.",
       ""
     },
     footer = {
       "",
       "The keys of a line:",
       "  index          floats: full vectors; codes: quantized vectors",
-      "  search         all: without a filter; half, eighth, hundredth: among so many of the rows;",
-      "                 exact, exact half: every row that passes is compared",
+      "  search         all: no filter",
+      "                 half, eighth, hundredth: a filter that matches this share of the rows",
+      "                 exact, exact half: the query is compared with every matching row",
       "  plan           the strategy of the last search",
-      "  bytes          that a search allocates: the median of the averages over all queries",
-      "  result_bytes   the part that is its result",
-      "  beyond_bytes   the rest",
+      "  bytes          average bytes that a search allocates, as the median of several rounds",
+      "  result_bytes   the bytes that are allocated for the result",
+      "  beyond_bytes   the remaining bytes",
       "",
-      "Each search is repeated for 2 seconds of processor time before it counts.",
-      "An index without quantized vectors has no lines for them.",
+      "Each kind of search is warmed up for 2 seconds of processor time before it is measured.",
+      "If the index is not quantized, no lines with index=codes are printed.",
       "",
       "Example:",
       "  vicinal bench allocation --base base.fvecs --query query.fvecs --metric cosine"

@@ -23,12 +23,12 @@ import picocli.CommandLine.Spec;
     name = "ann",
     description = {
       "Builds an index over the base vectors and searches it for every query at each ef.",
-      "Prints one JSON object a line and ef to standard output, progress to standard error.",
+      "Prints one line of JSON for each ef to standard output, and progress to standard error.",
       "",
-      "What is measured is the index as the engine uses it inside one segment: the same graph,"
-          + " kernels and choice of plan, and with --filter the same evaluation of the filter on"
-          + " columns, once a query. Not measured: server, network, several segments, reading"
-          + " records.",
+      "What is measured is the index as the engine uses it inside one segment, with the same graph,"
+          + " kernels and choice of plan. With --filter, the filter is evaluated on columns once"
+          + " per query, as in the engine. The server, the network, searching several segments and"
+          + " reading records are not measured.",
       ""
     },
     footer = {
@@ -37,17 +37,17 @@ import picocli.CommandLine.Spec;
       "  recall_target  the recall that was asked for, if one was",
       "  ef             candidates that the graph search keeps",
       "  recall         share of the true k neighbors that were found, on average;",
-      "                 a row as near as the k-th true one counts, whatever its number",
-      "  qps            searches a second, of all threads together",
-      "  p50_us, p99_us microseconds of a search",
-      "  build_seconds  what building the index took",
-      "  index_bytes    memory of the index, which is that of its parts:",
+      "                 a row also counts as found if it is as near as the k-th true neighbor",
+      "  qps            searches per second, in total for all threads",
+      "  p50_us, p99_us median and 99th percentile of the search latency, in microseconds",
+      "  build_seconds  time taken to build the index",
+      "  index_bytes    memory of the index, which is the sum of these three keys:",
       "  vector_bytes, code_bytes, graph_bytes",
       "  distance_computations",
       "                 distances computed for a search, on average",
       "",
-      "Every ef is warmed up, then measured over whole rounds of all queries for a",
-      "second or more.",
+      "Each ef is warmed up, and then measured for at least a second, in whole rounds of all"
+          + " queries.",
       "",
       "Example:",
       "  vicinal bench ann --base base.fvecs --query query.fvecs --metric euclidean --ef 32,64"
@@ -63,8 +63,9 @@ public final class AnnCommand implements Callable<Integer> {
       names = "--truth",
       paramLabel = "FILE",
       description =
-          "The row numbers of each query's true neighbours, nearest first: .ivecs. Without it they"
-              + " are computed by comparing every query with every vector.")
+          "An .ivecs file with the row numbers of each query's true neighbors, nearest first."
+              + " Without this file, the true neighbors are computed by comparing every query with"
+              + " every vector.")
   private @Nullable Path truth;
 
   @SuppressWarnings("NullAway.Init") // picocli sets the default
@@ -81,11 +82,11 @@ public final class AnnCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "R",
       description =
-          "In place of --ef: as wide as finds that share of the neighbours, "
+          "Instead of --ef, use the ef that reaches this recall, "
               + RecallTarget.LEAST
               + ".."
               + RecallTarget.MOST
-              + ", by recall calibration on held-out rows.")
+              + ". The ef is found by recall calibration on held-out rows.")
   private List<Double> recallTargets = List.of();
 
   @Option(
@@ -108,8 +109,8 @@ public final class AnnCommand implements Callable<Integer> {
       defaultValue = "memory",
       paramLabel = "NAME",
       description = {
-        "memory: vectors are on the heap. mapped: only the quantized vectors and"
-            + " the graph are, and rescoring reads a mapped file. Default:"
+        "With memory, the vectors are on the heap. With mapped, only the quantized vectors and the"
+            + " graph are on the heap, and rescoring reads a memory-mapped file. Default:"
             + " ${DEFAULT-VALUE}."
       })
   private Storage storage;
@@ -117,14 +118,15 @@ public final class AnnCommand implements Callable<Integer> {
   @Option(
       names = "--filter",
       paramLabel = "SQL",
-      description = "Search among the rows on which this is true, as in \"year >= 1990\".")
+      description = "Search only the rows that match this condition, as in \"year >= 1990\".")
   private @Nullable String filter;
 
   @Option(
       names = "--attributes",
       paramLabel = "FILE",
       description =
-          "The columns of the filter: a Parquet file whose row i is vector i of the base.")
+          "A Parquet file with the columns that --filter uses. Row i of the file belongs to base"
+              + " vector i.")
   private @Nullable Path attributes;
 
   /** For picocli. */

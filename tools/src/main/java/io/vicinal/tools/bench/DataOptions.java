@@ -35,7 +35,7 @@ final class DataOptions {
       names = "--k",
       defaultValue = "10",
       paramLabel = "N",
-      description = "Neighbours of a query. Default: ${DEFAULT-VALUE}.")
+      description = "Number of neighbors to find for each query. Default: ${DEFAULT-VALUE}.")
   private int k;
 
   @Option(

@@ -21,17 +21,17 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "exact",
     description = {
-      "Compares all queries with all base vectors, again and again. Prints JSON objects, one a",
-      "line, to standard output.",
+      "Measures exact search, by repeatedly comparing all queries with all base vectors.",
+      "Prints one JSON object per line to standard output.",
       ""
     },
     footer = {
       "",
       "The keys of a line:",
-      "  threads   that searched",
-      "  seconds   of a search for all queries at once",
+      "  threads   number of threads that searched",
+      "  seconds   time taken by one search for all queries at once",
       "",
-      "Searches of the first 3 seconds do not count, and 5 are measured.",
+      "The command warms up for 3 seconds, and then measures 5 searches.",
       "",
       "Example:",
       "  vicinal bench exact --base base.fvecs --query query.fvecs --metric euclidean"

@@ -16,27 +16,30 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "filter",
     description = {
-      "Builds an index over the base vectors and searches it for every query under each filter",
-      "of a file, by one thread. Prints three JSON objects, one a line, for each filter.",
+      "Measures filtered search on one thread.",
+      "Builds an index over the base vectors, and runs every query with each filter of a file."
+          + " Prints three lines of JSON for each filter.",
       ""
     },
     footer = {
       "",
       "The keys of a line:",
-      "  filter         its name",
-      "  mode           own: by the plan that the index chooses, the rows that pass being known",
-      "                 scan: every row that passes is compared with the query",
+      "  filter         the name of the filter",
+      "  mode           own: the index chooses the plan, and the matching rows are known in"
+          + " advance",
+      "                 scan: the query is compared with every matching row",
       "                 evaluated: as own, but each search evaluates the filter on the columns",
-      "  rows, share    rows that pass, and their share of all rows",
+      "  rows, share    number of matching rows, and their share of all rows",
       "  ef             candidates that the graph search keeps",
       "  recall         share of the true k neighbors that were found, on average;",
-      "                 a row as near as the k-th true one counts, whatever its number",
+      "                 a row also counts as found if it is as near as the k-th true neighbor",
       "  plans          how many searches used each strategy",
       "  qps            searches a second",
-      "  p50_us, p99_us microseconds of a search",
+      "  p50_us, p99_us median and 99th percentile of the search latency, in microseconds",
       "",
-      "Each way to search is warmed up. Then they take turns, five each, of whole rounds over all",
-      "queries and 0.3 seconds or more; the turn of median speed is printed.",
+      "Each mode is warmed up. The modes then take turns until each has run five times. A run lasts"
+          + " at least 0.3 seconds, in whole rounds of all queries. The run with the median speed"
+          + " is printed.",
       "",
       "Example:",
       "  vicinal bench filter --base base.fvecs --query query.fvecs --metric cosine"
@@ -55,7 +58,8 @@ public final class FilterCommand implements Callable<Integer> {
       required = true,
       paramLabel = "FILE",
       description =
-          "The columns of the filters: a Parquet file whose row i is vector i of the base.")
+          "A Parquet file with the columns that the filters use. Row i of the file belongs to base"
+              + " vector i.")
   private Path attributes;
 
   @SuppressWarnings("NullAway.Init") // picocli refuses a command line without it
@@ -64,15 +68,16 @@ public final class FilterCommand implements Callable<Integer> {
       required = true,
       paramLabel = "FILE",
       description =
-          "The filters: JSON, as in {\"recent\": {\"sql\": \"year >= 1990\"}}. TRUE is no filter.")
+          "A JSON file of named filters, as in {\"recent\": {\"sql\": \"year >= 1990\"}}. The"
+              + " condition TRUE means no filter.")
   private Path filters;
 
   @Option(
       names = "--matches",
       paramLabel = "FILE",
       description =
-          "Write here, as .bvecs, which rows pass: for each filter a vector with a 1 or a 0 for"
-              + " each row of the base.")
+          "Write the matching rows to this .bvecs file. The file has one vector for each filter,"
+              + " with a 1 or a 0 for each base row.")
   private @Nullable Path matches;
 
   @Mixin private final WidthOption width = new WidthOption();

@@ -29,9 +29,9 @@ final class IndexOptions {
       defaultValue = "auto",
       paramLabel = "NAME",
       description = {
-        "none, auto, sq8, sq7, sq4, rabitq or pq. The graph search runs on"
-            + " quantized vectors, then rescores. If recall drops too much, a finer kind"
-            + " is used. Default: ${DEFAULT-VALUE}."
+        "One of none, auto, sq8, sq7, sq4, rabitq and pq. The graph search runs on quantized"
+            + " vectors, and the results are rescored. If recall drops too much, a more precise"
+            + " quantization is used. Default: ${DEFAULT-VALUE}."
       })
   private Scheme quantization;
 

@@ -13,35 +13,37 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "threads",
     description = {
-      "Builds an index by one thread and by several, searches it by one and by several, and",
-      "searches another by one thread while one more inserts into it. Prints JSON objects, one a",
-      "line, to standard output.",
+      "Measures how building and searching an index scale with threads.",
+      "Builds and searches an index, with one thread and with several threads. Then searches a"
+          + " second index with one thread while another thread inserts into it. Prints one JSON"
+          + " object per line to standard output.",
       ""
     },
     footer = {
       "",
       "The keys of every line:",
-      "  round          from 1",
+      "  round          number of the round, starting at 1",
       "  measure        build, search or insert",
       "  processor_share",
       "                 CPU time, as a share of one processor per working thread",
       "",
-      "And of build, search, each with the number of threads:",
-      "  threads        that worked",
-      "  seconds        what building took",
+      "Additional keys of build and search lines:",
+      "  threads        number of threads that worked",
+      "  seconds        time taken to build the index",
       "  qps, p50_us, p99_us",
-      "                 searches a second, of all threads together; microseconds of a search",
+      "                 searches per second of all threads, and search latency in microseconds",
       "",
-      "And of insert, for an index of four fifths of the rows, into which the others are inserted,",
-      "unquantized, as a growing segment is:",
-      "  qps_idle       searches a second by one thread before",
-      "  qps            the same while another thread inserts as fast as it can",
-      "  searches       that were made meanwhile",
+      "An insert line measures an index that starts with four fifths of the rows and receives the"
+          + " other rows as inserts. Like a growing segment, the index is not quantized. Additional"
+          + " keys:",
+      "  qps_idle       searches per second of one thread, before the inserts",
+      "  qps            searches per second while another thread inserts as fast as it can",
+      "  searches       number of searches during the inserts",
       "  inserts_per_second",
-      "                 of that thread",
+      "                 rate of the inserting thread",
       "  recall_before, recall_during",
-      "                 of the rows that were there before and are nearer than the last row found,",
-      "                 the share that was found",
+      "                 recall before and during the inserts, counting only the initial rows",
+      "                 that are nearer than the last row found",
       "",
       "Example:",
       "  vicinal bench threads --base base.fvecs --query query.fvecs --metric euclidean"
@@ -59,14 +61,16 @@ public final class ThreadsCommand implements Callable<Integer> {
       names = "--threads",
       defaultValue = "2",
       paramLabel = "N",
-      description = "Threads that are compared with one: 2 or more. Default: ${DEFAULT-VALUE}.")
+      description =
+          "Number of threads to compare with a single thread, at least 2. Default:"
+              + " ${DEFAULT-VALUE}.")
   private int threads;
 
   @Option(
       names = "--rounds",
       defaultValue = "3",
       paramLabel = "N",
-      description = "How often everything is measured. Default: ${DEFAULT-VALUE}.")
+      description = "Number of times that each measurement is made. Default: ${DEFAULT-VALUE}.")
   private int rounds;
 
   /** For picocli. */

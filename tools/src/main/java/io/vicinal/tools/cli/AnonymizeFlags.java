@@ -15,7 +15,8 @@ final class AnonymizeFlags {
       names = "--drop",
       paramLabel = "PATH",
       description =
-          "Leave out a column, or a part such as address.street. All rules are repeatable.")
+          "Leave out a column, or a nested field such as address.street. This option and the other"
+              + " anonymization rules are repeatable.")
   private List<String> dropped = new ArrayList<>();
 
   @Option(
@@ -27,13 +28,15 @@ final class AnonymizeFlags {
   @Option(
       names = "--hash-key-file",
       paramLabel = "FILE",
-      description = "The secret of --hash, of at least 32 bytes.")
+      description = "File with the secret key for --hash, which must have at least 32 bytes.")
   private @Nullable Path keyFile;
 
   @Option(
       names = "--mask",
       paramLabel = "PATH[:lastN]",
-      description = "Replace values by ****, and their last N characters.")
+      description =
+          "Replace values with ****. With :lastN, the last N characters of a longer value are"
+              + " kept.")
   private List<String> masked = new ArrayList<>();
 
   @Option(
@@ -45,7 +48,9 @@ final class AnonymizeFlags {
   @Option(
       names = "--noise",
       paramLabel = "COLUMN:LEVEL",
-      description = "Add noise of LEVEL times their length to vectors. They stay identifiable.")
+      description =
+          "Add noise to each vector, of about LEVEL times the vector's length. The vectors remain"
+              + " identifiable.")
   private List<String> noisy = new ArrayList<>();
 
   List<Rule> rules() {

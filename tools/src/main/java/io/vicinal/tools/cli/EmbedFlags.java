@@ -22,19 +22,23 @@ final class EmbedFlags {
   @Option(
       names = "--chunk",
       paramLabel = "COLUMN",
-      description = "The rows are documents: split this text, and embed each chunk.")
+      description =
+          "Treat each row as a document: split the text of this column into chunks, and embed each"
+              + " chunk.")
   private @Nullable String chunk;
 
   @Option(
       names = "--chunk-tokens",
       paramLabel = "N",
-      description = "Of a new collection: the most tokens of a chunk. Default: 512.")
+      description = "Maximum number of tokens per chunk in a new collection. Default: 512.")
   private @Nullable Integer chunkTokens;
 
   @Option(
       names = "--chunk-analyzer",
       paramLabel = "ANALYZER",
-      description = "Of a new collection: index the chunks for keyword search, as with english.")
+      description =
+          "In a new collection, index the chunks for keyword search with this analyzer, such as"
+              + " english.")
   private @Nullable String analyzer;
 
   @Option(

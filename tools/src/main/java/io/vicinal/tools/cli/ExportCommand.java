@@ -13,7 +13,8 @@ import picocli.CommandLine.Mixin;
     name = "export",
     description = {
       "Exports a collection or a snapshot to a Parquet, JSON Lines or CSV file.",
-      "The file's extension decides the format. Text is compressed if it ends in .gz or .zst."
+      "The file's extension decides the format. JSON Lines and CSV are compressed if the file name"
+          + " ends in .gz or .zst."
     },
     mixinStandardHelpOptions = true,
     versionProvider = Vicinal.Version.class,

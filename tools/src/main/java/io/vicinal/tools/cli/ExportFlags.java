@@ -28,33 +28,38 @@ final class ExportFlags {
   @Parameters(
       index = "0",
       paramLabel = "COLLECTION[@SNAPSHOT]",
-      description = "The snapshot, or the collection.")
+      description = "The collection or snapshot to export.")
   @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private String name;
 
-  @Parameters(index = "1", paramLabel = "FILE", description = "The file that is made.")
+  @Parameters(index = "1", paramLabel = "FILE", description = "The file to write.")
   @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private Path file;
 
-  @Option(names = "--overwrite", description = "Take the place of a file of that name.")
+  @Option(names = "--overwrite", description = "Overwrite the file if it exists.")
   private boolean overwrite;
 
   @Option(names = "--format", paramLabel = "FORMAT", description = "parquet, jsonl or csv.")
   private @Nullable String format;
 
-  @Option(names = "--filter", paramLabel = "SQL", description = "Only the records that match.")
+  @Option(
+      names = "--filter",
+      paramLabel = "SQL",
+      description = "Export only the records that match this condition.")
   private @Nullable String filter;
 
   @Option(
       names = {"--columns", "--fields"},
       paramLabel = "COLUMN",
       split = ",",
-      description = "Only these columns, in this order, and the primary key.")
+      description = "Export only these columns, in this order. The primary key is always exported.")
   private List<String> columns = List.of();
 
   @Option(
       names = "--no-escape-formulas",
-      description = "In CSV, put no ' before a text that a spreadsheet would run, such as =1+1.")
+      description =
+          "In CSV, do not put a ' before text that a spreadsheet would run as a formula, such as"
+              + " =1+1.")
   private boolean verbatim;
 
   String name() {

@@ -17,9 +17,9 @@ import picocli.CommandLine.Parameters;
     name = "import",
     description = {
       "Imports Parquet, CSV, JSON Lines or .npy files into a collection.",
-      "A collection that does not exist is created from the data. Rows replace the records with"
-          + " their keys. Either all rows are imported, or none; but documents replace those of a"
-          + " collection that exists one by one."
+      "If the collection does not exist, it is created from the data. A row replaces the record"
+          + " that has the same key. The import is atomic, except that documents imported into an"
+          + " existing collection are replaced one by one."
     },
     mixinStandardHelpOptions = true,
     versionProvider = Vicinal.Version.class,
@@ -41,7 +41,9 @@ final class ImportCommand implements Runnable {
   @Option(
       names = {"--collection", "--as"},
       paramLabel = "COLLECTION",
-      description = "Default: the name of the file or directory, without its extensions.")
+      description =
+          "The collection to import into. Default: the name of the file or directory, without its"
+              + " extensions.")
   private @Nullable String collection;
 
   @Override

@@ -43,18 +43,21 @@ final class ImportFlags {
   @Option(
       names = "--vector",
       paramLabel = "COLUMN",
-      description = "A column of vectors; repeat it for several. Default: the only one.")
+      description =
+          "A vector column. Repeat the option for several columns. Default: the only vector"
+              + " column.")
   private List<String> vectors = List.of();
 
   @Option(
       names = "--metric",
       paramLabel = "METRIC",
-      description = "Of a new collection: cosine, euclidean, dot or manhattan. Default: cosine.")
+      description =
+          "The metric of a new collection: cosine, euclidean, dot or manhattan. Default: cosine.")
   private @Nullable String metric;
 
   @Option(
       names = "--nullable-vectors",
-      description = "Let the records of a new collection lack their vectors.")
+      description = "Make the vector fields of a new collection nullable.")
   private boolean nullableVectors;
 
   @Option(
@@ -66,44 +69,52 @@ final class ImportFlags {
   @Option(names = "--ignore", paramLabel = "COLUMN", description = "A column to leave out.")
   private List<String> ignored = List.of();
 
-  @Option(names = "--shards", paramLabel = "N", description = "Of a new collection. Default: 1.")
+  @Option(
+      names = "--shards",
+      paramLabel = "N",
+      description = "Number of shards of a new collection. Default: 1.")
   private @Nullable Integer shards;
 
   @Option(
       names = "--partition-key",
       paramLabel = "COLUMN",
-      description = "Of a new collection: the column that decides a record's shard.")
+      description = "The column that decides a record's shard in a new collection.")
   private @Nullable String partitionKey;
 
   @Option(
       names = "--epoch-unit",
       paramLabel = "UNIT",
-      description = "Of timestamps that are numbers since 1970: s, ms, us or ns.")
+      description = "The unit of timestamps that are given as numbers since 1970: s, ms, us or ns.")
   private @Nullable String epochUnit;
 
   @Option(
       names = "--format",
       paramLabel = "FORMAT",
-      description = "parquet, csv, jsonl or npy. Default: by content and name.")
+      description =
+          "parquet, csv, jsonl or npy. Default: detected from the file's content and name.")
   private @Nullable String format;
 
   @Option(
       names = "--encoding",
       paramLabel = "CHARSET",
-      description = "Of CSV and JSON without a byte order mark. Default: UTF-8.")
+      description =
+          "The encoding of CSV and JSON files that have no byte order mark. Default: UTF-8.")
   private String encoding = "UTF-8";
 
   @Option(
       names = "--delimiter",
       paramLabel = "CHARACTER",
-      description = "Between the fields of CSV. Default: the comma, semicolon, tab or | of line 1.")
+      description =
+          "The field delimiter in CSV. Default: a comma, semicolon, tab or |, detected from the"
+              + " first line.")
   private @Nullable String delimiter;
 
   @Option(
       names = "--escape",
       paramLabel = "CHARACTER",
       description =
-          "Before a quote inside quotes: \" or \\. Default: \\ in Spark's files, else \".")
+          "The character that escapes a quote inside a quoted CSV field: \" or \\. Default: \\ in"
+              + " Spark's files, otherwise \".")
   private @Nullable String escape;
 
   @Option(
@@ -113,22 +124,26 @@ final class ImportFlags {
       description = "The names of the columns of CSV that has no header line.")
   private List<String> header = List.of();
 
-  @Option(names = "--decimal-comma", description = "Numbers in CSV are written as 1,5.")
+  @Option(
+      names = "--decimal-comma",
+      description = "Read a comma in CSV numbers as the decimal separator, as in 1,5.")
   private boolean decimalComma;
 
   @Option(
       names = "--thousands",
       paramLabel = "CHARACTER",
-      description = "Between the groups of digits in CSV: a point, comma, space or apostrophe.")
+      description = "The thousands separator in CSV numbers: a point, comma, space or apostrophe.")
   private @Nullable String thousands;
 
   @Option(
       names = "--null",
       paramLabel = "TEXT",
-      description = "A text that is null in every column of CSV or JSON; repeat it for several.")
+      description =
+          "A text to read as null in every column of CSV or JSON. Repeat the option for several"
+              + " texts.")
   private List<String> nulls = List.of();
 
-  @Option(names = "--keep-nan", description = "NaN in CSV or JSON is a float, and not null.")
+  @Option(names = "--keep-nan", description = "Read NaN in CSV or JSON as a float instead of null.")
   private boolean keepNan;
 
   @Option(

@@ -10,8 +10,8 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "export",
     description = {
-      "Writes the records of a snapshot, or of a collection as it is now, to a Parquet file here.",
-      "The file also says what the collection is like, so that import can make it again."
+      "Exports a snapshot, or the current records of a collection, to a local Parquet file.",
+      "The file also holds the collection's definition, so that import can recreate the collection."
     },
     mixinStandardHelpOptions = true,
     versionProvider = Vicinal.Version.class,

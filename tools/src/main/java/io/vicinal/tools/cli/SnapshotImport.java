@@ -12,8 +12,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "import",
     description = {
-      "Makes a collection of an exported file, or appends its rows to one.",
-      "It takes all that vicinal import takes, but creates and appends only as it is told."
+      "Creates a collection from an exported file, or appends the file's rows to a collection.",
+      "Accepts the same files and options as vicinal import. Unlike that command, it requires --as,"
+          + " and it writes to an existing collection only with --append."
     },
     mixinStandardHelpOptions = true,
     versionProvider = Vicinal.Version.class,
@@ -41,7 +42,8 @@ final class SnapshotImport implements Runnable {
   @Option(
       names = "--append",
       description =
-          "Add the records to a collection that exists. They replace those with the same ids.")
+          "Add the records to an existing collection. They replace the records that have the same"
+              + " ids.")
   private boolean append;
 
   @Override
