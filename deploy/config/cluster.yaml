@@ -6,14 +6,18 @@ cluster:
   replicas: 3
   host: 0.0.0.0
   authorities: /etc/vicinal/nodes-ca.pem
+  replacement:
+    mode: always  # Replaces lost replicas, also in a cluster that 0.1.0 or 0.2.0 created.
 data:
   directory: /var/lib/vicinal/data
+  drop-retention: 168h  # A dropped or replaced collection can be undropped, and keeps its space.
 rest:
   host: 0.0.0.0
 flight:
   host: 0.0.0.0
 access:
   admin-key-file: /etc/vicinal/admin-key
+  leaderless-timeout: 30s  # After this, a node without a leader refuses stored API keys.
 tls:
   certificate: /etc/vicinal/node.pem
   key: /etc/vicinal/node-key.pem

@@ -1,6 +1,7 @@
 # A standalone node that other machines reach, with TLS and API keys.
 data:
   directory: /var/lib/vicinal/data
+  drop-retention: 168h  # A dropped or replaced collection can be undropped, and keeps its space.
 rest:
   host: 0.0.0.0
 flight:

@@ -17,8 +17,18 @@ adminKey:
   existingSecret: vicinal-admin
 
 config:
+  data:
+    # For this time, a dropped or replaced collection can be undropped, and keeps its space.
+    drop-retention: 168h
+  access:
+    # After this time, a node without a leader refuses stored API keys, which may be revoked.
+    leaderless-timeout: 30s
   audit:
     directory: /var/lib/vicinal/audit
+# A variable, because config takes no cluster options. Repeat it if you set your own extraEnv.
+extraEnv:
+  # Replaces lost replicas, also in a cluster that release 0.2.0 created.
+  - {name: VICINAL__CLUSTER__REPLACEMENT__MODE, value: always}
 
 backups:
   schedule: "17 2 * * *"

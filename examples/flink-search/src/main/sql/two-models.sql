@@ -14,7 +14,8 @@ CREATE TEMPORARY TABLE documents (
 ) WITH (
   'connector' = 'vicinal',
   'uri' = 'grpc://127.0.0.1:8741',
-  'collection' = 'documents'
+  'collection' = 'documents',
+  'sink.on-replaced-collection' = 'fail'
 );
 
 INSERT INTO documents
