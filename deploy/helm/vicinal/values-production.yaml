@@ -23,13 +23,11 @@ config:
   access:
     # After this time, a node without a leader refuses stored API keys, which may be revoked.
     leaderless-timeout: 30s
+  cluster:
+    # Replaces lost replicas, also in a cluster that release 0.2.0 created.
+    replacement: {mode: always}
   audit:
     directory: /var/lib/vicinal/audit
-# A variable, because config takes no cluster options. Repeat it if you set your own extraEnv.
-extraEnv:
-  # Replaces lost replicas, also in a cluster that release 0.2.0 created.
-  - {name: VICINAL__CLUSTER__REPLACEMENT__MODE, value: always}
-
 backups:
   schedule: "17 2 * * *"
   credentialsSecret: vicinal-s3

@@ -2,6 +2,7 @@ package io.vicinal.examples.flinkjob;
 
 import io.vicinal.api.VicinalException;
 import io.vicinal.examples.flinkjob.JobSettings.Extent;
+import io.vicinal.flink.OnReplacedCollection;
 import io.vicinal.flink.VicinalSink;
 import java.time.Duration;
 import java.util.List;
@@ -129,6 +130,7 @@ public final class SynsetsToVicinal implements Callable<Integer> {
             .setCreateCollection(SynsetCollection.SCHEMA)
             .setConverter(SynsetCollection::mutation)
             .setFlushInterval(FLUSH_INTERVAL)
+            .setOnReplacedCollection(OnReplacedCollection.FAIL)
             .build();
     Topics.create(bootstrap, parallelism, topic, deadLetters);
     StreamExecutionEnvironment env =

@@ -4,6 +4,7 @@ import io.vicinal.api.DenseVector;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.flink.OnReplacedCollection;
 import io.vicinal.flink.VicinalSink;
 import io.vicinal.flink.search.VicinalSearch;
 import java.util.Map;
@@ -55,6 +56,7 @@ final class NearDuplicates {
                 .setUri(uri)
                 .setCollection(COLLECTION)
                 .setConverter(verdict -> upsert(verdict.post()))
+                .setOnReplacedCollection(OnReplacedCollection.FAIL)
                 .build());
     return verdicts;
   }
