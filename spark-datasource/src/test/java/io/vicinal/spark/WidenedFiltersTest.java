@@ -141,7 +141,7 @@ final class WidenedFiltersTest {
             });
     Map<String, String> properties =
         Map.of("vector.v.metric", "euclidean", "text.title.analyzer", "english");
-    spark.table("widened_rows").write().options(properties).saveAsTable("vec.widened");
+    spark.table("widened_rows").write().options(properties).saveAsTable("vec.widened_numbers");
     spark
         .table("widened_rows")
         .write()
@@ -209,7 +209,7 @@ final class WidenedFiltersTest {
 
   /** One join tries all conditions and their negations: each query row has the number of one. */
   @ParameterizedTest
-  @CsvSource({"true, vec.widened", "false, widened_directory"})
+  @CsvSource({"true, vec.widened_numbers", "false, widened_directory"})
   void aJoinOnTheIndexFindsThePairsOfAPlainJoin(boolean isAnsi, String targets) {
     spark.conf().set("spark.sql.ansi.enabled", isAnsi);
     List<String> all = new ArrayList<>(List.of("arrays_overlap(q.groups, t.groups)"));
@@ -263,7 +263,7 @@ final class WidenedFiltersTest {
       })
   void aScanLeavesNoFilterToSpark(String condition) {
     List<Row> expected = spark.table("widened_rows").where(condition).select("id").collectAsList();
-    for (String table : List.of("vec.widened", "widened_directory")) {
+    for (String table : List.of("vec.widened_numbers", "widened_directory")) {
       Dataset<Row> found = spark.table(table).where(condition).select("id");
 
       assertThat(found.queryExecution().optimizedPlan().toString()).doesNotContain("Filter");
@@ -287,7 +287,7 @@ final class WidenedFiltersTest {
   private Dataset<Row> byKeywords(String queries, String filter) {
     return spark.sql(
         ("SELECT q.id, n.id FROM %s q,"
-                + " LATERAL keyword_search('vec.widened', q.title, 99, filter => '%s') n")
+                + " LATERAL keyword_search('vec.widened_numbers', q.title, 99, filter => '%s') n")
             .formatted(queries, filter));
   }
 
@@ -311,7 +311,7 @@ final class WidenedFiltersTest {
     Dataset<Row> byVector =
         spark.sql(
             ("SELECT /*+ KNN_PROBE */ q.id, n.id FROM %s q,"
-                    + " LATERAL vector_search('vec.widened', q.v, 99, filter => '%s') n")
+                    + " LATERAL vector_search('vec.widened_numbers', q.v, 99, filter => '%s') n")
                 .formatted(queries, denied));
 
     assertThat(SparkFixture.plan(byVector)).contains("array_compact");
@@ -333,7 +333,7 @@ final class WidenedFiltersTest {
   void aGuardKeepsAQueryFromDividingByZero(String hint, String condition) {
     Dataset<Row> queries =
         fixture.sql("SELECT id AS size, array(1F, 1F) AS v FROM range(0, 4, 1, 1)").as("q");
-    Dataset<Row> targets = fixture.session().table("vec.widened").as("t");
+    Dataset<Row> targets = fixture.session().table("vec.widened_numbers").as("t");
 
     Dataset<Row> found =
         KnnJoin.of(queries, "v").with(targets, "v").where(condition).k(TARGETS).join().hint(hint);
