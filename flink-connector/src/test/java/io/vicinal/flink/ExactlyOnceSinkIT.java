@@ -8,16 +8,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.CommitSummary;
 import io.vicinal.api.TransactionId;
 import io.vicinal.testkit.NodeKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.functions.MapFunction;
@@ -174,14 +177,23 @@ final class ExactlyOnceSinkIT {
       JobClient job = job(sink("golden"), 2, new Configuration(), -1).executeAsync();
       watch(0, 100);
       GoldenSavepoints.keep(stop(job), golden);
-      Files.writeString(facts, lastCommitted("golden") + "\n" + position() + "\n");
+      CommitSummary last = node.collection("points").lastCommit("flink/golden");
+      List<String> lines = new ArrayList<>(List.of("" + last.number(), "" + position()));
+      last.properties().forEach((key, value) -> lines.add(key + "=" + value));
+      Files.write(facts, lines);
       return;
     }
-    long transaction = Long.parseLong(Files.readAllLines(facts).get(0));
-    long position = Long.parseLong(Files.readAllLines(facts).get(1));
+    List<String> lines = Files.readAllLines(facts);
+    long transaction = Long.parseLong(lines.get(0));
+    long position = Long.parseLong(lines.get(1));
+    Map<String, String> properties =
+        lines.stream()
+            .skip(2)
+            .map(line -> line.split("=", 2))
+            .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
     node.collection("points")
         .commit(
-            new TransactionId("flink/golden", transaction),
+            new TransactionId("flink/golden", transaction, properties),
             LongStream.rangeClosed(1, position)
                 .mapToObj(n -> KeyedChanges.change(n, KEYS))
                 .toList());
