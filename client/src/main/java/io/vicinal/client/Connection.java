@@ -363,10 +363,13 @@ final class Connection implements AutoCloseable {
       channel.shutdown().awaitTermination(ConnectionThreads.LONGEST_WAIT.toMillis(), MILLISECONDS);
     } finally {
       channel.shutdownNow();
-      threads.stop();
+      try {
+        threads.stop();
+      } finally {
+        // Last, since it closes an allocator in which a callback may still hold an acknowledgement.
+        client.close();
+      }
     }
-    // Last, since it closes an allocator in which a callback may still hold an acknowledgement.
-    client.close();
   }
 
   private void requireOpen() {

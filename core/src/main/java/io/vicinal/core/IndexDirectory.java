@@ -62,8 +62,8 @@ public final class IndexDirectory implements AutoCloseable {
   /**
    * Searches on the calling thread, as {@link io.vicinal.api.VectorCollection#search} does.
    *
-   * @throws VicinalException if the query is no vector, the request does not fit the schema, or the
-   *     directory is closed
+   * @throws VicinalException if the query is a text to embed or a list of examples, the request
+   *     does not fit the schema, or the directory is closed
    */
   public SearchResult search(SearchRequest request) {
     if (request.query() instanceof Examples || request.query() instanceof TextQuery) {

@@ -146,7 +146,7 @@ final class AbsentColumns {
         finding(column, fields),
         remedy(column, fields),
         stored.contains(column) && candidates(column, fields).isEmpty()
-            ? ". If the row is older than the column, leave that option out until such rows are read"
+            ? ". If the row is older than the column, leave that option out until those are read"
             : "");
   }
 

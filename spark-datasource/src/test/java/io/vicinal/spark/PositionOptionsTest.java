@@ -214,6 +214,7 @@ final class PositionOptionsTest {
 
   @Test
   void aTablePropertyNamedTagIsALabel() {
+    Dialect.assume("4.0");
     spark.sql(
         "CREATE TABLE labelled USING vicinal OPTIONS (uri '%s', collection '%s')"
                 .formatted(spark.uri(), NAME)

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Keeps the pause that an endpoint has asked for, and passes it on to callers. Thread-safe.
  *
  * <p>Callers wait out a {@link RateLimitedException} without a timeout. An endpoint whose quota is
- * used up for the month asks for one pause after another, so pauses without any success in between
- * become an ordinary outage after {@link #LONGEST_SERIES}.
+ * used up for the month asks for one pause after another, so pauses without a completed call in
+ * between become an ordinary outage after {@link #LONGEST_SERIES}.
  */
 final class Pauses {
   private static final Duration LONGEST_SERIES = Duration.ofMinutes(10);

@@ -222,8 +222,9 @@ public final class VicinalTableOptions {
           .stringType()
           .defaultValue(UnavailableValue.DEFAULT)
           .withDescription(
-              "Debezium's placeholder for an unchanged value. A row that contains the placeholder"
-                  + " is invalid.");
+              "Debezium's placeholder for an unchanged value. A row is invalid if one of its"
+                  + " values is the placeholder, or if the text of its document begins or ends"
+                  + " with the placeholder.");
 
   /** The column of a table whose rows are documents that are cut already. */
   public static final ConfigOption<String> CHUNKS_COLUMN =
