@@ -50,7 +50,9 @@ final class VectorTileKernels implements TileKernels {
 
   /**
    * A product of codes takes a multiplication and an addition. At 512 bits, Intel's processors have
-   * two ports for both, and so compute no more products than of floats.
+   * two ports for both, and so compute no more products than of floats. Both reach about 70 billion
+   * products a second there, and codes made joins 1 to 7 % slower. The gain of codes was measured
+   * on AVX2.
    */
   @Override
   public boolean codesPay() {

@@ -45,9 +45,16 @@ final class BulkLinker {
 
   private static final int LEAST_SHARE = 64;
 
-  /** Rows of a round, unless that is less than a share of the graph. */
+  /**
+   * Rows of a round, unless that is less than a share of the graph. A round's reservoirs take about
+   * 1.4 KB a row.
+   */
   private static final int ROUND = 16_384;
 
+  /**
+   * A round may have a sixteenth of the graph. The partition is also trained anew once that share
+   * of the rows has found its cells too full.
+   */
   private static final int ROUND_SHARE = 16;
 
   /** Nodes that the first round finds in the graph at least. */
@@ -236,6 +243,7 @@ final class BulkLinker {
       int next = Math.min(ground.length, Math.max(0, SEEDS - nodes.length - upper.length));
       int[] walked =
           IntStream.concat(Arrays.stream(upper), Arrays.stream(ground, 0, next)).toArray();
+      // Half of efConstruction: these walks are for the long edges, and the rounds add near ones.
       insert(walked, Math.max(parameters.m(), parameters.efConstruction() / 2));
       place(walked, cells, rows[0]);
       place(nodes, cells, rows[0]);

@@ -19,7 +19,9 @@ final class Partition {
   /** Rows of an average cell at least: the tiles of fewer are mostly empty. */
   private static final int LEAST_CELL = 128;
 
+  /** The probes are calibrated between these limits. Fashion-MNIST needs 6, and SIFT 36. */
   private static final int LEAST_PROBES = 6;
+
   static final int MOST_PROBES = 64;
 
   /** Rows whose neighbours are looked up exactly, and how many of them. */

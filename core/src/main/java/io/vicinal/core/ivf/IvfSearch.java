@@ -70,7 +70,10 @@ final class IvfSearch implements StagedSearch {
     return scannedRows(width, rows) * Math.sqrt(Math.sqrt(Math.max(1, accepted) / (double) rows));
   }
 
-  /** The most vectors that such a search reads. */
+  /**
+   * The most vectors that such a search reads. The limit bounds its reads where the bounds rule out
+   * few rows.
+   */
   private static int mostRescored(int width, int k) {
     return 4 * width + 8 * k + 64;
   }

@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  */
 sealed class ListFilter permits SelectiveFilter, BroadFilter {
 
-  /** The slots of a set are looked up if it has at most one of so many rows. */
+  /**
+   * The slots of a set are looked up if it has at most one of so many rows. Lists without a match
+   * are then not read.
+   */
   private static final int SELECTIVE = 8;
 
   /** See {@link #hasFew}. */
@@ -43,7 +46,10 @@ sealed class ListFilter permits SelectiveFilter, BroadFilter {
         : new ListFilter(file, accept, accepted);
   }
 
-  /** Whether a list has so few matches that their codes had best be taken out of it. */
+  /**
+   * Whether a list has so few matches that their codes had best be taken out of it. That is under a
+   * third of its rows. Kept side by side, the codes spare a cache miss for each match.
+   */
   static boolean hasFew(int matches, int size) {
     return (long) matches * FEW_IN_LIST < size;
   }

@@ -21,7 +21,12 @@ public final class ReductionChoice {
   private static final double TRIAL_SECONDS = 0.3;
   private static final double TRIAL_CUBED_COMPONENT = 5e-10;
 
-  /** A reduction must save this share of the time, as the estimate is rough. */
+  /**
+   * A reduction must save this share of the time, as the estimate is rough. The gain depends on the
+   * data. In the float32 scan loop alone, on shared cores, a query took 51 µs in place of 93 on
+   * Fashion-MNIST (784 to 192 dimensions, 5,000 pairs), 59 in place of 56 on SIFT (128 to 64,
+   * 20,000 pairs), and 100 in place of 65 on WordNet (384 to 192, 5,200 pairs).
+   */
   private static final double LEAST_GAIN = 0.1;
 
   private final Metric metric;

@@ -7,6 +7,7 @@ public final class SampledRecall {
   /** With fewer queries, the standard error says too little. */
   public static final int LEAST_QUERIES = 100;
 
+  /** A sample's mean must be this far above the target, since the mean is only an estimate. */
   private static final double STANDARD_ERRORS = 2;
 
   /** With fewer, a single miss would decide the plan. */

@@ -33,7 +33,11 @@ final class Calibration {
   /** The share of the time of lists that symmetry leaves at best, before its own costs. */
   private static final double LEAST_SYMMETRIC_SHARE = 0.25;
 
-  /** Symmetry must save this share of the time, as the estimate of its shuffles is rough. */
+  /**
+   * Symmetry must save this share of the time, as the estimate of its shuffles is rough. On
+   * WordNet, 40 % of the probes give the same recall, but the bounds and the merge cost about as
+   * much as 50 probes. A small {@code within} needs too few probes to gain.
+   */
   private static final double LEAST_SYMMETRIC_GAIN = 0.1;
 
   /** The sizes of lists are estimates, so they must seem to hold more than a query needs. */

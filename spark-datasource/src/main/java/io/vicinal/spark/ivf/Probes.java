@@ -15,7 +15,11 @@ import java.util.OptionalInt;
  */
 @SuppressWarnings("ArrayRecordComponent") // It is never compared.
 record Probes(ProbeRule rule, int[] counts, SampledRecall.Summary recall) {
-  /** A rule by gaps must save this share of the probes, since it has each query sort its lists. */
+  /**
+   * A rule by gaps must save this share of the probes, since it has each query sort its lists. On
+   * WordNet's self-join the mean falls from 32 lists to 25. On the benchmark's {@code rectified}
+   * data the rule saves nothing.
+   */
   private static final double LEAST_GAIN = 0.1;
 
   /** So many for each of so many queries. */

@@ -32,6 +32,8 @@ record TargetSample(Map<UnsafeRow, List<float[]>> byKey, double weight) {
   private static final int KEYED_FACTOR = 4;
 
   private static final int ROW_OVERHEAD = 150;
+
+  /** The sample takes at most a twelfth of the driver's heap, which bounds the number of lists. */
   private static final int HEAP_DIVISOR = 12;
 
   static TargetSample draw(JoinTask task, ShuffledSide side, QuerySample queries, int lists) {

@@ -32,7 +32,10 @@ import java.util.function.BooleanSupplier;
  * @param schemas of the collection; the current one says what a field asks for
  */
 public record IndexChoice(MemoryBudget budget, BooleanSupplier isAllowed, KnownSchemas schemas) {
-  /** A smaller shard keeps its graphs: they take little memory, and lists would save little. */
+  /**
+   * A smaller shard keeps its graphs: they take little memory, and lists would save little. A shard
+   * that has lists keeps them down to half as many rows.
+   */
   static final int LEAST_ROWS = 50_000;
 
   /** The format of each dense field of a version, by its name, in a shard of these segments. */
