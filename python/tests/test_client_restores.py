@@ -112,8 +112,10 @@ def test_an_old_export_brings_no_chunk_of_a_document_back(node, db, name, tmp_pa
     chunks.upsert([{"doc": "b", "body": "Short.", "label": 0, "ver": 5}])
     chunks.delete_documents(["c"])
 
-    assert "replace_documents" in command(node, "import", export, "--collection", name)
+    notes = command(node, "import", export, "--collection", name)
 
+    assert "replace_documents" in notes
+    assert f"{2 * whole} of these records had no effect" in notes
     assert whole > 4
     assert [chunks.count(f"doc = '{doc}'") for doc in "abc"] == [0, 1, whole]
 
@@ -122,6 +124,23 @@ def test_an_old_export_brings_no_chunk_of_a_document_back(node, db, name, tmp_pa
     assert chunks.count("doc = 'c'") > whole
     chunks.replace_documents(pq.read_table(export))
     assert [chunks.count(f"doc = '{doc}'") for doc in "abc"] == [0, 1, whole]
+
+
+def test_an_import_warns_of_the_expiry_and_the_model_of_its_export(node, db, name, tmp_path):
+    export = tmp_path / "events.parquet"
+    rows = [{"id": 1, "t": "A pump", "seen": dt.datetime.now(dt.timezone.utc)}]
+    events = db.create_collection(name, rows, embed="t", properties=EXPIRY)
+    model = {"embedding.embedding.model": properties(events)["embedding.embedding.model"]}
+    command(node, "export", name, export)
+    copy = f"{name}-copy"
+
+    assert "gets the expiry" in command(node, "import", export, "--as", copy)
+    set_properties(node, copy, dict.fromkeys(EXPIRY) | dict.fromkeys(model, "other@0123456789ab"))
+    assert "--ignore embedding, --embed" in command(node, "import", export, "--as", copy)
+
+    set_properties(node, copy, model)
+    command(node, "import", export, "--as", copy, "--ignore", "embedding", "--embed", "t=embedding")
+    assert db[copy].search("pump", k=1)[0]["id"] == 1
 
 
 def test_a_patch_beside_a_delete_brings_no_document_back(node, db, name):

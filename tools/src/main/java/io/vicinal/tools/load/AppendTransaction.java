@@ -7,6 +7,7 @@ import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteStaging;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.Function;
 import org.apache.arrow.vector.FieldVector;
@@ -59,6 +61,7 @@ final class AppendTransaction implements Destination {
   private long bufferedBytes;
   private long totalBytes;
   private boolean ended;
+  private OptionalLong written = OptionalLong.empty();
 
   AppendTransaction(RemoteCollection collection) {
     this.collection = collection;
@@ -139,9 +142,15 @@ final class AppendTransaction implements Destination {
   private synchronized void commitParts() {
     requireOpen();
     if (!parts.isEmpty()) {
-      WRITERS.commit(collection, parts, CommitMode.APPEND);
+      WriteResult result = WRITERS.commit(collection, parts, CommitMode.APPEND);
+      written = result.replayed() ? OptionalLong.empty() : OptionalLong.of(result.upserted());
     }
     ended = true;
+  }
+
+  @Override
+  public synchronized OptionalLong written() {
+    return written;
   }
 
   private synchronized void requireOpen() {

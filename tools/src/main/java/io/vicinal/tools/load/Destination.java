@@ -6,6 +6,7 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * Where the records of an import go, unseen until the commit unless they are {@link
@@ -26,6 +27,11 @@ interface Destination extends AutoCloseable {
 
   /** Makes all records visible at once. */
   void commit();
+
+  /** How many records the commit has written, if it says so. */
+  default OptionalLong written() {
+    return OptionalLong.empty();
+  }
 
   /** Removes what was written, unless it is committed; idempotent. */
   void abort();

@@ -78,6 +78,7 @@ public final class TableImport {
       ImportEmbedding embedding,
       Consumer<String> notes) {
     CollectionSpec spec = CollectionInference.of(name, data, options, embedding, notes);
+    ExportedProperties.reportExpiry(spec, notes);
     return new TableImport(database, data, spec, options, embedding, Optional.empty());
   }
 
@@ -242,6 +243,10 @@ public final class TableImport {
     CollectionSchema schema = texts.input().schema(collection.schema());
     CollectionSpec input = new CollectionSpec(collection.name(), schema, collection.shards());
     Map<String, String> sources = ColumnMatching.of(data, input, options, texts, notes);
+    data.collection()
+        .ifPresent(
+            exported ->
+                ExportedProperties.reportModels(exported.schema(), collection, sources, notes));
     RepeatedKeys keys = new RepeatedKeys();
     Destination target = destination();
     Thread onInterrupt = new Thread(() -> abortAtExit(target, notes), "import-exit");
@@ -275,6 +280,12 @@ public final class TableImport {
           "%s of %s rows have the key %s of an earlier row, and only one row of each key is kept;"
                   .formatted(repeated, rows, schema.key().names())
               + " --key names the columns that tell rows apart");
+    }
+    long outdated = rows - repeated - target.written().orElse(rows);
+    if (outdated > 0 && collection.schema().versionField().isPresent()) {
+      notes.accept(
+          "%s of these records had no effect, since '%s' has a newer version or delete of each"
+              .formatted(outdated, collection.name()));
     }
     return rows - repeated;
   }
