@@ -4,6 +4,7 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
+import io.vicinal.api.ScalarType;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.PlaceholderProperty;
 import io.vicinal.arrow.WriteBatches;
@@ -37,14 +38,18 @@ final class PlaceholderValidator {
   private final String owner;
   private final boolean refuses;
   private final String text;
-  private final byte[] bytes;
+  private final byte[] plain;
+
+  /** The placeholder as a string of JSON. */
+  private final byte[] quoted;
 
   /** Its warnings begin with the owner, as in {@code collection 'films'}. */
   PlaceholderValidator(CollectionSchema schema, String owner) {
     this.owner = owner;
     this.refuses = PlaceholderProperty.in(schema).isPresent();
     this.text = PlaceholderProperty.in(schema).orElse(PlaceholderProperty.DEBEZIUM);
-    this.bytes = text.getBytes(StandardCharsets.UTF_8);
+    this.plain = text.getBytes(StandardCharsets.UTF_8);
+    this.quoted = ('"' + text + '"').getBytes(StandardCharsets.UTF_8);
   }
 
   /**
@@ -54,14 +59,15 @@ final class PlaceholderValidator {
    */
   void check(VectorSchemaRoot batch, Attribute attribute) {
     FieldVector column = batch.getVector(attribute.name());
-    if (!holds(column, 0, batch.getRowCount())) {
+    byte[] bytes = attribute.type() == ScalarType.JSON ? quoted : plain;
+    if (!holds(bytes, column, 0, batch.getRowCount())) {
       return;
     }
     ChangeColumn changes = ChangeColumn.of(batch);
     for (int row = 0; row < batch.getRowCount(); row++) {
       if (changes.writes(row, attribute.name())
           && !column.isNull(row)
-          && holds(column, row, row + 1)) {
+          && holds(bytes, column, row, row + 1)) {
         report(Keys.id(WriteBatches.ids(batch), row).toString(), attribute.name());
         return;
       }
@@ -69,7 +75,7 @@ final class PlaceholderValidator {
   }
 
   /** Whether a text or bytes within the rows {@code from} to {@code to − 1} is the placeholder. */
-  private boolean holds(FieldVector column, int from, int to) {
+  private static boolean holds(byte[] bytes, FieldVector column, int from, int to) {
     if (from == to) {
       return false;
     }
@@ -83,12 +89,13 @@ final class PlaceholderValidator {
     }
     if (column instanceof ListVector lists) {
       return holds(
+          bytes,
           lists.getDataVector(),
           lists.getElementStartIndex(from),
           lists.getElementEndIndex(to - 1));
     }
     return column instanceof StructVector
-        && column.getChildrenFromFields().stream().anyMatch(child -> holds(child, from, to));
+        && column.getChildrenFromFields().stream().anyMatch(child -> holds(bytes, child, from, to));
   }
 
   private void report(String id, String column) {

@@ -38,6 +38,7 @@ class PlaceholderValidatorTest {
           List.of(VectorField.of("v", 2, Metric.EUCLIDEAN)),
           List.of(
               new Attribute("body", ScalarType.STRING),
+              new Attribute("extra", ScalarType.JSON),
               new Attribute("tags", new ListType(ScalarType.STRING)),
               new Attribute(
                   "labels", new AttributeType.Map(ScalarType.STRING, ScalarType.STRING, true))));
@@ -62,7 +63,14 @@ class PlaceholderValidatorTest {
     manuals.upsert(List.of(stored));
 
     Map.<String, Object>of(
-            "body", UNCHANGED, "tags", List.of("a", UNCHANGED), "labels", Map.of("a", UNCHANGED))
+            "extra",
+            '"' + UNCHANGED + '"',
+            "body",
+            UNCHANGED,
+            "tags",
+            List.of("a", UNCHANGED),
+            "labels",
+            Map.of("a", UNCHANGED))
         .forEach(
             (column, value) -> {
               VectorRecord row = record(7, column, value);
