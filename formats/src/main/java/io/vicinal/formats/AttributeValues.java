@@ -112,7 +112,12 @@ final class AttributeValues {
             element == null && type.nullableElements() ? null : of(at, type.element(), element));
       }
     } catch (VicinalException e) {
-      throw Refusal.at("element " + list.size(), e);
+      String nullable = TypeText.format(AttributeType.Array.of(type.element(), true));
+      throw Refusal.at(
+          "element " + list.size(),
+          elements.get(list.size()) == null
+              ? Refusal.or(e, Remedy.of("a column that is widened to '%s'", nullable))
+              : e);
     }
     return list;
   }

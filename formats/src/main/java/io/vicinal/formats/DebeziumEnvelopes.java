@@ -88,11 +88,12 @@ final class DebeziumEnvelopes {
 
   /** Lacks values if it is the second half of an update of the primary key. */
   private Mutation insert(@Nullable Object key, Map<?, ?> row) {
+    RecordIds.Found found = ids.ofKey(key, row);
     List<?> lacking = mapping.unavailable(row);
     if (!lacking.isEmpty()) {
-      throw UnavailableValue.inNewRow(lacking);
+      throw UnavailableValue.inNewRow(found.id(), lacking);
     }
-    return mapping.change(ids.ofKey(key, row), row, mode, Shape.ROW);
+    return mapping.change(found, row, mode, Shape.ROW);
   }
 
   /** What the event lacks did not change, so a patch of the rest is the whole update. */

@@ -338,7 +338,8 @@ final class FieldMapping {
     if (!names.contains(target)) {
       throw FormatOptions.refused(
           FormatOptions.RENAME + source,
-          "is '%s'; expected one of %s (the option '%s' names the id)"
+          ("is '%s'; expected one of %s (the option '%s' names the id). If the collection's column"
+                  + " was renamed, give the option its new name")
               .formatted(target, names, FormatOptions.ID_FIELD));
     }
   }

@@ -139,7 +139,7 @@ final class FlatRows {
       return mapping.change(id, row, mode, isRow ? Shape.ROW : Shape.OBJECT);
     }
     if (!mayBeUpdate || headers.keyChange()) {
-      throw UnavailableValue.inNewRow(lacking);
+      throw UnavailableValue.inNewRow(id.id(), lacking);
     }
     return mapping.patchWithout(lacking, id, row);
   }

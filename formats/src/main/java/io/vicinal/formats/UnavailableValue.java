@@ -1,5 +1,6 @@
 package io.vicinal.formats;
 
+import io.vicinal.api.RecordId;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.PlaceholderProperty;
 import java.nio.ByteBuffer;
@@ -61,11 +62,12 @@ public final class UnavailableValue {
   /**
    * The refusal of an insert that lacks values, as the second half of an update of the key does.
    */
-  static VicinalException inNewRow(List<?> lacking) {
+  static VicinalException inNewRow(RecordId id, List<?> lacking) {
     return Refusal.of(
-        "a new row with Debezium's placeholder in "
-            + lacking
-            + "; expected their values, which REPLICA IDENTITY FULL gives");
+        ("a new row with Debezium's placeholder in %s, as after a change of its key, so record %s"
+                + " is missing. Give the table REPLICA IDENTITY FULL, update that row again, and"
+                + " set this message aside as a dead letter")
+            .formatted(lacking, id));
   }
 
   /**

@@ -54,8 +54,9 @@ record ConsumerFeed(
       throw new VicinalException(
           reason.code(),
           reason.getMessage()
-              + " (--dead-letter-topic sets such messages aside, and --dry-run looks for options"
-              + " that fit)",
+              + " (A restart reads this message again, also after a later change of its row."
+              + " To get past it, name an existing topic in --dead-letter-topic; --dry-run looks"
+              + " for options that fit)",
           reason);
     }
     ConsumerRecord<byte[], byte[]> record = arrival.message();
