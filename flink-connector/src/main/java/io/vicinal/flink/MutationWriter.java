@@ -2,6 +2,7 @@ package io.vicinal.flink;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.PartOwner;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.WriteBatches;
@@ -64,8 +65,8 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
   private final long vectorBytes;
   private final int subtasks;
 
-  /** Whether the collection shows what is acknowledged only after a checkpoint. */
-  private final boolean staging;
+  /** Present if the collection shows what is acknowledged only after a checkpoint. */
+  private final Optional<PartOwner> stagingOwner;
 
   private final AtomicBoolean mailPosted = new AtomicBoolean();
   private final ArrayDeque<MutationBatch> free = new ArrayDeque<>();
@@ -87,11 +88,14 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     this.mailbox = task.mailbox();
     this.timers = task.timers();
     this.buffered = new BufferedElements<>(task.copier());
-    this.staging = transport instanceof StagingTransport;
+    this.stagingOwner =
+        transport instanceof StagingTransport staging
+            ? Optional.of(staging.owner())
+            : Optional.empty();
     this.stall = new Stall(options.patience());
     this.subtasks = task.writer().members();
     this.keys = new SubtaskKeys(options, task);
-    if (!staging) {
+    if (stagingOwner.isEmpty()) {
       keys.evidence().useAtLeastOnce();
     }
     this.delivery =
@@ -188,7 +192,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     if (!truncate.isToBeApplied()) {
       throw truncate;
     }
-    if (staging) {
+    if (stagingOwner.isPresent()) {
       throw truncate.impossible("the sink is exactly-once; one that is at-least-once can do it");
     }
     if (subtasks > 1) {
@@ -385,8 +389,8 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     writeDocuments();
     keys.beforeCheckpoint();
     awaitAcknowledged();
-    if (staging) {
-      keys.evidence().sealed();
+    if (stagingOwner.isPresent()) {
+      keys.seal(staged, stagingOwner.get());
     } else {
       keys.evidence().committed();
     }

@@ -33,6 +33,10 @@ final class StagingTransport implements Transport {
     this.allocator = allocator;
   }
 
+  PartOwner owner() {
+    return owner;
+  }
+
   @Override
   public Channel connect() {
     return options.connect(allocator, this::channel);

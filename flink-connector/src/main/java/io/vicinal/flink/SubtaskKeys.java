@@ -1,12 +1,19 @@
 package io.vicinal.flink;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.PartOwner;
+import io.vicinal.api.StagedPart;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.StoredFact;
 import io.vicinal.flink.connection.Emptying;
 import io.vicinal.flink.connection.PatientCalls;
+import io.vicinal.flink.transaction.StagedBatch;
 import io.vicinal.formats.KeyEvidence;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
@@ -18,9 +25,16 @@ import java.util.function.Function;
 final class SubtaskKeys implements AutoCloseable {
   private static final StoredFact NEW_JOB = new StoredFact("kafka-keys:new-flink-job");
 
+  /** Of more transactions the oldest is not asked for; a later one's commit vouches for it. */
+  private static final int MOST_SEALED = 64;
+
   private final PatientCalls calls;
   private final boolean restored;
   private final KeyEvidence evidence;
+
+  /** One part of each transaction that is not known to be committed, by its number. */
+  private final NavigableMap<Long, StagedPart> sealed = new TreeMap<>();
+
   private boolean marked;
 
   /** Connects when a message needs it. */
@@ -39,6 +53,27 @@ final class SubtaskKeys implements AutoCloseable {
     if (!restored && !marked && evidence.decidesTombstones()) {
       calls.run(collection -> NEW_JOB.raise(collection, 1));
       marked = true;
+    }
+  }
+
+  /**
+   * Ends a transaction of an exactly-once sink. Flink tells a writer of no commit, so a writer with
+   * many pending records asks which of its earlier parts are still staged.
+   */
+  void seal(List<StagedBatch> batches, PartOwner owner) throws InterruptedException {
+    if (evidence.awaitsCommits() && !sealed.isEmpty()) {
+      Set<StagedPart> staged = Set.copyOf(calls.call(each -> each.staging().partsOf(owner)));
+      while (!sealed.isEmpty() && !staged.contains(sealed.firstEntry().getValue())) {
+        evidence.committedThrough(sealed.pollFirstEntry().getKey());
+      }
+    }
+    long transaction = evidence.sealed();
+    // A node of an early release stages parts without an owner, and cannot list them.
+    if (!batches.isEmpty() && owner.owns(batches.get(0).part())) {
+      sealed.put(transaction, batches.get(0).part());
+    }
+    if (sealed.size() > MOST_SEALED) {
+      sealed.pollFirstEntry();
     }
   }
 

@@ -6,6 +6,8 @@ import io.vicinal.api.Expiry;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Printable;
 import io.vicinal.api.Projection;
+import io.vicinal.api.ReadLevel;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VectorCollection;
@@ -149,7 +151,9 @@ final class AbsentRecords {
     Projection fields = stored.map(each -> Projection.of(each.column())).orElse(Projection.ID_ONLY);
     List<VectorRecord> found = new ArrayList<>();
     if (collection.schema().key().columns().size() == schema.key().columns().size()) {
-      found.addAll(collection.get(List.of(id), fields));
+      // Another connection may have committed the record.
+      VectorCollection latest = collection.reading(ReadOptions.of(ReadLevel.LINEARIZABLE));
+      found.addAll(latest.get(List.of(id), fields));
     } else {
       DocumentKey key = DocumentKey.of(collection.schema());
       ScanRequest chunks = ScanRequest.ALL.where(key.around(List.of(key.chunk(id, 0))));

@@ -114,9 +114,25 @@ public final class KeyEvidence {
     return atLeastOnce;
   }
 
-  /** Notes that all that was decoded is in a transaction that takes no further message. */
-  public void sealed() {
-    pending.seal();
+  /**
+   * Notes that all that was decoded is in a transaction that takes no further message.
+   *
+   * @return the number by which {@link #committedThrough} names that transaction
+   */
+  public long sealed() {
+    return pending.seal();
+  }
+
+  /** Whether so many records are pending that a reader should find out what was committed. */
+  public boolean awaitsCommits() {
+    return pending.isCrowded();
+  }
+
+  /**
+   * Notes that the collection shows a {@linkplain #sealed sealed} transaction and all before it.
+   */
+  public void committedThrough(long transaction) {
+    pending.removeThrough(transaction);
   }
 
   /** Notes that the collection shows the messages of a partition below an offset. */

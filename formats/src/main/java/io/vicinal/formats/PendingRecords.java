@@ -5,10 +5,11 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Remembers the records that a reader has decoded, and that its collection may not show yet. */
 final class PendingRecords {
-  /** About 10 MB. An exactly-once Flink sink never learns of its commits, and stays at this. */
+  /** About 10 MB. */
   static final int LIMIT = 50_000;
 
   /**
@@ -26,15 +27,18 @@ final class PendingRecords {
   /** The oldest comes first. */
   private final Map<RecordId, Write> writes = new LinkedHashMap<>();
 
-  private boolean complete = true;
+  /** The last round of which a write was forgotten while it was pending. */
+  private OptionalLong forgotten = OptionalLong.empty();
+
   private long round;
 
   void add(RecordId id, Message origin, Instant deadline) {
     writes.remove(id);
     writes.put(id, new Write(origin.topic(), origin.partition(), origin.offset(), deadline, round));
     if (writes.size() > LIMIT) {
-      writes.remove(writes.keySet().iterator().next());
-      complete = false;
+      Map.Entry<RecordId, Write> oldest = writes.entrySet().iterator().next();
+      forgotten = OptionalLong.of(oldest.getValue().round());
+      writes.remove(oldest.getKey());
     }
   }
 
@@ -58,23 +62,38 @@ final class PendingRecords {
                 !write.isOf(next.topic(), next.partition()) || write.offset() <= next.offset());
   }
 
-  /** Later writes are in another transaction. */
-  void seal() {
-    round++;
+  /** Ends a round, and returns its number. Later writes are in another transaction. */
+  long seal() {
+    return round++;
+  }
+
+  /** Whether writes were forgotten, or soon will be. */
+  boolean isCrowded() {
+    return forgotten.isPresent() || writes.size() > LIMIT / 2;
+  }
+
+  /** Forgets the writes of the rounds up to one, which the collection shows. */
+  void removeThrough(long committed) {
+    writes.values().removeIf(each -> each.round() <= committed);
+    if (forgotten.orElse(committed) <= committed) {
+      forgotten = OptionalLong.empty();
+    }
   }
 
   /** Whether no pending write was forgotten. */
   boolean isComplete() {
-    return complete;
+    return forgotten.isEmpty();
   }
 
   void removeBelow(String topic, int partition, long offset) {
     writes.values().removeIf(each -> each.isOf(topic, partition) && each.offset() < offset);
-    complete |= writes.isEmpty();
+    if (writes.isEmpty()) {
+      clear();
+    }
   }
 
   void clear() {
     writes.clear();
-    complete = true;
+    forgotten = OptionalLong.empty();
   }
 }

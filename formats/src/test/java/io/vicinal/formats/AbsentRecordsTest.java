@@ -134,6 +134,10 @@ class AbsentRecordsTest {
     reader.decoder.decode(update(FUTURE));
 
     assertThat(log.lines()).singleElement().asString().contains("unless it waits for its commit");
+    assertThat(reader.evidence.awaitsCommits()).isTrue();
+
+    reader.evidence.committedThrough(reader.evidence.sealed());
+    assertRefused(reader.decoder, update(FUTURE)).contains("has expired or is absent");
   }
 
   private static Message insert(int nr, String seen) {
