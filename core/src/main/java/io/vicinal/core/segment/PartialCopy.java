@@ -30,7 +30,7 @@ final class PartialCopy implements MappedRegion {
     assert isPoisoned();
   }
 
-  /** Has tests fail that read a page which was not filled: it may hold an earlier copy. */
+  /** Has tests fail that read a page which was not filled, or a copy which was closed. */
   private boolean isPoisoned() {
     MemoryUtil.setMemory(allocation, memory.capacity(), (byte) 0xA5);
     return true;
@@ -72,6 +72,7 @@ final class PartialCopy implements MappedRegion {
 
   @Override
   public void close() {
+    assert isPoisoned();
     MemoryUtil.freeMemory(allocation);
   }
 }
