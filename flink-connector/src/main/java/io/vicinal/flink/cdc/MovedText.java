@@ -34,7 +34,8 @@ record MovedText(RecordId from, RecordId to) {
     String message =
         ("Cannot move document %s to the key %s: the update has no text, as after a lenient rename"
                 + " of that column, and would remove the stored one. Start without state into a"
-                + " new, empty collection, with 'schema.change.behavior' set to 'evolve'")
+                + " new, empty collection that chunks the column under its present name, with"
+                + " 'schema.change.behavior' set to 'evolve'")
             .formatted(from, to);
     return new SuppressRestartsException(
         new VicinalException(ErrorCode.INVALID_CONFIGURATION, Printable.of(message)));

@@ -28,6 +28,7 @@ import org.apache.flink.cdc.common.event.Event;
 import org.apache.flink.cdc.common.event.RenameColumnEvent;
 import org.apache.flink.cdc.common.event.SchemaChangeEvent;
 import org.apache.flink.cdc.common.event.TableId;
+import org.apache.flink.cdc.common.event.TruncateTableEvent;
 import org.apache.flink.cdc.common.pipeline.SchemaChangeBehavior;
 import org.apache.flink.cdc.common.schema.Schema;
 import org.apache.flink.cdc.common.types.DataTypes;
@@ -74,6 +75,8 @@ final class PipelineReplayTest {
   private static final AtomicBoolean FAIL = new AtomicBoolean();
 
   private final Map<String, Map<String, Object>> expected = new HashMap<>();
+  private final Map<String, String> options =
+      new HashMap<>(Map.of("vector.v.dimension", "2", "sink.buffer-flush.interval", "10 ms"));
   private Rows rows = FIRST;
 
   @Test
@@ -126,9 +129,25 @@ final class PipelineReplayTest {
       await().atMost(Duration.ofMinutes(2)).until(() -> !FAIL.get());
       insert(Map.of("b", 70L), 7, EAST, 70L);
       awaitExpected(node, job);
-      job.cancel().get();
-      assertThat(failureOf(job)).contains("Cancel");
+      resumeBehindATruncate(node, job, later);
     }
+  }
+
+  /** Follows the remedy of the error at which a running job stops. */
+  private void resumeBehindATruncate(TestNode node, JobClient running, String savepoint)
+      throws Exception {
+    alter(new TruncateTableEvent(TABLE));
+    assertThat(failureOf(running)).contains("Set 'sink.truncate' to 'apply'");
+    awaitExpected(node, null);
+
+    expected.clear();
+    insert(Map.of("b", 80L), 8, EAST, 80L);
+    options.put("sink.truncate", "apply");
+    JobClient job = start(node, savepoint);
+
+    awaitExpected(node, job);
+    job.cancel().get();
+    assertThat(failureOf(job)).contains("Cancel");
   }
 
   private void insert(Map<String, Object> inTheEnd, Object... values) {
@@ -163,7 +182,7 @@ final class PipelineReplayTest {
   }
 
   /** Without periodic checkpoints, a failover goes back to the savepoint. */
-  private static JobClient start(TestNode node, @Nullable String savepoint) throws Exception {
+  private JobClient start(TestNode node, @Nullable String savepoint) throws Exception {
     Configuration settings =
         new Configuration()
             .set(RestartStrategyOptions.RESTART_STRATEGY, "fixed-delay")
@@ -180,8 +199,7 @@ final class PipelineReplayTest {
             .setParallelism(1)
             .flatMap(new Tail(), new EventTypeInfo())
             .setParallelism(1);
-    Map<String, String> options =
-        Map.of("uri", node.uri(), "vector.v.dimension", "2", "sink.buffer-flush.interval", "10 ms");
+    options.put("uri", node.uri());
     Pipeline.attach(Pipeline.sink(options), SchemaChangeBehavior.EVOLVE, events, 2);
     return env.executeAsync();
   }

@@ -187,12 +187,19 @@ final class PipelineTest {
 
       assertThat(warnings.containing("document a has no text in 'body'")).hasSize(1);
       assertThat(warnings.containing("document e has no text in 'body'")).hasSize(1);
+      Manuals.assertHas(
+          node,
+          "leaflets",
+          Manuals.chunk("a", 0, "new", "Oil it."),
+          Manuals.chunk("c", 0, "old", "Dry it."));
+
+      node.database().dropCollection("leaflets");
+      node.create(CollectionSpec.of("leaflets", Manuals.SCHEMA));
+      Pipeline.run(sink(options), SchemaChangeBehavior.EVOLVE, events);
     }
-    Manuals.assertHas(
-        node,
-        "leaflets",
-        Manuals.chunk("a", 0, "new", "Oil it."),
-        Manuals.chunk("c", 0, "old", "Dry it."));
+    assertThat(node.records("leaflets").values())
+        .map(chunk -> chunk.id() + " " + chunk.attributes().get("prose"))
+        .containsExactlyInAnyOrder("[\"a\",0] Oil it.", "[\"d\",0] Dry it.", "[\"f\",0] Shut it.");
   }
 
   @Test
