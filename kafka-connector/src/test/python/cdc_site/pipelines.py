@@ -183,8 +183,7 @@ class FlinkMessages(FlinkJob):
                 "value.fields-include": "EXCEPT_KEY"}),
             create_table("target", columns.format(""), {
                 **sink, "connector": "vicinal-messages", "format": "debezium-json",
-                # By default, an at-least-once sink only warns of an update without its record.
-                "format.absent-records": "fail", **self._format_options("format.")}),
+                **self._format_options("format.")}),
             "INSERT INTO target SELECT * FROM messages",
         ]
 

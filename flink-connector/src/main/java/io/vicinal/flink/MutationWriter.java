@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Everything here runs in the task's thread: calls by Flink, timers, and the mail that the
  * delivery's progress posts. Where the writer waits, it yields to that mail; {@link #onTimer} may
- * hence run inside of {@link #write}, and never waits itself.
+ * hence run inside of {@link #write}, and never yields itself.
  *
  * <p>Changes whose chunks need vectors first gather in a {@link DocumentBuffer}. That is emptied
  * before any other change joins a batch, so all keep their order.
@@ -389,15 +389,15 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     writeDocuments();
     keys.beforeCheckpoint();
     awaitAcknowledged();
-    if (stagingOwner.isPresent()) {
-      keys.seal(staged, stagingOwner.get());
-    } else {
-      keys.evidence().committed();
-    }
     try {
       invalidRecords.flush();
     } catch (Exception e) {
       throw failed("flushing the handler of invalid records", e);
+    }
+    if (stagingOwner.isPresent()) {
+      keys.seal(staged, stagingOwner.get());
+    } else {
+      keys.evidence().checkpointed();
     }
   }
 
@@ -502,9 +502,10 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     return delivery.inFlight() < options.batching().maxInFlight();
   }
 
-  private void submit() {
+  private void submit() throws InterruptedException {
     MutationBatch batch = current;
     if (batch != null) {
+      stall.run(keys.evidence()::beforeBatch);
       current = null;
       batch.seal();
       delivery.submit(batch);
@@ -518,7 +519,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
   }
 
   /** Sends what has waited long enough, or looks again when it has. */
-  private void onTimer(long nowMillis) {
+  private void onTimer(long nowMillis) throws InterruptedException {
     flushTimerSet = false;
     MutationBatch batch = current;
     if (closed || batch == null) {

@@ -12,6 +12,7 @@ import io.vicinal.flink.transaction.StagedBatch;
 import io.vicinal.formats.KeyEvidence;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -63,9 +64,11 @@ final class SubtaskKeys implements AutoCloseable {
   void seal(List<StagedBatch> batches, PartOwner owner) throws InterruptedException {
     if (evidence.awaitsCommits() && !sealed.isEmpty()) {
       Set<StagedPart> staged = Set.copyOf(calls.call(each -> each.staging().partsOf(owner)));
+      OptionalLong committed = OptionalLong.empty();
       while (!sealed.isEmpty() && !staged.contains(sealed.firstEntry().getValue())) {
-        evidence.committedThrough(sealed.pollFirstEntry().getKey());
+        committed = OptionalLong.of(sealed.pollFirstEntry().getKey());
       }
+      committed.ifPresent(evidence::committedThrough);
     }
     long transaction = evidence.sealed();
     // A node of an early release stages parts without an owner, and cannot list them.

@@ -30,9 +30,9 @@ import org.slf4j.LoggerFactory;
  * Finds the updates that lack unchanged values and whose record is absent. Such an update becomes a
  * patch, which the collection drops, although the source has the row.
  *
- * <p>At-least-once delivery may repeat an update after the delete of its row, and then dropping it
- * is right. So by default only the renewal of an expired record is refused, and only by a reader
- * that repeats no message itself. Other updates draw a warning.
+ * <p>Debezium may repeat an update after the delete of its row, and then dropping it is right. So
+ * by default only the renewal of an expired record is refused, and other updates draw a warning. An
+ * update that the reader {@linkplain CheckedOffsets repeats itself} is never refused.
  *
  * <p>A record counts as absent from its deadline on, whether or not it has been swept, unless it is
  * written in the update's own transaction.
@@ -51,6 +51,7 @@ final class AbsentRecords {
   private final Optional<AbsentRecord> choice;
   private final boolean checks;
   private final Optional<Expiry> expiry;
+  private final boolean tracksOffsets;
   private final KeyEvidence evidence;
   private final Ambiguities ambiguities;
   private final Clock clock;
@@ -68,6 +69,7 @@ final class AbsentRecords {
             && options.writeMode != WriteMode.PATCH
             && !choice.equals(Optional.of(AbsentRecord.IGNORE));
     this.expiry = expiryOf(schema);
+    this.tracksOffsets = evidence.isAtLeastOnce() && refuses(expiry.isPresent());
     this.evidence = evidence;
     this.ambiguities = ambiguities;
     this.clock = clock;
@@ -78,13 +80,24 @@ final class AbsentRecords {
     if (!checks) {
       return;
     }
+    // A partition's first message reads its offsets, before another subtask can advance them.
+    Optional<CheckedOffsets.Partition> offsets = offsetsOf(origin);
     if (change instanceof Mutation.Upsert upsert) {
       evidence.pending().add(change.id(), origin, deadline(expiry, upsert.record()));
     } else if (change instanceof Mutation.Merge merge) {
       evidence.pending().add(change.id(), origin, deadline(expiry, merge.changes()));
     } else if (change instanceof Mutation.Patch patch) {
       checkPatch(patch, origin);
+      offsets.ifPresent(each -> each.passed(origin.offset()));
     }
+  }
+
+  private Optional<CheckedOffsets.Partition> offsetsOf(Message origin) {
+    return tracksOffsets ? Optional.of(evidence.checked().of(origin)) : Optional.empty();
+  }
+
+  private boolean refuses(boolean byDefault) {
+    return choice.map(AbsentRecord.FAIL::equals).orElse(byDefault);
   }
 
   private void checkPatch(Mutation.Patch patch, Message origin) {
@@ -92,7 +105,8 @@ final class AbsentRecords {
     Instant next = deadline(expiry, patch.changes());
     boolean renews = expiry.filter(each -> patch.fields().contains(each.column())).isPresent();
     PendingRecords pending = evidence.pending();
-    if (!evidence.isAtLeastOnce() && pending.sharesTransaction(patch.id(), origin)) {
+    boolean together = pending.sharesTransaction(patch.id(), origin);
+    if (together && !evidence.isAtLeastOnce()) {
       if (renews) {
         pending.add(patch.id(), origin, next);
       }
@@ -103,7 +117,12 @@ final class AbsentRecords {
         noted.orElseGet(() -> evidence.ask(collection -> storedDeadline(collection, patch.id())));
     if (!present.isAfter(now)) {
       if (next.isAfter(now) && !removesText(patch)) {
-        refuseOrWarn(patch.id(), origin, renews, noted.isPresent() || pending.isComplete());
+        // A renewal in its record's own batch succeeds, unless the reader has to divide the batch.
+        boolean refusable = refuses(renews && !together);
+        refuseOrWarn(patch.id(), origin, refusable, noted.isPresent() || pending.isComplete());
+        if (renews && noted.isPresent()) {
+          pending.add(patch.id(), origin, next);
+        }
       }
       return;
     }
@@ -126,12 +145,13 @@ final class AbsentRecords {
     return patch.removed().stream().anyMatch(name -> ColumnRoles.of(schema, name) == Role.TEXT);
   }
 
-  private void refuseOrWarn(RecordId id, Message origin, boolean renews, boolean certain) {
+  private void refuseOrWarn(RecordId id, Message origin, boolean refusable, boolean certain) {
     String finding =
         "an update of record %s lacks its unchanged values, and the record %s"
             .formatted(id, expiry.isPresent() ? "has expired or is absent" : "is absent");
-    if (certain
-        && choice.map(AbsentRecord.FAIL::equals).orElse(renews && !evidence.isAtLeastOnce())) {
+    Optional<CheckedOffsets.Partition> offsets = offsetsOf(origin);
+    if (certain && refusable && offsets.filter(each -> each.repeats(origin.offset())).isEmpty()) {
+      offsets.ifPresent(each -> each.refused(origin.offset()));
       throw Refusal.advising(
           "%s. %s. If the row was deleted since, Debezium has repeated this update, and nothing is"
               + " missing. To go on behind this message, set %s",

@@ -44,6 +44,7 @@ public final class KeyEvidence {
   private final Map<String, Long> counts = new HashMap<>();
   private final Map<String, Boolean> prefixes = new HashMap<>();
   private final PendingRecords pending = new PendingRecords();
+  private final CheckedOffsets checked = new CheckedOffsets(this);
   private boolean hadRecords;
   private boolean hasDecoder;
   private boolean atLeastOnce;
@@ -95,10 +96,21 @@ public final class KeyEvidence {
 
   /**
    * Notes that the reader has no transactions. After a restart it repeats messages that the
-   * collection has, and it cannot tell which.
+   * collection has, so it must call {@link #beforeBatch}.
    */
   public void useAtLeastOnce() {
     atLeastOnce = true;
+  }
+
+  /**
+   * Stores how far an at-least-once reader has checked its messages, before it sends a batch. This
+   * calls the collection only after an update that lacked unchanged values.
+   */
+  public void beforeBatch() {
+    if (atLeastOnce) {
+      checked.store();
+      pending.seal();
+    }
   }
 
   /** Notes that the reader cannot ask Kafka which topics and partitions feed its collection. */
@@ -143,6 +155,16 @@ public final class KeyEvidence {
   /** Notes that the collection shows all that was decoded. */
   public void committed() {
     pending.clear();
+  }
+
+  /** Notes that an at-least-once reader has made all its writes and dead letters durable. */
+  public void checkpointed() {
+    committed();
+    checked.checkpointed();
+  }
+
+  CheckedOffsets checked() {
+    return checked;
   }
 
   PendingRecords pending() {
@@ -193,7 +215,6 @@ public final class KeyEvidence {
 
   /** Makes the count of a fact at least so large; false if it was so already. */
   boolean raise(String fact, long count) {
-
     boolean raised =
         (calls == null || !stores)
             ? count(fact) < count

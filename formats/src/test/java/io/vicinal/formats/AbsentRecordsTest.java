@@ -3,6 +3,7 @@ package io.vicinal.formats;
 import static io.vicinal.formats.Docs.assertRefused;
 import static io.vicinal.formats.Docs.json;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
@@ -20,6 +21,8 @@ import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AbsentRecordsTest {
   private static final String PAST = "2001-01-01T00:00:00Z";
@@ -76,16 +79,51 @@ class AbsentRecordsTest {
     assertThat(log.lines()).isEmpty();
   }
 
-  @Test
-  void onlyWarnsOfARenewalThatAnAtLeastOnceReaderMayHaveRepeated() {
-    Reader reader = new Reader(EXPIRING);
-    reader.evidence.useAtLeastOnce();
-    reader.commit(reader.decoder.decode(insert(7, FUTURE)));
-    reader.commit(reader.decoder.decode(update(FUTURE)), new Mutation.Delete(Docs.ID));
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anAtLeastOnceReaderRefusesOnlyARenewalThatItDoesNotRepeat(boolean strict) {
+    Reader reader = (strict ? new Reader(EXPIRING, "fail") : new Reader(EXPIRING)).atLeastOnce();
+    reader.commit(reader.decoder.decode(at(1, insert(7, FUTURE))));
+    reader.commit(reader.decoder.decode(at(2, update(FUTURE))), new Mutation.Delete(Docs.ID));
 
-    assertThat(reader.decoder.decode(update(FUTURE))).isInstanceOf(Mutation.Patch.class);
+    Reader restarted = reader.atLeastOnce();
 
+    assertThat(restarted.decoder.decode(at(2, update(FUTURE)))).isInstanceOf(Mutation.Patch.class);
     assertThat(log.lines()).singleElement().asString().contains("record 7");
+    assertRefused(restarted.decoder, update(FUTURE)).contains("REPLICA IDENTITY FULL");
+  }
+
+  @Test
+  void aRefusalOutlastsARestartThoughAnotherSubtaskHasPassedItsOffset() {
+    Reader subtask = new Reader(EXPIRING).atLeastOnce();
+    assertRefused(subtask.decoder, update(FUTURE)).contains("record 7");
+
+    subtask.atLeastOnce().renewAnotherRecordAt(20);
+
+    assertRefused(subtask.atLeastOnce().decoder, update(FUTURE)).contains("record 7");
+  }
+
+  @Test
+  void aRestartRepeatsEveryDeadLetterThatNoCheckpointHasMadeDurable() {
+    Reader reader = new Reader(EXPIRING).atLeastOnce();
+    assertThatThrownBy(() -> reader.decoder.decode(at(3, update(FUTURE))))
+        .hasMessageContaining("record 7");
+    assertRefused(reader.decoder, update(FUTURE)).contains("record 7");
+
+    reader.renewAnotherRecordAt(20);
+
+    assertRefused(reader.atLeastOnce().decoder, update(FUTURE)).contains("record 7");
+  }
+
+  @Test
+  void anAtLeastOnceReaderWritesARenewalInTheBatchOfItsExpiredRecord() {
+    Reader reader = new Reader(EXPIRING).atLeastOnce();
+
+    reader.commit(reader.decoder.decode(insert(7, PAST)), reader.decoder.decode(update(FUTURE)));
+
+    assertThat(reader.collection.get(List.of(Docs.ID), Projection.ALL))
+        .singleElement()
+        .satisfies(record -> assertThat(record.attributes()).containsEntry("scan", "page"));
   }
 
   @Test
@@ -140,6 +178,11 @@ class AbsentRecordsTest {
     assertRefused(reader.decoder, update(FUTURE)).contains("has expired or is absent");
   }
 
+  private static Message at(long offset, Message message) {
+    return new Message(
+        message.topic(), message.partition(), offset, message.key(), message.value());
+  }
+
   private static Message insert(int nr, String seen) {
     return event("c", nr, "page", seen);
   }
@@ -158,6 +201,7 @@ class AbsentRecordsTest {
   /** A decoder for a new collection. */
   private static final class Reader implements KeyEvidence.Calls {
     final MessageDecoder decoder;
+    private final MessageFormat format;
     private final VectorCollection collection;
     private final KeyEvidence evidence = KeyEvidence.in(this);
 
@@ -165,7 +209,26 @@ class AbsentRecordsTest {
       var options = Docs.options("format=debezium-json");
       List.of(absentRecords).forEach(choice -> options.put("absent-records", choice));
       this.collection = new ExactDatabase().createCollection(CollectionSpec.of("c", schema));
-      this.decoder = MessageFormat.of(options).decoder(schema, evidence);
+      this.format = MessageFormat.of(options);
+      this.decoder = format.decoder(schema, evidence);
+    }
+
+    private Reader(Reader other) {
+      evidence.useAtLeastOnce();
+      this.collection = other.collection;
+      this.format = other.format;
+      this.decoder = format.decoder(collection.schema(), evidence);
+    }
+
+    /** Starts an at-least-once reader of the same collection. */
+    Reader atLeastOnce() {
+      return new Reader(this);
+    }
+
+    void renewAnotherRecordAt(long offset) {
+      commit(
+          decoder.decode(at(offset - 1, insert(8, FUTURE))),
+          decoder.decode(at(offset, event("u", 8, UnavailableValue.DEFAULT, FUTURE))));
     }
 
     @Override
@@ -174,6 +237,7 @@ class AbsentRecordsTest {
     }
 
     void commit(Mutation... changes) {
+      evidence.beforeBatch();
       collection.write(List.of(changes));
       evidence.committed("docs", 2, 18);
     }

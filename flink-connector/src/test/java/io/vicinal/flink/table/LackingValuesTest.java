@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.Expiry;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
@@ -25,7 +26,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.flink.api.java.tuple.Tuple2;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.table.api.bridge.java.StreamTableEnvironment;
 import org.apache.flink.test.junit5.MiniClusterExtension;
@@ -191,6 +194,55 @@ final class LackingValuesTest {
     assertThatThrownBy(() -> run(messages("first", "apply", truncate)))
         .hasStackTraceContaining("rows of another topic");
     assertThat(node.records("parts")).containsOnlyKeys("a", "b");
+  }
+
+  @Test
+  void theRenewalOfAnExpiredRowStopsTheJobButAReplayDoesNot() throws Exception {
+    CollectionSchema columns =
+        CollectionSchema.ofTable(
+            List.of(
+                new Attribute("id", ScalarType.STRING),
+                new Attribute("terms", ScalarType.STRING),
+                new Attribute("ends", ScalarType.TIMESTAMP),
+                VectorField.of("v", 1, Metric.DOT)),
+            List.of("id"));
+    node.create(CollectionSpec.of("leases", new Expiry("ends", Duration.ZERO).applyTo(columns)));
+    declare("leases", "vicinal-messages", MESSAGES);
+    String row =
+        "{'op': '%s', 'after': {'id': '%s', 'terms': %s, 'ends': '%d-01-01T00:00:00Z', 'v': [1]}}";
+    List<String> topic =
+        List.of(
+            row.formatted("c", "lapsed", "'Long.'", 2001),
+            row.formatted("c", "ended", "'Long.'", 2098),
+            row.formatted("u", "ended", UNCHANGED, 2099),
+            "{'op': 'd', 'before': {'id': 'ended'}}",
+            row.formatted("u", "lapsed", UNCHANGED, 2099),
+            row.formatted("u", "lapsed", "'Long.'", 2099));
+    run(leases(topic, 0, 4, ""));
+
+    assertThatThrownBy(() -> run(leases(topic, 2, 5, "")))
+        .rootCause()
+        .hasMessageContainingAll("record lapsed", "REPLICA IDENTITY FULL", "to be 'warn'");
+    run(leases(topic, 2, 6, ", 'format.absent-records' = 'warn'"));
+
+    assertThat(node.records("leases")).containsOnlyKeys("lapsed");
+    assertThat(node.records("leases").values())
+        .allSatisfy(record -> assertThat(record.attributes()).containsEntry("terms", "Long."));
+  }
+
+  /** A statement that writes a range of a topic's offsets to the table {@code leases}. */
+  private String leases(List<String> topic, int from, int to, String options) {
+    List<Tuple2<Integer, String>> events =
+        IntStream.range(from, to)
+            .mapToObj(offset -> Tuple2.of(offset, topic.get(offset).replace('\'', '"')))
+            .toList();
+    sql.dropTemporaryView("events");
+    sql.createTemporaryView("events", env.fromData(events));
+    return """
+        INSERT INTO leases /*+ OPTIONS('format' = 'debezium-json', 'format.id-field' = 'id'%s) */
+        SELECT 't', 0, f0, CAST(NULL AS BYTES), CAST(f1 AS BYTES), CAST(NULL AS MAP<STRING, BYTES>)
+        FROM events"""
+        .formatted(options);
   }
 
   /** A statement that writes events of a topic to the table {@code parts}. */
