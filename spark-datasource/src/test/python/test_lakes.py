@@ -14,6 +14,18 @@ def test_collections_follow_real_iceberg_and_delta_tables(version: str, module: 
 
 
 @pytest.mark.slow
+def test_documents_follow_real_iceberg_on_two_executors() -> None:
+    [jar] = maven_jars(ICEBERG[4, 1], ROOT / "target/lakes")
+    passing(
+        "4.1.4",
+        ["trial_iceberg_documents.py"],
+        VICINAL_SPARK_MODULE=".",
+        VICINAL_EXTRA_JAR=str(jar),
+        VICINAL_SPARK_MASTER="local-cluster[2,1,1024]",
+    )
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize("version", ["1.6.1", "1.10.1"])
 def test_collections_follow_earlier_releases_of_iceberg(version: str) -> None:
     artifact = f"org.apache.iceberg:iceberg-spark-runtime-3.5_2.12:{version}"

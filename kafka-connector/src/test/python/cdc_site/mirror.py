@@ -4,9 +4,8 @@ import json
 from collections import defaultdict
 from typing import Any
 
+from checksum_endpoint import DIMENSION, vector
 from process_cluster import ProcessCluster
-
-from cdc_site.endpoint import DIMENSION, vector
 
 Row = tuple[str | None, str | None]
 

@@ -4,9 +4,9 @@ from contextlib import ExitStack
 from functools import cached_property
 from pathlib import Path
 
+import checksum_endpoint
 from process_cluster import NODES, ProcessCluster
 
-from cdc_site import endpoint
 from cdc_site.build import Build
 from cdc_site.flink import Flink
 from cdc_site.kafka import Kafka
@@ -43,7 +43,7 @@ class Site(ExitStack):
 
     @cached_property
     def model(self) -> Path:
-        return self.enter_context(endpoint.serve(self.folder / "model"))
+        return self.enter_context(checksum_endpoint.serve(self.folder / "model"))
 
     def uri(self, node: str) -> str:
         return f"grpc://127.0.0.1:{self.nodes.ports[node]['flight']}"

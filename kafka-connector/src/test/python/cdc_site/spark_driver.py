@@ -10,11 +10,11 @@ import time
 from pathlib import Path
 
 import pyspark
+from checksum_endpoint import VECTOR_IN_SPARK
 from py4j.protocol import Py4JJavaError
 from pyspark.errors import PySparkException
 from pyspark.sql import SparkSession
 
-from cdc_site.endpoint import VECTOR_IN_SPARK
 from cdc_site.services import POLL_SECONDS, QUICK_START
 
 EXECUTORS = 2
