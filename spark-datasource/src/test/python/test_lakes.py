@@ -16,11 +16,12 @@ def test_collections_follow_real_iceberg_and_delta_tables(version: str, module: 
 @pytest.mark.slow
 def test_documents_follow_real_iceberg_on_two_executors() -> None:
     [jar] = maven_jars(ICEBERG[4, 1], ROOT / "target/lakes")
+    [embedder] = ROOT.glob("embedding/target/vicinal-embedding-*.jar")
     passing(
         "4.1.4",
         ["trial_iceberg_documents.py"],
         VICINAL_SPARK_MODULE=".",
-        VICINAL_EXTRA_JAR=str(jar),
+        VICINAL_EXTRA_JAR=f"{jar},{embedder}",
         VICINAL_SPARK_MASTER="local-cluster[2,1,1024]",
     )
 

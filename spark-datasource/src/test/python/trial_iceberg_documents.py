@@ -1,4 +1,7 @@
-"""Syncs documents from real Iceberg, whose jar VICINAL_EXTRA_JAR names, and counts paid texts."""
+"""Syncs documents from real Iceberg, and counts the texts that are paid for.
+
+VICINAL_EXTRA_JAR names the jars of Iceberg and of the embedder, with a comma between them.
+"""
 
 import checksum_endpoint
 import pytest
