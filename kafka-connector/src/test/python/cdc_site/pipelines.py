@@ -99,7 +99,14 @@ class Ingest(Pipeline):
         self.start()
 
     def failure(self) -> str:
-        return self._command.output()[-3000:] or "no output" if self._command.has_ended() else ""
+        if not self._command.has_ended():
+            return ""
+        output = self._command.output()
+        if output.startswith(f"vicinal: nothing answers at {self.site.uri('a')}"):
+            # The command checks its address first, and has started while its node was down.
+            self.start()
+            return ""
+        return output[-3000:] or "no output"
 
     def lacking_rows(self) -> set[tuple[str, str]]:
         return self._lacking_rows_in(self._command)
