@@ -44,6 +44,9 @@ final class SubtaskKeys implements AutoCloseable {
     this.restored = task.restored();
     this.evidence = KeyEvidence.in(this::ask, topic -> isUpgraded());
     evidence.useWithoutKafka();
+    if (restored) {
+      evidence.restored();
+    }
   }
 
   KeyEvidence evidence() {

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * patch, which the collection drops, although the source has the row.
  *
  * <p>Debezium may repeat an update after the delete of its row, and then dropping it is right. So
- * by default only the renewal of an expired record is refused, and other updates draw a warning. An
- * update that the reader {@linkplain CheckedOffsets repeats itself} is never refused.
+ * by default only the renewal of an expired record is refused, and other updates draw a warning. So
+ * does a renewal that an at-least-once reader {@linkplain CheckedOffsets knows to have repeated}.
  *
  * <p>A record counts as absent from its deadline on, whether or not it has been swept, unless it is
  * written in the update's own transaction.
@@ -69,7 +69,7 @@ final class AbsentRecords {
             && options.writeMode != WriteMode.PATCH
             && !choice.equals(Optional.of(AbsentRecord.IGNORE));
     this.expiry = expiryOf(schema);
-    this.tracksOffsets = evidence.isAtLeastOnce() && refuses(expiry.isPresent());
+    this.tracksOffsets = evidence.isAtLeastOnce() && expiry.isPresent();
     this.evidence = evidence;
     this.ambiguities = ambiguities;
     this.clock = clock;
@@ -80,7 +80,7 @@ final class AbsentRecords {
     if (!checks) {
       return;
     }
-    // A partition's first message reads its offsets, before another subtask can advance them.
+    // A partition's first message marks a new job, which must precede any restore of it.
     Optional<CheckedOffsets.Partition> offsets = offsetsOf(origin);
     if (change instanceof Mutation.Upsert upsert) {
       evidence.pending().add(change.id(), origin, deadline(expiry, upsert.record()));
@@ -94,10 +94,6 @@ final class AbsentRecords {
 
   private Optional<CheckedOffsets.Partition> offsetsOf(Message origin) {
     return tracksOffsets ? Optional.of(evidence.checked().of(origin)) : Optional.empty();
-  }
-
-  private boolean refuses(boolean byDefault) {
-    return choice.map(AbsentRecord.FAIL::equals).orElse(byDefault);
   }
 
   private void checkPatch(Mutation.Patch patch, Message origin) {
@@ -117,10 +113,15 @@ final class AbsentRecords {
         noted.orElseGet(() -> evidence.ask(collection -> storedDeadline(collection, patch.id())));
     if (!present.isAfter(now)) {
       if (next.isAfter(now) && !removesText(patch)) {
+        // A record that this run has written as expired was not removed by a later delete.
+        boolean repeated =
+            noted.isEmpty()
+                && offsetsOf(origin).filter(each -> each.repeats(origin.offset())).isPresent();
         // A renewal in its record's own batch succeeds, unless the reader has to divide the batch.
-        boolean refusable = refuses(renews && !together);
+        boolean refusable =
+            choice.map(AbsentRecord.FAIL::equals).orElse(renews && !together && !repeated);
         refuseOrWarn(patch.id(), origin, refusable, noted.isPresent() || pending.isComplete());
-        if (renews && noted.isPresent()) {
+        if (renews && together) {
           pending.add(patch.id(), origin, next);
         }
       }
@@ -149,9 +150,8 @@ final class AbsentRecords {
     String finding =
         "an update of record %s lacks its unchanged values, and the record %s"
             .formatted(id, expiry.isPresent() ? "has expired or is absent" : "is absent");
-    Optional<CheckedOffsets.Partition> offsets = offsetsOf(origin);
-    if (certain && refusable && offsets.filter(each -> each.repeats(origin.offset())).isEmpty()) {
-      offsets.ifPresent(each -> each.refused(origin.offset()));
+    if (certain && refusable) {
+      offsetsOf(origin).ifPresent(CheckedOffsets.Partition::refused);
       throw Refusal.advising(
           "%s. %s. If the row was deleted since, Debezium has repeated this update, and nothing is"
               + " missing. To go on behind this message, set %s",
@@ -159,7 +159,7 @@ final class AbsentRecords {
     }
     // Each is logged, since each row has to be updated again.
     logger.warn(
-        "{}{}, so the collection lacks this row if the source still has it. {}",
+        "{}{}, so the collection may lack this row if the source still has it. {}",
         Printable.of(origin + ": " + finding),
         certain ? "" : " unless it waits for its commit",
         WHOLE_ROWS);

@@ -1,6 +1,8 @@
 package io.vicinal.formats;
 
+import io.vicinal.api.TransactionId;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -8,26 +10,44 @@ import java.util.Map;
  * update may be absent only because the reader has already written the row's later delete.
  *
  * <p>For each partition, the collection keeps the offset below which {@link AbsentRecords} has
- * checked the updates. The reader stores that offset before it sends any later change.
+ * checked the updates, as the transaction number of a writer. The partition's one reader stores
+ * that offset before it sends any later change.
  *
- * <p>A refused update must be refused again after a restart. The collection therefore also keeps
- * the offset of a refusal, which another subtask of the same partition may have passed. The checked
- * offset then stands still until the next checkpoint has made the dead letters durable.
+ * <p>A refused update must be refused again after a restart, so the offset then stands still until
+ * a checkpoint has made the dead letters durable.
  */
 final class CheckedOffsets {
+  private static final String TRACKED = "a job has stored its checked offsets from its start";
+
   private record Name(String topic, int partition) {}
 
-  private final KeyEvidence facts;
+  private final KeyEvidence evidence;
   private final Map<Name, Partition> partitions = new HashMap<>();
+  private boolean restored;
 
-  CheckedOffsets(KeyEvidence facts) {
-    this.facts = facts;
+  CheckedOffsets(KeyEvidence evidence) {
+    this.evidence = evidence;
+  }
+
+  void restored() {
+    restored = true;
   }
 
   /** Returns the partition of a message. The first call reads what earlier runs have stored. */
   Partition of(Message message) {
-    return partitions.computeIfAbsent(
-        new Name(message.topic(), message.partition()), Partition::new);
+    return partitions.computeIfAbsent(new Name(message.topic(), message.partition()), this::open);
+  }
+
+  private Partition open(Name name) {
+    if (!restored) {
+      evidence.establish(TRACKED);
+    }
+    String fact = "checked in partition " + name.partition() + " of " + name.topic();
+    String writer = KeyEvidence.stored(fact).name();
+    long stored = evidence.ask(collection -> collection.lastCommitted(writer));
+    // The checkpoint may be of a release that stored no offsets. Then any update may be repeated.
+    boolean unknown = stored == 0 && evidence.cachedCount(TRACKED) == 0;
+    return new Partition(writer, stored, unknown ? Long.MAX_VALUE : stored);
   }
 
   /** Stores the offsets that have advanced. */
@@ -40,28 +60,23 @@ final class CheckedOffsets {
     partitions.values().forEach(partition -> partition.hasRefusal = false);
   }
 
-  /** Each offset here is that of a message plus one, so that 0 stands for none. */
+  /** Holds the offsets of one partition. Each is the offset behind the last checked update. */
   final class Partition {
-    private final String checkedFact;
-    private final String refusedFact;
+    private final String writer;
     private final long checkedEarlier;
-    private final long refusedEarlier;
     private long checked;
     private long stored;
     private boolean hasRefusal;
 
-    private Partition(Name name) {
-      String place = " in partition " + name.partition() + " of topic " + name.topic();
-      this.checkedFact = "updates were checked" + place;
-      this.refusedFact = "an update was refused" + place;
-      this.checkedEarlier = facts.count(checkedFact);
-      this.refusedEarlier = facts.count(refusedFact);
-      this.stored = checkedEarlier;
+    private Partition(String writer, long stored, long checkedEarlier) {
+      this.writer = writer;
+      this.stored = stored;
+      this.checkedEarlier = checkedEarlier;
     }
 
-    /** Whether an earlier run has passed the update at this offset. */
+    /** Whether an earlier run may have passed the update at this offset. */
     boolean repeats(long offset) {
-      return offset >= 0 && offset < checkedEarlier && offset + 1 != refusedEarlier;
+      return offset < checkedEarlier;
     }
 
     void passed(long offset) {
@@ -70,16 +85,14 @@ final class CheckedOffsets {
       }
     }
 
-    void refused(long offset) {
-      if (!hasRefusal && offset >= 0) {
-        facts.raise(refusedFact, offset + 1);
-      }
+    void refused() {
       hasRefusal = true;
     }
 
     private void store() {
       if (checked > stored) {
-        facts.raise(checkedFact, checked);
+        TransactionId offset = new TransactionId(writer, checked);
+        evidence.ask(collection -> collection.commit(offset, List.of()));
         stored = checked;
       }
     }

@@ -102,6 +102,11 @@ public final class KeyEvidence {
     atLeastOnce = true;
   }
 
+  /** Notes that the reader continues a checkpoint, which an earlier release may have taken. */
+  public void restored() {
+    checked.restored();
+  }
+
   /**
    * Stores how far an at-least-once reader has checked its messages, before it sends a batch. This
    * calls the collection only after an update that lacked unchanged values.
@@ -171,7 +176,7 @@ public final class KeyEvidence {
     return pending;
   }
 
-  /** Reads the collection, which it must have. */
+  /** Calls the collection, which it must have. */
   <T> T ask(Function<VectorCollection, T> step) {
     return call(Objects.requireNonNull(calls), step);
   }

@@ -3,7 +3,6 @@ package io.vicinal.formats;
 import static io.vicinal.formats.Docs.assertRefused;
 import static io.vicinal.formats.Docs.json;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
@@ -21,8 +20,6 @@ import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class AbsentRecordsTest {
   private static final String PAST = "2001-01-01T00:00:00Z";
@@ -79,14 +76,13 @@ class AbsentRecordsTest {
     assertThat(log.lines()).isEmpty();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void anAtLeastOnceReaderRefusesOnlyARenewalThatItDoesNotRepeat(boolean strict) {
-    Reader reader = (strict ? new Reader(EXPIRING, "fail") : new Reader(EXPIRING)).atLeastOnce();
+  @Test
+  void anAtLeastOnceReaderRefusesOnlyARenewalThatItDoesNotRepeat() {
+    Reader reader = new Reader(EXPIRING).atLeastOnce();
     reader.commit(reader.decoder.decode(at(1, insert(7, FUTURE))));
     reader.commit(reader.decoder.decode(at(2, update(FUTURE))), new Mutation.Delete(Docs.ID));
 
-    Reader restarted = reader.atLeastOnce();
+    Reader restarted = reader.restored();
 
     assertThat(restarted.decoder.decode(at(2, update(FUTURE)))).isInstanceOf(Mutation.Patch.class);
     assertThat(log.lines()).singleElement().asString().contains("record 7");
@@ -94,25 +90,38 @@ class AbsentRecordsTest {
   }
 
   @Test
-  void aRefusalOutlastsARestartThoughAnotherSubtaskHasPassedItsOffset() {
-    Reader subtask = new Reader(EXPIRING).atLeastOnce();
-    assertRefused(subtask.decoder, update(FUTURE)).contains("record 7");
+  void refusesARepeatedRenewalOfARecordThatTheReplayHasLetExpire() {
+    Reader reader = new Reader(EXPIRING).atLeastOnce();
+    reader.renewAnotherRecordAt(20);
+    Reader restarted = reader.restored();
 
-    subtask.atLeastOnce().renewAnotherRecordAt(20);
+    restarted.decoder.decode(at(1, insert(7, PAST)));
+    restarted.evidence.beforeBatch();
 
-    assertRefused(subtask.atLeastOnce().decoder, update(FUTURE)).contains("record 7");
+    assertRefused(restarted.decoder, update(FUTURE)).contains("has expired");
   }
 
   @Test
-  void aRestartRepeatsEveryDeadLetterThatNoCheckpointHasMadeDurable() {
+  void onlyWarnsInTheFirstRunFromACheckpointWithoutOffsets() {
+    Reader upgraded = new Reader(EXPIRING).restored();
+
+    upgraded.commit(upgraded.decoder.decode(at(2, update(FUTURE))));
+
+    assertThat(log.lines()).singleElement().asString().contains("record 7");
+    assertRefused(upgraded.restored().decoder, update(FUTURE)).contains("record 7");
+  }
+
+  @Test
+  void aRestartRepeatsADeadLetterUntilACheckpointHasMadeItDurable() {
     Reader reader = new Reader(EXPIRING).atLeastOnce();
-    assertThatThrownBy(() -> reader.decoder.decode(at(3, update(FUTURE))))
-        .hasMessageContaining("record 7");
     assertRefused(reader.decoder, update(FUTURE)).contains("record 7");
 
     reader.renewAnotherRecordAt(20);
+    assertRefused(reader.restored().decoder, update(FUTURE)).contains("record 7");
 
-    assertRefused(reader.atLeastOnce().decoder, update(FUTURE)).contains("record 7");
+    reader.evidence.checkpointed();
+    reader.renewAnotherRecordAt(30);
+    assertThat(reader.restored().decoder.decode(update(FUTURE))).isInstanceOf(Mutation.Patch.class);
   }
 
   @Test
@@ -223,6 +232,13 @@ class AbsentRecordsTest {
     /** Starts an at-least-once reader of the same collection. */
     Reader atLeastOnce() {
       return new Reader(this);
+    }
+
+    /** Starts such a reader from a checkpoint. */
+    Reader restored() {
+      Reader next = atLeastOnce();
+      next.evidence.restored();
+      return next;
     }
 
     void renewAnotherRecordAt(long offset) {
