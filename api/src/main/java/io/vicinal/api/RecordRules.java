@@ -1,5 +1,6 @@
 package io.vicinal.api;
 
+import io.vicinal.api.internal.PlaceholderProperty;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,11 +62,15 @@ final class RecordRules {
     for (String name : record.sparseVectors().keySet()) {
       schema.sparseField(name);
     }
+    String placeholder = PlaceholderProperty.in(schema).orElse(null);
     int known = 0;
     for (Attribute attribute : schema.attributes()) {
       Object value = record.attributes().get(attribute.name());
       if (value != null) {
         attribute.check(value, id);
+        if (placeholder != null) {
+          PlaceholderProperty.check(placeholder, id, attribute, value);
+        }
         known++;
       }
     }

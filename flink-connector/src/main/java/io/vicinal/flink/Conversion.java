@@ -6,6 +6,7 @@ import io.vicinal.api.Condition;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.PlaceholderProperty;
 import io.vicinal.client.MutationSize;
 import io.vicinal.flink.batch.DirectConverter;
 import io.vicinal.flink.documents.DocumentBuffer;
@@ -30,6 +31,9 @@ final class Conversion<IN> {
   private final long vectorBytes;
   private final UnavailableValue placeholder;
 
+  /** The placeholder that the collection refuses, if it names one. */
+  private final @Nullable UnavailableValue refused;
+
   /** Null if the converter decodes messages: its decoder has looked for what they lack. */
   private @Nullable LackingValues lacking;
 
@@ -40,6 +44,7 @@ final class Conversion<IN> {
       DocumentBuffer documents,
       UnavailableValue placeholder) {
     this.placeholder = placeholder;
+    this.refused = PlaceholderProperty.in(schema).map(UnavailableValue::new).orElse(null);
     this.converter = converter;
     this.ofDocuments = converter.writesDocuments(schema);
     this.direct =
@@ -91,7 +96,12 @@ final class Conversion<IN> {
   long directSize(IN element) {
     long size = direct == null ? DirectConverter.NOT_DIRECT : direct.measure(element);
     boolean fits = size != DirectConverter.NOT_DIRECT && size <= MAX_CHANGE_BYTES;
-    return fits && !direct().holds(element, placeholder) ? size : DirectConverter.NOT_DIRECT;
+    return fits && !holdsPlaceholder(element) ? size : DirectConverter.NOT_DIRECT;
+  }
+
+  private boolean holdsPlaceholder(IN element) {
+    return direct().holds(element, placeholder)
+        || (refused != null && direct().holds(element, refused));
   }
 
   DirectConverter<IN> direct() {

@@ -11,10 +11,12 @@ import io.vicinal.spark.connection.Connections;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.write.OnError;
 import io.vicinal.spark.write.RefusedRows;
+import io.vicinal.spark.write.StagingWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.spark.sql.DataFrameWriter;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.InternalRow;
@@ -107,6 +109,58 @@ final class BadRowsTest {
     assertThat(result.commandPhysicalPlan().metrics().apply(RefusedRows.NAME).value())
         .isEqualTo(rows / 10);
     assertThat(table.census()).isEqualTo("[[1," + rows * 9 / 10 + "]]");
+  }
+
+  @Test
+  void noKindOfWriteStoresThePlaceholderThatACollectionRefuses(@TempDir Path folder) {
+    spark.sql(
+        "CREATE TABLE vec.guarded (id BIGINT, v ARRAY<FLOAT>, s STRING) TBLPROPERTIES ("
+            + "'vector.v.dimension' = '2', 'refused-placeholder' = 'n/a')");
+    String refusal = "record 1 has the placeholder 'n/a' in 's'";
+    String content = "SELECT id, s FROM vec.guarded ORDER BY id";
+    String load = "CALL vec.system.load('guarded', '" + folder + "')";
+    withPlaceholder(2).format("vicinal").save(folder.toString());
+
+    for (DataFrameWriter<Row> write :
+        List.of(
+            withPlaceholder(2),
+            withPlaceholder(2).option("write-mode", "direct"),
+            withPlaceholder(StagingWriter.MOST_PLAIN_ROWS + 4))) {
+      assertThatThrownBy(() -> write.saveAsTable("vec.guarded")).hasStackTraceContaining(refusal);
+    }
+    assertThatThrownBy(() -> spark.rows(load)).hasStackTraceContaining(refusal);
+    assertThat(spark.rows(content)).isEmpty();
+
+    withPlaceholder(2).option("on-error", "skip").saveAsTable("vec.guarded");
+    assertThat(spark.rows(content)).hasToString("[[2,text]]");
+
+    spark.sql("ALTER TABLE vec.guarded UNSET TBLPROPERTIES ('refused-placeholder')");
+    spark.rows(load);
+    assertThat(spark.rows(content)).hasToString("[[1,n/a], [2,text]]");
+  }
+
+  @Test
+  void aDirectoryRefusesThePlaceholderThatItWasCreatedWith(@TempDir Path folder) {
+    String path = folder.toString();
+    withPlaceholder(2)
+        .format("vicinal")
+        .options(Map.of("refused-placeholder", "n/a", "on-error", "skip"))
+        .save(path);
+
+    assertThatThrownBy(() -> withPlaceholder(2).format("vicinal").save(path))
+        .hasStackTraceContaining("record 1 has the placeholder 'n/a' in 's'");
+    assertThat(spark.session().read().format("vicinal").load(path).select("s").collectAsList())
+        .hasToString("[[text]]");
+  }
+
+  /** An append of one task, whose last row has the id 1 and the placeholder. */
+  private DataFrameWriter<Row> withPlaceholder(int rows) {
+    return spark
+        .session()
+        .range(rows, 0, -1, 1)
+        .selectExpr("id", "array(float(id), 1f) AS v", "if(id = 1, 'n/a', 'text') AS s")
+        .write()
+        .mode("append");
   }
 
   @Test

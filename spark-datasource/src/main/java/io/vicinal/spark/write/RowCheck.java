@@ -12,6 +12,7 @@ import io.vicinal.api.SparseVector;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.PlaceholderProperty;
 import io.vicinal.spark.columns.MllibVectors;
 import io.vicinal.spark.columns.SparkValues;
 import io.vicinal.spark.columns.SparseVectors;
@@ -48,6 +49,7 @@ public final class RowCheck {
   private final int[] vectorOrdinals;
   private final int[] sparseOrdinals;
   private final int[] attributeOrdinals;
+  private final @Nullable String placeholder;
 
   /** A row that fits, with what had to be read of it to find that out. */
   static final class Admitted {
@@ -74,6 +76,7 @@ public final class RowCheck {
   public RowCheck(CollectionSchema schema, StructType given) {
     RowColumns found = RowColumns.of(schema, given);
     this.columns = found;
+    this.placeholder = PlaceholderProperty.in(schema).orElse(null);
     this.key = schema.key();
     this.fields = schema.vectorFields();
     this.sparseFields = schema.sparseFields();
@@ -127,6 +130,10 @@ public final class RowCheck {
         if (row.isNullAt(ordinal) || !ColumnWriter.canCopy(attribute.type(), row, ordinal)) {
           admitted.values[i] = SparkValues.read(attribute.type(), row, ordinal);
           attribute.check(admitted.values[i], admitted.id);
+        }
+        if (placeholder != null) {
+          Object value = SparkValues.read(attribute.type(), row, ordinal);
+          PlaceholderProperty.check(placeholder, admitted.id, attribute, value);
         }
       }
       return admitted;

@@ -4,6 +4,7 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
+import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.PlaceholderProperty;
@@ -68,7 +69,7 @@ final class PlaceholderValidator {
       if (changes.writes(row, attribute.name())
           && !column.isNull(row)
           && holds(bytes, column, row, row + 1)) {
-        report(Keys.id(WriteBatches.ids(batch), row).toString(), attribute.name());
+        report(Keys.id(WriteBatches.ids(batch), row), attribute.name());
         return;
       }
     }
@@ -98,23 +99,17 @@ final class PlaceholderValidator {
         && column.getChildrenFromFields().stream().anyMatch(child -> holds(bytes, child, from, to));
   }
 
-  private void report(String id, String column) {
-    String finding =
-        "record %s has the placeholder '%s' in '%s', in place of an unchanged value"
-            .formatted(id, text, column);
+  private void report(RecordId id, String column) {
     if (refuses) {
-      throw new VicinalException(
-          ErrorCode.INVALID_RECORD,
-          ("%s. Give the source table REPLICA IDENTITY FULL, and update the row again. If the"
-                  + " value is real, unset the collection's property '%s'")
-              .formatted(finding, PlaceholderProperty.NAME));
+      throw PlaceholderProperty.refusal(text, id, column);
     }
     if (REPORTED.add(List.of(owner, column))) {
       logger.warn(
-          "{}: {}, and is stored with it. Give the source table REPLICA IDENTITY FULL. To refuse"
-              + " such records, set the collection's property '{}' to that text",
+          "{}: {}, and is stored with it. Give the source table REPLICA IDENTITY FULL, and update"
+              + " each such row again. To refuse such records, set the collection's property '{}'"
+              + " to that text",
           owner,
-          Printable.of(finding),
+          Printable.of(PlaceholderProperty.finding(text, id, column)),
           PlaceholderProperty.NAME);
     }
   }

@@ -20,11 +20,14 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.internal.PlaceholderProperty;
+import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.DatabaseOptions;
 import io.vicinal.core.EmbeddedDatabase;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.apache.arrow.memory.RootAllocator;
+import org.apache.arrow.vector.VectorSchemaRoot;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,6 +85,11 @@ class PlaceholderValidatorTest {
                     "record 7",
                     "'" + column + "'",
                     "REPLICA IDENTITY FULL");
+                assertRefused(
+                    ErrorCode.INVALID_RECORD,
+                    () -> validateAsBatch(manuals.schema(), List.of(sound, change)),
+                    "record 7",
+                    "'" + column + "'");
               }
             });
 
@@ -98,6 +106,14 @@ class PlaceholderValidatorTest {
     manuals.upsert(List.of(record(6, "body", UNCHANGED), row));
 
     assertThat(read(manuals)).containsExactly(record(6, "body", UNCHANGED), row);
+  }
+
+  /** As a node checks what comes in Arrow's columns, and was never a record. */
+  private static void validateAsBatch(CollectionSchema schema, List<Mutation> changes) {
+    try (RootAllocator allocator = new RootAllocator();
+        VectorSchemaRoot batch = WriteBatches.of(schema).encode(changes, allocator)) {
+      new BatchValidator(schema).validate(batch);
+    }
   }
 
   private VectorCollection withProperties(Map<String, String> properties) {
