@@ -108,7 +108,8 @@ final class LackingValues {
     if (column.isPresent() && Long.bitCount(++unversioned) == 1) {
       LOG.warn(
           "Record {} has no value in the version column '{}', so it replaces no record that has a"
-              + " version ({} so far in this subtask)",
+              + " version ({} so far in this subtask). Give every row a version in that column,"
+              + " and then send the updates that had no effect again",
           Printable.of(record.id().toString()),
           Printable.of(column.get()),
           unversioned);

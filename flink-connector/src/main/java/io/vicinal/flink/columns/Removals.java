@@ -86,8 +86,10 @@ public final class Removals implements Serializable {
       throw new VicinalException(
           ErrorCode.INVALID_CONFIGURATION,
           ("Cannot update record %s from version %d to %d with 'sink.versioned-updates'; expected a"
-                  + " higher version. Set that option to 'false', and raise '%s' of this row")
-              .formatted(id, former, next, schema.versionField().orElseThrow()));
+                  + " higher version. Set that option to 'false', and start the job again. Then"
+                  + " raise '%s' of this row above %d in the source, since its record may stay"
+                  + " deleted until then")
+              .formatted(id, former, next, schema.versionField().orElseThrow(), former));
     }
   }
 }

@@ -57,8 +57,9 @@ final class ModelWatch implements AutoCloseable {
           ErrorCode.INVALID_CONFIGURATION,
           Printable.of(
               ("Cannot go on embedding with model '%s': vector field '%s' of %s has come to name"
-                      + " model '%s'. Start the job again with that model, or set the property '%s'"
-                      + " back")
+                      + " model '%s'. To keep the stored vectors, set the property '%s' back to"
+                      + " '%1$s', and start the job again. To change the model, embed all stored"
+                      + " records again with the new one, and start the job with it too")
                   .formatted(
                       model.name(), field, target, named.get(), EmbeddingModel.property(field))));
     }

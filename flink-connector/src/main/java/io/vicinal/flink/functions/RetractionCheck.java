@@ -150,8 +150,8 @@ public final class RetractionCheck {
         ErrorCode.INVALID_CONFIGURATION,
         ("Cannot embed with the endpoint '%s' in a streaming query that Flink has not checked: it"
                 + " may give one text different vectors, and deletes would then be lost. If only"
-                + " inserts reach the call, as before VECTOR_SEARCH, SET '%s' = 'true', and RESET"
-                + " it after the statement, since it holds for the whole session."
+                + " inserts reach the call, as before VECTOR_SEARCH, SET '%s' = 'true', and set it"
+                + " to 'false' after the statement, since it holds for the whole session."
                 + " Otherwise SET 'table.optimizer.non-deterministic-update.strategy' ="
                 + " 'TRY_RESOLVE', and name the folder by a literal that is also its path where"
                 + " the query is planned. If Flink then rejects the query, embed after its joins,"

@@ -6,6 +6,7 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.ChunkingProperties;
 import io.vicinal.api.internal.TableSettings;
+import io.vicinal.api.internal.TombstoneRules;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -69,6 +70,8 @@ final class IdleOptions {
   }
 
   private static boolean isMeaningful(String property) {
-    return MEANINGFUL.matcher(property).matches() || TableSettings.isSetting(property);
+    return MEANINGFUL.matcher(property).matches()
+        || TableSettings.isSetting(property)
+        || property.equals(TombstoneRules.PROPERTY);
   }
 }

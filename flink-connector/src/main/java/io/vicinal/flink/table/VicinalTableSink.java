@@ -171,7 +171,11 @@ final class VicinalTableSink
         && !options.get(VicinalTableOptions.WHOLE_DELETES)) {
       LOG.warn(
           "Flink trims or pads the keys for {}, so its check of NOT NULL columns rejects or drops a"
-              + " delete that has only a key. Declare the key without a length, or set '{}'",
+              + " delete that has only a key. If no key needs trimming or padding, declare the key"
+              + " without a length. Otherwise, for tombstones of upsert-kafka, set '{}' to 'true'"
+              + " and read the topic from its beginning without a savepoint, since Flink then"
+              + " drops the delete of a key that the job has not seen. Any other source must send"
+              + " whole deleted rows",
           Printable.of(asSummaryString()),
           VicinalTableOptions.WHOLE_DELETES.key());
     }

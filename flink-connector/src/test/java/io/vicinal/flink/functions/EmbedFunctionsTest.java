@@ -364,31 +364,55 @@ final class EmbedFunctionsTest {
     sql.getConfig().set("restart-strategy.type", "none");
     sql.executeSql(
         """
-        CREATE TABLE switched (id INT NOT NULL, v ARRAY<FLOAT>)
+        CREATE TABLE switched (id INT NOT NULL, body STRING, v ARRAY<FLOAT>)
         WITH ('vector.v.dimension' = '3')""");
     sql.executeSql(
         """
         CREATE TEMPORARY TABLE endless (id INT NOT NULL, body STRING)
         WITH ('connector' = 'datagen', 'rows-per-second' = '20')""");
     try (MockEndpoint endpoint = MockEndpoint.start()) {
-      TableResult job =
-          sql.executeSql(
-              """
-              INSERT INTO switched
-              SELECT id, embed_async(body, 'switched', 'v', '%s') FROM endless"""
-                  .formatted(endpoint.folder(folder)));
+      Path older = endpoint.folder(folder.resolve("older"));
+      Path newer = endpoint.folder(folder.resolve("newer"), "'document_prompt': 'new: '");
+      String insert =
+          "INSERT INTO switched SELECT id, body, embed_async(body, 'switched', 'v', '%s') FROM %s";
+      String setModel = "ALTER TABLE switched SET ('embedding.v.model' = '%s')";
+      TableResult job = sql.executeSql(insert.formatted(older, "endless"));
       await().atMost(Duration.ofMinutes(2)).until(() -> !node.records("switched").isEmpty());
 
       try (Warnings node = Warnings.of("io.vicinal.cluster");
           Warnings client = Warnings.of("io.vicinal.client")) {
         sql.executeSql("ALTER TABLE switched SET ('owner' = 'search')");
-        sql.executeSql("ALTER TABLE switched SET ('embedding.v.model' = 'newer@0123456789ab')");
+        sql.executeSql(setModel.formatted(modelIn(newer)));
 
         assertThat(List.of(node, client))
             .allSatisfy(log -> assertThat(log.containing("and switch an alias")).hasSize(1));
       }
       assertThatThrownBy(job::await)
-          .hasStackTraceContaining("has come to name model 'newer@0123456789ab'");
+          .hasStackTraceContaining("has come to name model '%s'", modelIn(newer))
+          .hasStackTraceContaining("'embedding.v.model' back to '%s'", modelIn(older))
+          .hasStackTraceContaining("embed all stored records again");
+
+      sql.executeSql(setModel.formatted(modelIn(older)));
+      sql.executeSql(insert.formatted(older, "(VALUES (1, 'a'), (2, 'b')) t (id, body)")).await();
+      assertEmbeddedWithPrompt("switched", "");
+
+      sql.executeSql(setModel.formatted(modelIn(newer)));
+      sql.executeSql(insert.formatted(newer, "switched")).await();
+      assertEmbeddedWithPrompt("switched", "new: ");
+    }
+  }
+
+  private static String modelIn(Path folder) {
+    try (SentenceEmbedder embedder = SentenceEmbedder.open(folder.toString(), 1)) {
+      return embedder.model().name();
+    }
+  }
+
+  private static void assertEmbeddedWithPrompt(String table, String prompt) {
+    assertThat(node.records(table)).hasSizeGreaterThan(2).containsKeys("1", "2");
+    for (VectorRecord record : node.records(table).values()) {
+      float[] expected = MockEndpoint.vector(prompt + record.attributes().get("body"));
+      assertThat(record.vectors()).containsEntry("v", DenseVector.of(expected));
     }
   }
 

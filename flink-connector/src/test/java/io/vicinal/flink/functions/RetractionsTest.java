@@ -181,7 +181,7 @@ final class RetractionsTest {
   }
 
   @Test
-  void refusesAThresholdBeforeATopicThatSharesItsCallWithVicinal() {
+  void refusesAThresholdBeforeATopicThatSharesItsCallWithVicinal() throws Exception {
     sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
     sql.getConfig().set("table.optimizer.reuse-optimize-block-with-digest-enabled", "true");
     // The job is refused before it would look for a broker.
@@ -197,7 +197,16 @@ final class RetractionsTest {
             .addInsertSql("INSERT INTO %s SELECT id, v FROM (%s)".formatted(table, shared))
             .addInsertSql("INSERT INTO near SELECT id FROM (%s) WHERE v[1] < 2".formatted(shared));
 
-    assertThatThrownBy(both::explain).hasStackTraceContaining("filter or join by (ITEM(v, 1) <");
+    assertThatThrownBy(both::explain)
+        .hasStackTraceContaining("filter or join by (ITEM(v, 1) <")
+        .hasStackTraceContaining("write the vectors to a table and query that");
+
+    // The deleted row passes this threshold and its delete, which is the third request, does not.
+    String stored = "SELECT id FROM %s WHERE v[1] < %s".formatted(table, 1 + 2.5 * Math.ulp(1f));
+    assertThat(write("SELECT id, v FROM (" + shared + ")")).containsOnly("2");
+    assertThat(sql.explainSql("INSERT INTO near " + stored)).contains("near");
+    assertThat(select(sql, stored)).containsExactly(Row.of(2));
+
     sql.getConfig().set(CHECK_CONDITIONS, "false");
     assertThat(both.explain()).contains("Reused");
   }
@@ -225,6 +234,12 @@ final class RetractionsTest {
         .hasStackTraceContaining("SET 'vicinal.embed.insert-only' = 'true'");
     sql.getConfig().set("vicinal.embed.insert-only", "true");
     assertThat(select(sql, embedded("embed", INSERTS))).hasSize(2);
+
+    // Removing the key would not do: a job has copied it into the execution environment.
+    sql.getConfig().set("vicinal.embed.insert-only", "false");
+    assertThatThrownBy(() -> write(PLAIN_JOIN.formatted(embedded("embed", "texts"))))
+        .hasStackTraceContaining("set it to 'false' after the statement");
+    assertThat(node.records(table)).isEmpty();
   }
 
   @Test

@@ -20,6 +20,7 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.arrow.Variants;
 import io.vicinal.flink.SmallCluster;
 import io.vicinal.flink.TestNode;
+import io.vicinal.flink.Warnings;
 import io.vicinal.flink.compat.FlinkRelease;
 import io.vicinal.flink.search.VicinalSearch;
 import java.math.BigDecimal;
@@ -299,6 +300,39 @@ final class DeclaredTablesTest {
     assertThat(select("SELECT id, j FROM texts WHERE j IS NOT NULL AND j <> '7'"))
         .containsExactlyInAnyOrder(
             Row.of(1L, "{\"a\":\"x\",\"b\":1.5}"), Row.of(2L, "null"), Row.of(3L, "[1,\"é\"]"));
+  }
+
+  @Test
+  void aRowWithARefusedPlaceholderOrWithoutAVersionTakesEffectOnceItIsSentWhole() throws Exception {
+    CollectionSchema schema =
+        new CollectionSchema(
+            IdType.INT64,
+            List.of(VectorField.of("v", 1, Metric.DOT)),
+            List.of(
+                new Attribute("body", TypeText.parse("string")),
+                new Attribute("rev", TypeText.parse("int32"))));
+    schema =
+        schema.withLayout(schema.layout().withProperties(Map.of("refused-placeholder", "n/a")));
+    node.create(CollectionSpec.of("guarded", schema.withVersionField("rev")));
+    connect(
+        "lacking",
+        "guarded",
+        "id BIGINT, v ARRAY<FLOAT>, body STRING, rev INT",
+        ", 'sink.invalid-records' = 'skip', 'sink.parallelism' = '1'");
+
+    try (Warnings warnings = Warnings.of("io.vicinal")) {
+      run(
+          """
+          INSERT INTO lacking SELECT id, ARRAY[1.0], body, NULLIF(rev, 0) FROM (VALUES
+            (1, 'old', 1), (1, 'n/a', 2), (1, 'new', 0),
+            (2, 'old', 1), (2, 'n/a', 2), (2, 'new', 0), (2, 'new', 3)) AS t (id, body, rev)""");
+
+      assertThat(warnings.containing("record 1 has the placeholder 'n/a' in 'body'")).isNotEmpty();
+      assertThat(warnings.containing("send the updates that had no effect again")).isNotEmpty();
+    }
+    assertThat(node.records("guarded").values())
+        .map(record -> record.attributes().get("body"))
+        .containsExactly("old", "new");
   }
 
   @Test

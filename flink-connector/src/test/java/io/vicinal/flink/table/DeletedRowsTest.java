@@ -68,13 +68,16 @@ final class DeletedRowsTest {
     sql = StreamTableEnvironment.create(env);
     useCatalog(sql);
     table = "rows" + tables++;
-    sql.executeSql(
-        """
-        CREATE TABLE %s (
-          id BIGINT PRIMARY KEY NOT ENFORCED, tenant STRING NOT NULL, rev BIGINT, v ARRAY<FLOAT>
-        ) WITH ('vector.v.dimension' = '2',
-          'version-field' = 'rev', 'tombstone-retention' = 'P1D')"""
-            .formatted(table));
+    try (Warnings warnings = Warnings.of(IdleOptions.class.getName())) {
+      sql.executeSql(
+          """
+          CREATE TABLE %s (
+            id BIGINT PRIMARY KEY NOT ENFORCED, tenant STRING NOT NULL, rev BIGINT, v ARRAY<FLOAT>
+          ) WITH ('vector.v.dimension' = '2',
+            'version-field' = 'rev', 'tombstone-retention' = 'P1D')"""
+              .formatted(table));
+      assertThat(warnings.containing("has no effect")).isEmpty();
+    }
   }
 
   @Test
@@ -95,6 +98,46 @@ final class DeletedRowsTest {
     insert("'sink.max-in-flight' = '1'", "");
 
     assertThat(node.records(table)).containsOnlyKeys("1");
+  }
+
+  @Test
+  void aTombstoneOfAKeyWithALengthDeletesOnceTheWarningIsFollowed() throws Exception {
+    sql.getConfig().set("table.exec.sink.type-length-enforcer", "TRIM_PAD");
+
+    try (Warnings warnings = Warnings.of(VicinalTableSink.class.getName())) {
+      sql.executeSql(insertCodes("unbounded", "STRING", false)).await();
+      sql.executeSql(insertCodes("padded", "CHAR(2)", true)).await();
+      assertThat(warnings.containing("trims or pads the keys")).isEmpty();
+
+      sql.explainSql(insertCodes("warned", "CHAR(2)", false));
+      assertThat(warnings.containing("trims or pads the keys")).isNotEmpty();
+    }
+    assertThat(node.records("unbounded")).containsOnlyKeys("b");
+    assertThat(node.records("padded")).containsOnlyKeys("b ");
+  }
+
+  private String insertCodes(String name, String keyType, boolean wholeDeletes) {
+    var rows =
+        env.fromData(
+            List.of(Row.of("a", "x"), Row.of("b", "x"), Row.ofKind(DELETE, "a", null)),
+            Types.ROW(Types.STRING, Types.STRING));
+    Schema keyed =
+        Schema.newBuilder()
+            .column("f0", keyType + " NOT NULL")
+            .column("f1", "STRING")
+            .primaryKey("f0")
+            .build();
+    sql.dropTemporaryView("codes");
+    sql.createTemporaryView("codes", sql.fromChangelogStream(rows, keyed, ChangelogMode.upsert()));
+    sql.executeSql(
+        """
+        CREATE TEMPORARY TABLE `%s` (
+          id %s PRIMARY KEY NOT ENFORCED, tenant STRING NOT NULL, v ARRAY<FLOAT>
+        ) WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = '%1$s',
+          'sink.create-collection' = 'true', 'vector.v.dimension' = '2',
+          'sink.whole-deletes' = '%s')"""
+            .formatted(name, keyType, node.uri(), wholeDeletes));
+    return "INSERT INTO `" + name + "` SELECT *, ARRAY[1, 1] FROM codes";
   }
 
   /** Without a required column, the job is as the planner makes it. */
@@ -189,10 +232,29 @@ final class DeletedRowsTest {
         Row.ofKind(UPDATE_AFTER, 1L, "live", 5L));
 
     assertThatThrownBy(() -> insert(VERSIONED + ", 'sink.versioned-updates' = 'true'", LIVE))
-        .hasStackTraceContaining("Cannot update record 1 from version 5 to 5");
+        .hasStackTraceContaining("Cannot update record 1 from version 5 to 5")
+        .hasStackTraceContaining("raise 'rev' of this row above 5");
+
+    // A job that fails may have sent its tombstone. Of two such rows, only the first is raised.
+    node.collection(table)
+        .write(
+            List.of(Mutation.Delete.at(RecordId.of(1), 5), Mutation.Delete.at(RecordId.of(2), 5)));
+    sql.dropTemporaryView("changes");
+    changes(
+        ChangelogMode.all(),
+        Row.ofKind(UPDATE_BEFORE, 1L, "live", 5L),
+        Row.ofKind(UPDATE_AFTER, 1L, "live", 5L),
+        Row.ofKind(UPDATE_BEFORE, 2L, "live", 5L),
+        Row.ofKind(UPDATE_AFTER, 2L, "live", 5L),
+        Row.ofKind(UPDATE_BEFORE, 3L, "live", 5L),
+        Row.ofKind(UPDATE_AFTER, 3L, "live", 5L),
+        Row.ofKind(UPDATE_BEFORE, 1L, "live", 5L),
+        Row.ofKind(UPDATE_AFTER, 1L, "live", 6L));
     insert(VERSIONED + ", 'sink.versioned-updates' = 'false'", LIVE);
 
-    assertThat(node.records(table)).containsOnlyKeys("1");
+    assertThat(node.records(table).values())
+        .map(record -> record.id() + "=" + record.attributes().get("rev"))
+        .containsExactly("1=6", "3=5");
   }
 
   @Test
