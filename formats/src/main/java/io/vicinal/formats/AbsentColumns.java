@@ -112,7 +112,9 @@ final class AbsentColumns {
       if (options.absentColumns.equals(Optional.of(AbsentColumn.FAIL))) {
         throw Refusal.of(problem.text());
       }
-      ambiguities.warn("version of a row", () -> problem);
+      ambiguities.warn(
+          "version of a row",
+          () -> Remedy.of("%s. Then send the updates that had no effect again", problem));
     } else if (change instanceof Mutation.Delete delete
         && delete.version().isEmpty()
         && schema.tombstoneRetention().isPresent()) {
@@ -146,7 +148,8 @@ final class AbsentColumns {
         finding(column, fields),
         remedy(column, fields),
         stored.contains(column) && candidates(column, fields).isEmpty()
-            ? ". If the row is older than the column, leave that option out until those are read"
+            ? ". If the row is older than the column, leave %s unset until all such rows are read"
+                .formatted(FormatOptions.ABSENT_COLUMNS)
             : "");
   }
 

@@ -137,6 +137,11 @@ class AbsentColumnsTest {
     assertThat(log.lines()).anyMatch(line -> line.contains("record 7 has no field 'rev'"));
     assertRefused(decoder(EMBEDDED, ENVELOPES, LENIENT, "absent-columns=fail"), renamed)
         .contains("'rename.revision' to be 'rev'");
+
+    Message older = update("'note': 'a'");
+    assertRefused(decoder(EMBEDDED, ENVELOPES, "absent-columns=fail"), older)
+        .contains("If the row is older than the column, leave absent-columns unset");
+    assertThat(decoder(EMBEDDED, ENVELOPES).decode(older)).isEqualTo(upsert(Map.of("note", "a")));
   }
 
   @Test

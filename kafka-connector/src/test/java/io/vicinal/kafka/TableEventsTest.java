@@ -5,6 +5,7 @@ import static io.vicinal.kafka.Manuals.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.Attribute;
+import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Expiry;
 import io.vicinal.api.ScalarType;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -89,6 +91,51 @@ class TableEventsTest {
   }
 
   @Test
+  void anUpdateWithoutItsVersionTakesEffectOnceItIsSentAgain() {
+    Books books =
+        Manuals.books(
+            platform,
+            Manuals.DOCUMENTS
+                .withAttributes(List.of(new Attribute("rev", ScalarType.INT64)))
+                .withVersionField("rev"));
+    String columns = "'v': [1, 2, 3], 'body': 'Oil it.', ";
+    row(books, "c", "a", columns + "'title': 'old', 'rev': 1");
+    row(books, "c", "b", columns + "'title': 'old', 'rev': 1");
+    row(books, "u", "a", columns + "'title': 'new'");
+    row(books, "u", "b", columns + "'title': 'new', 'edition': 2");
+
+    try (CapturedLog log = CapturedLog.open()) {
+      readUpTo(4, Kind.CONNECT, books, Map.of());
+      assertThat(String.join("\n", log.lines()))
+          .contains(
+              "record a has no value in the version column 'rev'",
+              "send the updates that had no effect again");
+    }
+    assertThat(books.titles()).isEqualTo(Map.of("a", "old", "b", "old"));
+
+    row(books, "u", "a", columns + "'title': 'new', 'rev': 2");
+    row(books, "u", "b", columns + "'title': 'new', 'edition': 2");
+    readUpTo(6, Kind.CONNECT, books, Map.of("rename.edition", "rev", "rename.rev", "rev"));
+    assertThat(books.titles()).isEqualTo(Map.of("a", "new", "b", "new"));
+  }
+
+  @Test
+  void aPlaceholderThatOnlyTheCollectionNamesStopsTheReaderUntilItIsSetAside() {
+    Books books = platform.books(1);
+    books.alter(
+        schema ->
+            schema.withLayout(
+                schema.layout().withProperties(Map.of("refused-placeholder", "n/a"))));
+    Stream.of("old", "n/a", "new").forEach(title -> books.publish(0, "a", Books.json(title)));
+
+    assertThat(error(books)).contains("offset 1: record a has the placeholder 'n/a' in 'title'");
+    assertThat(books.titles()).isEqualTo(Map.of("a", "old"));
+
+    assertThat(error(books, "--dead-letter-topic=" + platform.topic(1).name())).isEmpty();
+    assertThat(books.titles()).isEqualTo(Map.of("a", "new"));
+  }
+
+  @Test
   void aTruncateIsNeitherADeadLetterNorAppliedAmongSeveralPartitions() {
     Books books = platform.books(2);
     String letters = "--dead-letter-topic=" + platform.topic(1).name();
@@ -98,7 +145,14 @@ class TableEventsTest {
     books.publish(0, "", TRUNCATE);
 
     assertThat(error(books, format, letters)).contains("offset 1: the table was truncated");
-    assertThat(error(books, format, apply)).contains("the topic has 2 partitions");
+    assertThat(error(books, format, apply))
+        .contains("the topic has 2 partitions", "load a new collection from a new snapshot");
+
+    Books reloaded = platform.books(2);
+    reloaded.publish(1, "\"b\"", "{\"op\": \"r\", \"after\": " + Books.json("later") + "}");
+    assertThat(error(reloaded, format, "--group=vicinal-" + books.name())).isEmpty();
+    assertThat(reloaded.titles()).isEqualTo(Map.of("b", "later"));
+
     assertThat(error(books, format, "--format-option=truncate=ignore")).isEmpty();
     assertThat(books.titles()).isEqualTo(Map.of("a", "kept"));
   }
@@ -136,7 +190,9 @@ class TableEventsTest {
     }
     Map<String, String> properties = new HashMap<>(Map.of("vicinal.format", "debezium-json"));
     properties.put("consumer.override.group.id", books.name());
-    properties.put("vicinal.embed.model", model.toString());
+    if (Chunking.in(books.collection().schema()).isPresent()) {
+      properties.put("vicinal.embed.model", model.toString());
+    }
     options.forEach((name, value) -> properties.put("vicinal.format." + name, value));
     return new Pipeline.Connector(books, properties);
   }

@@ -67,7 +67,9 @@ record Refusal(int status, String said) implements Reply {
   /** The problem and its remedy, if the endpoint refuses this input and takes another. */
   String explainFor(String input) {
     return ("the endpoint takes other texts, but refuses the one of %d bytes that begins \"%s\""
-            + " with %d, \"%s\". Change the text; if it is too long, lower '%s' in %s")
+            + " with %d, \"%s\". Change the text; if it is too long, lower '%s' in %s and restart"
+            + " the process that embeds. Documents then get smaller chunks, and any other text is"
+            + " cut at that size before it is embedded")
         .formatted(
             input.getBytes(StandardCharsets.UTF_8).length,
             start(input, QUOTED_OF_TEXT),
@@ -79,7 +81,8 @@ record Refusal(int status, String said) implements Reply {
 
   private String remedy() {
     if (status == 429) {
-      return "Try again later; if one request exceeds the quota of a minute, lower '%s' in %s"
+      return ("Try again later; if one request exceeds the quota of a minute, lower '%s' in %s"
+              + " and restart the process that embeds")
           .formatted(EndpointFile.MAX_TEXTS, EndpointFile.NAME);
     }
     if (mayConcernTexts()) {

@@ -41,7 +41,9 @@ final class UnknownLimit {
           ("Model '%s' at %s gets texts of up to %d bytes, and may read less: Ollama and Text"
                   + " Embeddings Inference cut a text without an error, and no search by vector"
                   + " finds its end. Set '%s' in %s a little below the number of tokens that the"
-                  + " model reads, and write long documents again")
+                  + " model reads, restart this process, and write long documents again. A text"
+                  + " that is not split into chunks is then cut at that size before it is"
+                  + " embedded, so store long texts as documents")
               .formatted(
                   Printable.of(endpoint.model()),
                   endpoint.url(),

@@ -153,8 +153,11 @@ class EndpointClientTest {
     VicinalException error = failure(client(), text);
 
     assertThat(error.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
-    assertThat(error).hasMessageContainingAll(message, "lower 'max_text_bytes'");
-    assertThat(embed(client("'max_text_bytes': 500"), text)).hasSize(1);
+    assertThat(error)
+        .hasMessageContainingAll(message, "lower 'max_text_bytes'", "cut at that size");
+    assertThat(embed(client("'max_text_bytes': 500"), text))
+        .containsExactly(vector("x".repeat(500)));
+    assertThat(truncated).containsExactly(0);
   }
 
   @Test
@@ -181,7 +184,10 @@ class EndpointClientTest {
       log.removeHandler(handler);
     }
 
-    assertThat(warnings).singleElement().asString().contains("Ollama", "Set 'max_text_bytes'");
+    assertThat(warnings)
+        .singleElement()
+        .asString()
+        .contains("Ollama", "Set 'max_text_bytes'", "cut at that size");
   }
 
   @Test

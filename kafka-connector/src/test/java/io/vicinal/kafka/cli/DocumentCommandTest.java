@@ -89,6 +89,34 @@ class DocumentCommandTest {
   }
 
   @Test
+  void getsPastARefusedTextAndAChangedKeyWithDeadLetters() {
+    endpoint.refusesTextsWith("taboo");
+    Books books = Manuals.books(platform, Manuals.CHUNKS);
+    Books bad = platform.topic(1);
+    String format = "--format=debezium-json";
+    String letters = "--dead-letter-topic=" + bad.name();
+    publishRow(books, "c", "a", "'title': 't', 'body': 'Oil it.'");
+    publishRow(books, "c", "b", "'title': 't', 'body': 'taboo'");
+    publishRow(books, "u", "b", "'title': 't', 'body': 'Drain it.'");
+
+    assertRefused(books, "name an existing topic in --dead-letter-topic", model, format);
+    assertThat(values(books, "body")).containsExactly("a0=Oil it.");
+    assertSucceeds(books, model, format, letters);
+    assertThat(values(books, "body")).containsExactly("a0=Oil it.", "b0=Drain it.");
+
+    books.publish(0, json("{'doc': 'a'}"), json("{'op': 'd', 'before': {'doc': 'a'}}"));
+    publishRow(books, "c", "c", "'title': 't', 'body': " + PLACEHOLDER);
+    assertRefused(books, "update that row again, and set this message aside", model, format);
+    publishRow(books, "u", "c", "'title': 't', 'body': 'Oil it.'");
+    assertSucceeds(books, model, format, letters);
+
+    assertThat(values(books, "body")).containsExactly("b0=Drain it.", "c0=Oil it.");
+    assertThat(bad.messages(2))
+        .extracting(letter -> letter.key())
+        .containsExactly(json("{'doc': 'b'}"), json("{'doc': 'c'}"));
+  }
+
+  @Test
   void givesEveryChunkTheVectorOfTheTitleToo() {
     VectorField heading = VectorField.of("heading", MockEndpoint.DIMENSION, Metric.EUCLIDEAN);
     Books books =

@@ -271,6 +271,32 @@ class DocumentsTest {
     }
     assertThat(values(books, "body")).containsExactly("a0=" + text(1));
     assertThat(books.stored(FakeWorker.GROUP, 0)).isEqualTo(1);
+
+    // The brokers are asked only whether the partition reaches the stored offset.
+    books.publish(0, "a", "");
+    try (FakeWorker worker = worker()) {
+      worker.reads("b", Map.of("body", text("taboo"))).reads("c", Map.of("body", text(2)));
+      worker.reads("b", Map.of("body", text(3))).puts();
+
+      assertThat(worker.reported).containsOnlyKeys(1L);
+    }
+    assertThat(values(books, "body"))
+        .containsExactly("a0=" + text(1), "b0=" + text(3), "c0=" + text(2));
+  }
+
+  @Test
+  void setsAsideThePlaceholderThatTheCollectionRefusesUntilThePropertyIsUnset() {
+    try (FakeWorker worker = worker()) {
+      worker.reads("a", Map.of("body", text(1))).puts();
+      alter(new SchemaChange.SetProperty("refused-placeholder", Optional.of("n/a")));
+      worker.reads("a", Map.of("body", "n/a")).reads("b", Map.of("body", text(2))).puts();
+
+      assertThat(worker.reported.get(1L)).contains("offset 1", "record a has the placeholder");
+
+      alter(new SchemaChange.SetProperty("refused-placeholder", Optional.empty()));
+      worker.reads("c", Map.of("body", "n/a")).puts();
+    }
+    assertThat(values(books, "body")).containsExactly("a0=" + text(1), "b0=" + text(2), "c0=n/a");
   }
 
   @Test

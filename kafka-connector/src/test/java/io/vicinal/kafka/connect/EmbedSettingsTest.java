@@ -63,9 +63,10 @@ class EmbedSettingsTest {
       worker.puts();
       endpoint.thenEmbeds().thenHangsUp().thenResponds(401, MockEndpoint.KEY, Map.of());
       endpoint.thenResponds(429, "slow down, " + MockEndpoint.KEY, Map.of());
+      endpoint.thenResponds(403, MockEndpoint.KEY, Map.of());
       List.of("a", "b", "c").forEach(id -> worker.reads(id, Map.of("title", id)));
 
-      for (int attempt = 0; attempt < 3; attempt++) {
+      for (int attempt = 0; attempt < 4; attempt++) {
         worker.putsAfter(Duration.ofSeconds(10));
         assertThat(books.records()).isEmpty();
       }
@@ -73,9 +74,9 @@ class EmbedSettingsTest {
 
       assertThat(Texts.vectors(books.records().get("c")))
           .containsEntry("v", DenseVector.of(MockEndpoint.vector("c")));
-      assertThat(endpoint.inputs()).hasSize(5).containsOnlyOnce(List.of("a", "b"));
+      assertThat(endpoint.inputs()).hasSize(6).containsOnlyOnce(List.of("a", "b"));
       assertThat(String.join("\n", log.lines()))
-          .contains("stalled: attempt 3", "refuses the key")
+          .contains("stalled: attempt 3", "refuses the key", "denies access (403)")
           .doesNotContain(MockEndpoint.KEY);
 
       endpoint.thenResponds(200, "{'data': [{'index': 0, 'embedding': [1, 2]}]}", Map.of());
@@ -84,6 +85,33 @@ class EmbedSettingsTest {
       assertThat(worker.reported).isEmpty();
     }
     assertThat(books.records()).containsOnlyKeys("a", "b", "c");
+    platform.dropCollections();
+  }
+
+  @Test
+  void getsPastAQuotaWithFewerTextsInARequest(Platform platform, @TempDir Path folder)
+      throws IOException {
+    Books books = Texts.books(platform, VectorField.of("v", MockEndpoint.DIMENSION, Metric.COSINE));
+    List<String> ids = List.of("a", "b", "c");
+
+    try (MockEndpoint endpoint =
+            MockEndpoint.start().refuses(texts -> texts.size() > 2, 429, "{}");
+        CapturedLog log = CapturedLog.open()) {
+      for (int most : List.of(3, 2)) {
+        assertThat(books.records()).isEmpty();
+        try (FakeWorker worker = worker(books, endpoint.folder(folder, "'max_texts': " + most))) {
+          worker.puts();
+          ids.forEach(id -> worker.reads(id, Map.of("title", id)));
+          worker.puts();
+        }
+      }
+      assertThat(log.lines()).anyMatch(line -> line.contains("lower 'max_texts'"));
+    }
+
+    for (String id : ids) {
+      assertThat(Texts.vectors(books.records().get(id)))
+          .containsEntry("v", DenseVector.of(MockEndpoint.vector(id)));
+    }
     platform.dropCollections();
   }
 
