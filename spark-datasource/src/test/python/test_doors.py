@@ -120,6 +120,24 @@ def test_flight_and_the_export_read_what_spark_wrote(spark, supervised_node, pla
     assert_same_in_spark(spark.read.parquet(str(tmp_path / "out.parquet")), plain)
 
 
+def test_an_export_of_chunks_replaces_their_documents(spark, supervised_node, tmp_path):
+    spark.sql(
+        "CREATE TABLE vec.edited (doc BIGINT, n INT, body STRING, v ARRAY<FLOAT>)"
+        " TBLPROPERTIES ('primary-key' = 'doc, n', 'partition-key' = 'doc',"
+        " 'vector.v.dimension' = '1', 'chunking.text' = 'body')"
+    )
+    insert = "INSERT INTO vec.edited SELECT 1, int(id), '{}', array(1f), 7 FROM range({})"
+    spark.sql(insert.format("former", 1))
+    former = spark.table("vec.edited").collect()
+    vicinal(supervised_node, "export", "edited", tmp_path / "chunks.parquet")
+    spark.sql(insert.format("edit", 8))
+
+    export = spark.read.parquet(str(tmp_path / "chunks.parquet"))
+    export.writeTo("vec.edited").option("replace-documents", "true").append()
+
+    assert spark.table("vec.edited").collect() == former
+
+
 def test_spark_reads_what_flight_wrote(spark, supervised_node, plain):
     spark.sql(
         "CREATE TABLE vec.by_flight"

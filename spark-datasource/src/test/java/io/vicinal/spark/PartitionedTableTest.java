@@ -135,6 +135,11 @@ final class PartitionedTableTest {
         .hasMessageContaining("the partition key 'id'");
     assertThat(rows("SELECT id, tenant FROM vec.tenants_kept"))
         .containsExactlyInAnyOrder("0 9", "5 1", "2 2", "3 3");
+
+    session.sql(
+        "INSERT INTO vec.tenants_kept REPLACE WHERE tenant IN (1, 2) VALUES (6, array(1f), 1, 1)");
+    assertThat(rows("SELECT id, tenant FROM vec.tenants_kept"))
+        .containsExactlyInAnyOrder("0 9", "6 1", "3 3");
   }
 
   @Test

@@ -46,6 +46,7 @@ final class PositionOptionsTest {
     table.append(table.rows(0, 9, "1"));
     spark.sql("CALL vec.system.create_snapshot('" + NAME + "', 'before')");
     spark.sql("DELETE FROM " + table + " WHERE id < 3");
+    spark.sql("CALL vec.system.create_snapshot('" + NAME + "', 'after')");
   }
 
   private DataFrameReader format(String collection) {
@@ -140,6 +141,21 @@ final class PositionOptionsTest {
     assertThatThrownBy(
             () -> session.read().format("vicinal").option(option, value).load(directory).count())
         .hasMessageContainingAll("'" + option + "'", "'versionAsOf'");
+    assertThat(session.read().format("vicinal").option("versionAsOf", 1).load(directory).count())
+        .isOne();
+  }
+
+  @Test
+  void theRemediesOfABatchReadGiveThePresentRecordsOrTheChanges() {
+    String changes = "vicinal_changes('" + TABLE + "', 'before', 'after')";
+
+    assertThat(ids(session.table(TABLE).collectAsList())).containsOnly(3L, 4L, 5L, 6L, 7L, 8L);
+    assertThat(spark.rows("SELECT id, _change_type FROM " + changes + " ORDER BY id"))
+        .hasToString("[[0,delete], [1,delete], [2,delete]]");
+  }
+
+  private static List<Long> ids(List<Row> rows) {
+    return rows.stream().map(row -> row.<Long>getAs("id")).toList();
   }
 
   @Test
@@ -248,10 +264,28 @@ final class PositionOptionsTest {
     assertThatThrownBy(() -> stream(CHANGES, foreign, checkpoint))
         .hasMessageContaining("stream-start");
 
-    assertThat(stream(CHANGES, Map.of("stream-start", "@before"), checkpoint))
+    // Whoever was sent here from the stream of the table may have kept Delta's switch.
+    assertThat(
+            stream(
+                CHANGES, Map.of("stream-start", "@before", "readChangeFeed", "true"), checkpoint))
         .extracting(row -> row.<String>getAs("_change_type"))
         .containsExactly("delete", "delete", "delete");
     assertThat(stream(CHANGES, foreign, checkpoint)).isEmpty();
+  }
+
+  @Test
+  void theAdvisedStartsOfAStreamReadOnlyLaterRecords(@TempDir Path ofNew, @TempDir Path ofSnapshot)
+      throws Exception {
+    NumberedRows table = NumberedRows.create(spark, "started_later");
+    table.append(table.rows(0, 1, "1"));
+    spark.sql("CALL vec.system.create_snapshot('started_later', 'before')");
+    assertThat(stream("" + table, Map.of("stream-start", "new"), ofNew)).isEmpty();
+
+    table.append(table.rows(1, 2, "1"));
+
+    assertThat(ids(stream("" + table, Map.of("stream-start", "new"), ofNew))).containsExactly(1L);
+    assertThat(ids(stream("" + table, Map.of("stream-start", "@before"), ofSnapshot)))
+        .containsExactly(1L);
   }
 
   @Test
