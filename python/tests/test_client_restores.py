@@ -65,31 +65,86 @@ def test_a_rollback_undoes_an_expiry(node, db, name):
         assert (restored.count(), properties(restored)) == (3, {})
 
 
+def test_a_search_by_text_uses_the_model_that_a_rollback_brings_back(node, db, name):
+    rows = [{"id": 1, "title": "A pump"}, {"id": 2, "title": "Stocks fell"}]
+    films = db.create_collection(name, rows, embed="title")
+    films.create_snapshot("before")
+    others = films.embed(["Stocks fell", "A pump"])
+    set_properties(node, name, {"embedding.embedding.model": "other@0123456789ab"})
+    films.patch({"id": [1, 2], "embedding": others})
+
+    restored = db.restore(f"{name}@before", name, replace=True)
+
+    assert [restored.search(row["title"], k=1)[0]["id"] for row in rows] == [1, 2]
+
+
+def test_a_hybrid_search_uses_the_vector_field_that_a_rollback_brings_back(node, db, name):
+    rows = [{"doc": "a", "body": "Stocks fell."}, {"doc": "b", "body": "Prime the pump."}]
+    chunks = db.create_collection(name, rows, key="doc", chunk="body", text={"body": "english"})
+    expected = chunks.hybrid_search("pump", columns=["body"]).to_list()
+    chunks.create_snapshot("before")
+    chunks.add_columns({"later": vicinal.Vector(384)})
+    model = properties(chunks)["embedding.embedding.model"]
+    set_properties(node, name, {"embedding.later.model": model, "chunking.vector": "later"})
+    chunks.drop_columns("embedding")
+
+    restored = db.restore(f"{name}@before", name, replace=True)
+
+    assert [hit["body"] for hit in expected] == ["Prime the pump.", "Stocks fell."]
+    assert restored.hybrid_search("pump", columns=["body"]).to_list() == expected
+
+
+def save_and_let_expire(collection, rows, save, **options):
+    """Saves rows shortly before they expire, and returns the label that `save` was given."""
+    for seconds in (1, 3, 10, 30, 100):  # A busy machine needs longer to save them.
+        seen = dt.datetime.now(dt.timezone.utc) + dt.timedelta(days=-30, seconds=seconds)
+        collection.upsert([row | {"seen": seen} for row in rows], **options)
+        save(f"s{seconds}")
+        if collection.count() == len(rows):
+            await_value(collection.count, 0)
+            return f"s{seconds}"
+    pytest.fail("The rows always expired before they were saved")
+
+
 def test_a_restore_warns_of_its_expiry_and_can_leave_it_out(node, db, name):
-    soon = dt.datetime.now(dt.timezone.utc) + dt.timedelta(days=1)
-    rows = [row | {"seen": soon} for row in SEEN]
-    db.create_collection(name, rows, properties=EXPIRY | {"owner": "a"}).create_snapshot("s")
-    post(node, "backups", {"snapshot": f"{name}@s"})
-    post(node, "cluster/backups", {"name": name})
+    events = db.create_collection(name, SEEN, properties=EXPIRY | {"owner": "a"})
+
+    def save(label):
+        events.create_snapshot(label)
+        post(node, "cluster/backups", {"name": name + label})
+
+    def assert_expired():
+        assert properties(db[name]) == EXPIRY | {"owner": "a"}
+        await_value(db[name].count, 0)
+
+    def assert_kept():
+        assert (db[name].count(), properties(db[name])) == (3, {"owner": "a"})
+
+    label = save_and_let_expire(events, SEEN, save)
+    snapshot = f"{name}@{label}"
+    post(node, "backups", {"snapshot": snapshot})
     restores = {
-        "restore": {"snapshot": f"{name}@s", "collection": name},
-        f"backups/{name}@s/restore": {"collection": name},
-        f"cluster/backups/{name}/restore": {},
+        "restore": {"snapshot": snapshot, "collection": name},
+        f"backups/{snapshot}/restore": {"collection": name},
+        f"cluster/backups/{name}{label}/restore": {},
     }
 
     with pytest.warns(UserWarning, match="expiry=False"):
-        db.restore(f"{name}@s", name, replace=True)
-    assert properties(db.restore(f"{name}@s", name, replace=True, expiry=False)) == {"owner": "a"}
+        db.restore(snapshot, name, replace=True)
+    assert_expired()
+    db.restore(snapshot, name, replace=True, expiry=False)
+    assert_kept()
     for path, body in restores.items():
         assert f"the expiry of '{name}'" in post(node, path, body | {"replace": True})
-        assert properties(db[name]) == EXPIRY | {"owner": "a"}
+        assert_expired()
         assert post(node, path, body | {"replace": True, "expiry": False}) == ""
-        assert properties(db[name]) == {"owner": "a"}
+        assert_kept()
 
-    restore = ["backup", "restore", f"{name}@s", "--as", name, "--replace"]
+    restore = ["backup", "restore", snapshot, "--as", name, "--replace"]
     assert "--without-expiry" in command(node, *restore)
+    assert_expired()
     assert "expiry" not in command(node, *restore, "--without-expiry")
-    assert (db[name].count(), properties(db[name])) == (3, {"owner": "a"})
+    assert_kept()
 
 
 def manuals(db, name):
@@ -131,12 +186,15 @@ def test_an_import_warns_of_the_expiry_and_the_model_of_its_export(node, db, nam
     rows = [{"id": 1, "t": "A pump", "seen": dt.datetime.now(dt.timezone.utc)}]
     events = db.create_collection(name, rows, embed="t", properties=EXPIRY)
     model = {"embedding.embedding.model": properties(events)["embedding.embedding.model"]}
-    command(node, "export", name, export)
+    label = save_and_let_expire(events, rows, events.create_snapshot, embed="t")
+    command(node, "export", f"{name}@{label}", export)
     copy = f"{name}-copy"
 
     assert "gets the expiry" in command(node, "import", export, "--as", copy)
+    await_value(db[copy].count, 0)
     set_properties(node, copy, dict.fromkeys(EXPIRY) | dict.fromkeys(model, "other@0123456789ab"))
     assert "--ignore embedding, --embed" in command(node, "import", export, "--as", copy)
+    assert [row["t"] for row in db[copy].scan()] == ["A pump"]
 
     set_properties(node, copy, model)
     command(node, "import", export, "--as", copy, "--ignore", "embedding", "--embed", "t=embedding")

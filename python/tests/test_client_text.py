@@ -1,6 +1,7 @@
 """Writes of text alone, and of whole documents, against what a fresh load and the model give."""
 
 import asyncio
+import json
 import random
 import re
 import urllib.request
@@ -214,6 +215,19 @@ def test_a_text_without_its_vector_warns_also_in_a_later_process(node, db, name)
     logged = (node.folder / "log").read_text()
     assert f"'{name}': record 2 is the first that brings a 'name' and no 'embedding'" in logged
 
+    # The node warns once for a collection, so only another one can show that it keeps quiet.
+    quiet = name + "_quiet"
+    db.create_collection(quiet, {"id": [1], "name": ["Alien"]}, embed="name")
+    source = re.findall(f"'{name}': record 2 .* unset the property '(.*?)'", logged)[0]
+    unset = json.dumps({"changes": [{"op": "set-property", "name": source, "value": None}]})
+    urllib.request.urlopen(f"{node.rest}/v1/collections/{quiet}/schema", unset.encode()).close()
+    with warnings.catch_warnings(action="error"):
+        db[quiet].upsert(pump)
+    assert rows(db[quiet], "id", "name") == [(1, "Alien"), (2, "A pump")]
+    assert [hit["id"] for hit in db[quiet].search("pump")] == [1]
+    assert f"'{quiet}': record 2" not in (node.folder / "log").read_text()
+    db.drop_collection(quiet)
+
 
 def test_the_placeholder_of_debezium_is_logged_or_refused_as_the_collection_says(node, db, name):
     unchanged = "__debezium_unavailable_value"
@@ -227,7 +241,11 @@ def test_the_placeholder_of_debezium_is_logged_or_refused_as_the_collection_says
     with pytest.raises(vicinal.VicinalError, match="record 1 has the placeholder"):
         strict.upsert({"id": 1, "body": unchanged}, embed="body")
 
-    assert f"'{name}': record 1 has the placeholder" in (node.folder / "log").read_text()
+    logged = (node.folder / "log").read_text()
+    assert re.search(f"'{name}': record 1 has the placeholder .* update each such row", logged)
+    lenient.upsert(rows, embed="body")
+    assert [row["body"] for row in lenient.scan()] == ["Long."]
+    assert_vectors_are_of(lenient, "body")
     assert strict.scan().to_arrow()["body"].to_pylist() == ["Long."]
 
 

@@ -8,7 +8,10 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import java.util.Optional;
 
-/** Words the warning that a vector field no longer names the model that made its vectors. */
+/**
+ * Words the warning that a vector field no longer names its former model. Nothing records which
+ * model made a vector, so the words must also be true of a change that undoes a mistake.
+ */
 public final class ModelChange {
   private ModelChange() {}
 
@@ -21,11 +24,16 @@ public final class ModelChange {
         .map(
             field ->
                 Printable.of(
-                    ("Vector field '%s' of collection '%s' no longer names the model of its"
-                            + " vectors: searches by text find wrong records until all are embedded"
-                            + " again. To avoid that, set the property '%s' back, load a second"
-                            + " collection with the new model, and switch an alias")
-                        .formatted(field, altered.name(), EmbeddingModel.property(field))));
+                    ("Vector field '%s' of collection '%s' no longer names the model '%.200s'."
+                            + " If that model made stored vectors, searches by text find wrong"
+                            + " records until those are embedded again. In that case you can also"
+                            + " set the property '%s' back, load a second collection with the new"
+                            + " model, and switch an alias")
+                        .formatted(
+                            field,
+                            altered.name(),
+                            EmbeddingModel.nameIn(before, field).orElseThrow(),
+                            EmbeddingModel.property(field))));
   }
 
   /** The first vector field that has named a model, and names another one or none. */

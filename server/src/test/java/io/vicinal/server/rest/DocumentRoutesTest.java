@@ -26,6 +26,8 @@ class DocumentRoutesTest {
   private static MockEndpoint endpoint;
   private static TestNode node;
   private static String model;
+  private static String older;
+  private static String newer;
 
   @BeforeAll
   static void start(@TempDir Path data) throws IOException {
@@ -35,10 +37,19 @@ class DocumentRoutesTest {
             data.resolve("models/hosted"),
             "'max_texts': 2",
             "'document_prompt': 'passage: ', 'query_prompt': 'query: '");
-    try (SentenceEmbedder embedder = SentenceEmbedder.open(folder.toString(), 1)) {
-      model = embedder.model().name();
-    }
+    model = modelIn(folder);
+    older = modelIn(endpoint.folder(data.resolve("models/older")));
+    newer =
+        modelIn(
+            endpoint.folder(
+                data.resolve("models/newer"), "'document_prompt': 'new ', 'query_prompt': 'new '"));
     node = TestNode.start(data.resolve("node"), "embedding.models=" + folder.getParent());
+  }
+
+  private static String modelIn(Path folder) {
+    try (SentenceEmbedder embedder = SentenceEmbedder.open(folder.toString(), 1)) {
+      return embedder.model().name();
+    }
   }
 
   @AfterAll
@@ -67,15 +78,38 @@ class DocumentRoutesTest {
     String path = create("remodeled", "'embedding.v.model': 'first'");
     String change =
         "{'changes': [{'op': 'set-property', 'name': 'embedding.v.model', 'value': '%s'}]}";
-    String record = "{'id': ['a', 0], 'vectors': {'v': [1, 2, 3]}}";
+    String write =
+        "{'embed': {'v': 'body'}, 'records': [{'id': ['a', 0], 'attributes': {'body': 'Pumps'}}]}";
 
-    TestNode.Answer empty = node.post(path + "/schema", change.formatted("second"));
-    assertOk(node.post(path + "/records", "{'records': [" + record + "]}"));
-    TestNode.Answer filled = node.post(path + "/schema", change.formatted("third"));
+    TestNode.Answer empty = node.post(path + "/schema", change.formatted(older));
+    assertOk(node.post(path + "/records", write));
+    TestNode.Answer filled = node.post(path + "/schema", change.formatted(newer));
 
     assertOk(empty);
     assertThat(empty.header("x-vicinal-warning")).isEmpty();
     assertThat(filled.header("x-vicinal-warning")).contains("'remodeled'", "switch an alias");
+    assertThat(distanceOfPumps(path)).isPositive();
+
+    assertThat(node.post(path + "/schema", change.formatted(older)).header("x-vicinal-warning"))
+        .contains("the model '" + newer + "'. If that model made stored vectors");
+    String second = create("remodeled-2", "'embedding.v.model': '" + newer + "'");
+    assertOk(node.post(second + "/records", write));
+    for (String collection : List.of("remodeled", "remodeled-2")) {
+      String alias = "{'alias': 'live', 'collection': '%s'}".formatted(collection);
+      assertThat(node.post("/v1/aliases", alias).status()).isLessThan(300);
+      assertThat(distanceOfPumps("/v1/collections/live")).isZero();
+    }
+
+    assertOk(node.post(path + "/schema", change.formatted(newer)));
+    assertOk(node.post(path + "/records", write));
+    assertThat(distanceOfPumps(path)).isZero();
+  }
+
+  /** It is zero if the stored text and the query are embedded by the same model. */
+  private static double distanceOfPumps(String path) {
+    Answer found = node.post(path + "/search", "{'text': 'Pumps', 'k': 1}");
+    assertOk(found);
+    return found.json().findValue("distance").doubleValue();
   }
 
   @Test

@@ -152,7 +152,7 @@ final class ColumnMatching {
       String text = collection.schema().layout().properties().get(ColumnProperties.source(field));
       if (text != null && sources.containsKey(text)) {
         notes.accept(
-            "no search by '%s' will find these records; pass --embed %s=%s"
+            "no search by '%s' will find these records; pass --embed %s=%s and import them again"
                 .formatted(field, text, field));
       }
     }

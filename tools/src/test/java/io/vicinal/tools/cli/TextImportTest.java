@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -79,6 +80,46 @@ class TextImportTest {
     assertThat(texts() - before).as("in two requests").isBetween(2L, 6L);
     assertThat(embed("fresh", edited, flags).err()).isEmpty();
     assertThat(records("edited")).hasSizeGreaterThan(20).isEqualTo(records("fresh"));
+  }
+
+  @Test
+  void aDocumentIsEmbeddedToItsEndOnceTheLimitOfTheModelIsSet() throws IOException {
+    String body =
+        IntStream.range(0, 150).mapToObj(i -> "word" + i).collect(Collectors.joining(" "));
+    Path file = Files.writeString(folder.resolve("long.csv"), "doc,body\na," + body + "\n");
+    Path model = folder.resolve("small");
+    Function<String, Outcome> load =
+        name ->
+            run(
+                "import",
+                file.toString(),
+                "--as=" + name,
+                "--key=doc",
+                "--chunk=body",
+                "--embed-model=" + model);
+
+    try (MockEndpoint small = MockEndpoint.start()) {
+      small.folder(model);
+      assertThat(load.apply("silent").err()).isEmpty();
+      assertThat(records("silent")).hasSize(1);
+      small.refuses(
+          texts -> texts.stream().anyMatch(text -> text.length() > 256),
+          500,
+          "{'error': 'input is too large to process'}");
+      assertThat(load.apply("refusing").err()).contains("lower 'max_text_bytes'");
+
+      small.folder(model, "'max_text_bytes': 250");
+      for (String name : List.of("silent", "refusing")) {
+        assertThat(load.apply(name).err()).isEmpty();
+        List<String> words = new ArrayList<>();
+        for (VectorRecord chunk : records(name)) {
+          String text = String.valueOf(chunk.attributes().get("body"));
+          assertThat(chunk.vectors()).containsEntry("embedding", vector(text));
+          words.addAll(List.of(text.split(" ", -1)));
+        }
+        assertThat(words).containsOnly(body.split(" ", -1));
+      }
+    }
   }
 
   @Test
@@ -144,6 +185,12 @@ class TextImportTest {
     Outcome plain = run("import", file.toString());
     assertThat(plain.out() + plain.err())
         .contains("no search by 't' will find these records; pass --embed title=t");
+    assertThat(records("films")).allMatch(film -> film.vectors().isEmpty());
+
+    assertThat(embed("films", file, "--embed", "title=t").err()).doesNotContain("no search by");
+    assertThat(records("films"))
+        .map(film -> film.vectors().get("t"))
+        .containsExactly(vector("Up"), vector("Heat"));
   }
 
   @Test
@@ -155,6 +202,15 @@ class TextImportTest {
 
       assertThat(run("import", file.toString()).err())
           .contains("line 1", "\\ud835, half of a surrogate pair", "remove it");
+
+      Files.writeString(file, line.replace("\\ud835", ""));
+      assertThat(run("import", file.toString()).err()).isEmpty();
+      assertThat(records("broken"))
+          .map(record -> record.attributes().get("t"))
+          .singleElement()
+          .asString()
+          .contains(start + "!");
+      database.dropCollection("broken");
     }
   }
 

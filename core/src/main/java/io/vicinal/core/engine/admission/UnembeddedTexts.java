@@ -59,7 +59,8 @@ final class UnembeddedTexts {
     if (first.isPresent() && REPORTED.add(List.of(owner, vector))) {
       logger.warn(
           "{}: record {} is the first that brings a '{}' and no '{}', so no search by vector finds"
-              + " it by that text; have the writer embed the text, or unset the property '{}'",
+              + " it by that text. Have the writer embed the text, and write such records again."
+              + " If they need no vector, unset the property '{}'",
           owner,
           Printable.of(Keys.id(WriteBatches.ids(batch), first.getAsInt()).toString()),
           Printable.of(text),
