@@ -62,15 +62,12 @@ final class RecordRules {
     for (String name : record.sparseVectors().keySet()) {
       schema.sparseField(name);
     }
-    String placeholder = PlaceholderProperty.in(schema).orElse(null);
+    PlaceholderProperty.check(schema, record);
     int known = 0;
     for (Attribute attribute : schema.attributes()) {
       Object value = record.attributes().get(attribute.name());
       if (value != null) {
         attribute.check(value, id);
-        if (placeholder != null) {
-          PlaceholderProperty.check(placeholder, id, attribute, value);
-        }
         known++;
       }
     }

@@ -31,7 +31,7 @@ final class Conversion<IN> {
   private final long vectorBytes;
   private final UnavailableValue placeholder;
 
-  /** The placeholder that the collection refuses, if it names one. */
+  /** The placeholder that the collection refuses, if that is not the sink's own. */
   private final @Nullable UnavailableValue refused;
 
   /** Null if the converter decodes messages: its decoder has looked for what they lack. */
@@ -44,7 +44,7 @@ final class Conversion<IN> {
       DocumentBuffer documents,
       UnavailableValue placeholder) {
     this.placeholder = placeholder;
-    this.refused = PlaceholderProperty.in(schema).map(UnavailableValue::new).orElse(null);
+    this.refused = PlaceholderProperty.in(schema).filter(text -> !placeholder.isValueIn(text)).map(UnavailableValue::new).orElse(null);
     this.converter = converter;
     this.ofDocuments = converter.writesDocuments(schema);
     this.direct =

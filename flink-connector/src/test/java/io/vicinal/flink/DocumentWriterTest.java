@@ -124,6 +124,19 @@ final class DocumentWriterTest {
     return new Mutation.Patch(new VectorRecord(RecordId.of(doc), Map.of(), Map.of(column, value)));
   }
 
+  @Test
+  void aPatchReplacesAPlaceholderThatWasStoredBeforeTheCollectionRefusedIt() throws Exception {
+    write(open(sink()), Manuals.document("a", "n/a", "Oil it."));
+    setProperty("refused-placeholder", "n/a");
+    MutationWriter<Mutation> writer = open(sink());
+
+    write(writer, patch("a", "body", "Dry it."));
+    write(writer, patch("a", "title", "Pumps"));
+
+    assertThat(deadLetters).singleElement().asString().contains("placeholder 'n/a' in 'title'");
+    Manuals.assertHas(node, NAME, Manuals.chunk("a", 0, "Pumps", "Oil it."));
+  }
+
   private static String edited(int paragraph) {
     return text(IntStream.range(0, 50).map(i -> i == paragraph ? 1000 + i : i));
   }

@@ -5,10 +5,12 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,24 @@ public final class PlaceholderProperty {
   public static Optional<String> in(CollectionSchema schema) {
     return Optional.ofNullable(schema.layout().properties().get(NAME))
         .filter(text -> !text.isEmpty());
+  }
+
+  /** Returns the schema without the property, for records that were stored before it was set. */
+  public static CollectionSchema without(CollectionSchema schema) {
+    Map<String, String> properties = new HashMap<>(schema.layout().properties());
+    return properties.remove(NAME) == null
+        ? schema
+        : schema.withLayout(schema.layout().withProperties(properties));
+  }
+
+  /** Refuses a record that has the schema's placeholder in any attribute. */
+  public static void check(CollectionSchema schema, VectorRecord record) {
+    Optional<String> placeholder = in(schema);
+    if (placeholder.isPresent()) {
+      for (Attribute attribute : schema.attributes()) {
+        check(placeholder.get(), record.id(), attribute, record.attributes().get(attribute.name()));
+      }
+    }
   }
 
   /**

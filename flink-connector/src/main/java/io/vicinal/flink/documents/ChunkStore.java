@@ -9,6 +9,7 @@ import io.vicinal.api.Projection;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.PlaceholderProperty;
 import io.vicinal.api.filter.FieldReference;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.document.DocumentBatch.StoredChunks;
@@ -35,6 +36,7 @@ public final class ChunkStore implements StoredChunks, AutoCloseable {
   private final Target target;
   private final PatientCalls calls;
   private final CollectionSchema schema;
+  private final CollectionSchema ofStored;
   private final WriterColumns columns;
 
   /** For a writer of that schema. It connects at its first call. */
@@ -43,6 +45,7 @@ public final class ChunkStore implements StoredChunks, AutoCloseable {
     this.target = target.existing();
     this.calls = new PatientCalls(this.target, patience);
     this.schema = schema;
+    this.ofStored = PlaceholderProperty.without(schema);
     this.columns = columns;
   }
 
@@ -150,7 +153,7 @@ public final class ChunkStore implements StoredChunks, AutoCloseable {
 
   private void requireWritable(VectorRecord chunk) {
     try {
-      schema.check(chunk);
+      ofStored.check(chunk);
     } catch (VicinalException e) {
       throw outdated("a patch cannot keep a stored chunk: " + e.getMessage());
     }

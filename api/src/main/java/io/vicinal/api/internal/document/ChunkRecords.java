@@ -12,6 +12,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.PlaceholderProperty;
 import io.vicinal.api.internal.ReplaceRules;
 import io.vicinal.api.internal.WireSize;
 import java.util.ArrayList;
@@ -183,11 +184,14 @@ final class ChunkRecords {
     Set<String> removed = new HashSet<>(patch.removed());
     removed.remove(chunking.vector());
     VectorRecord changes = patch.changes();
-    return new VectorRecord(
+    VectorRecord patched = new VectorRecord(
         id,
         merged(record.vectors(), changes.vectors(), removed),
         merged(record.sparseVectors(), changes.sparseVectors(), removed),
         merged(record.attributes(), changes.attributes(), removed));
+    // A stored value may be older than the property, and would make the node refuse the batch.
+    PlaceholderProperty.check(schema, patched);
+    return patched;
   }
 
   private static <T> Map<String, T> merged(
