@@ -26,7 +26,7 @@ import io.vicinal.core.memory.MemoryLimits;
 import io.vicinal.protocol.cluster.ClusterDocument;
 import io.vicinal.server.access.AccessControl;
 import io.vicinal.server.access.Gate;
-import io.vicinal.server.access.GuardedDatabase;
+import io.vicinal.server.access.Interceptor;
 import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.NodeVersion;
 import io.vicinal.server.config.Replacement;
@@ -41,7 +41,6 @@ import io.vicinal.server.lake.Attachments;
 import io.vicinal.server.logging.AccessLog;
 import io.vicinal.server.logging.SlowSearchLog;
 import io.vicinal.server.metrics.AccessMetrics;
-import io.vicinal.server.metrics.MeasuredDatabase;
 import io.vicinal.server.metrics.NodeMetrics;
 import io.vicinal.server.rest.BackupService;
 import io.vicinal.server.rest.RestService;
@@ -227,7 +226,7 @@ public final class Node implements AutoCloseable {
         RestService.start(
             configuration.rest(),
             identity,
-            served(gate, this::servedDatabase),
+            served(gate, this::servedDatabase, metrics),
             readiness,
             metrics,
             AccessLog.CLIENTS);
@@ -248,7 +247,7 @@ public final class Node implements AutoCloseable {
     requireNotStopping();
     attach(opened);
     ShardedBatches sharded = new ShardedBatches(opened, models, started(backups).stores());
-    BatchDatabase batches = new MeasuredDatabase(withExternals(sharded), metrics);
+    BatchDatabase batches = withExternals(sharded);
     served = batches;
     readiness.requireOpened(() -> names(opened.status().unserved()));
     readiness.recovered(opened.status()::isCaughtUp);
@@ -256,7 +255,7 @@ public final class Node implements AutoCloseable {
         FlightOptions.loopback(0)
             .listeningOn(configuration.flight().host(), configuration.flight().port())
             .with(identity);
-    flight = startFlight(gate, batches, options, new ObservedCalls(metrics, AccessLog.CLIENTS));
+    flight = startFlight(gate, batches, options, metrics, AccessLog.CLIENTS);
     LOG.info("Arrow Flight listens on {}:{}", options.host(), flightPort());
     readiness.warmingUp();
     warmUp.start(new WarmUpHost(withExternals(sharded.withoutCache())));
@@ -304,10 +303,10 @@ public final class Node implements AutoCloseable {
     return opened.gate();
   }
 
-  private Served served(Gate callers, Supplier<BatchDatabase> batches) {
+  private Served served(Gate callers, Supplier<BatchDatabase> batches, NodeMetrics counters) {
     return new Served(
         callers,
-        caller -> new GuardedDatabase(batches.get(), caller).database(),
+        caller -> new Interceptor(batches.get(), caller, counters).database(),
         this::servedBackups,
         this::apiKeys,
         this::clusterStatus,
@@ -318,8 +317,13 @@ public final class Node implements AutoCloseable {
   }
 
   private FlightService startFlight(
-      Gate callers, BatchDatabase batches, FlightOptions options, ObservedCalls observer) {
-    FlightAccess guarded = request -> new GuardedDatabase(batches, callers.identify(request));
+      Gate callers,
+      BatchDatabase batches,
+      FlightOptions options,
+      NodeMetrics counters,
+      AccessLog log) {
+    ObservedCalls observer = new ObservedCalls(counters, log);
+    FlightAccess guarded = request -> new Interceptor(batches, callers.identify(request), counters);
     return FlightService.start(
         guarded.embeddingWith(models), options, started(database).allocator(), observer, admission);
   }
@@ -354,13 +358,11 @@ public final class Node implements AutoCloseable {
   }
 
   /** The same code as clients meet, with metrics of its own and without an access log. */
-  private WarmUp.Listeners listenPrivately(BatchDatabase all, String key) {
+  private WarmUp.Listeners listenPrivately(BatchDatabase batches, String key) {
     NodeMetrics unseen = NodeMetrics.create(NodeVersion.current(), Optional::empty, List::of);
-    BatchDatabase batches = new MeasuredDatabase(all, unseen);
     Gate own = Gate.ofReader(key, unseen.observeAccess(List::of));
     FlightOptions loopback = FlightOptions.loopback(0);
-    FlightService ownFlight =
-        startFlight(own, batches, loopback, new ObservedCalls(unseen, AccessLog.NONE));
+    FlightService ownFlight = startFlight(own, batches, loopback, unseen, AccessLog.NONE);
     try {
       NodeConfiguration.Rest options =
           new NodeConfiguration.Rest(loopback.host(), 0, loopback.maxMessageBytes(), 1);
@@ -368,7 +370,7 @@ public final class Node implements AutoCloseable {
           RestService.start(
               options,
               Optional.empty(),
-              served(own, () -> batches),
+              served(own, () -> batches, unseen),
               readiness,
               unseen,
               AccessLog.NONE),

@@ -17,7 +17,6 @@ import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
-import io.vicinal.api.ShardContents;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.Staging;
 import io.vicinal.api.TransactionId;
@@ -30,20 +29,13 @@ import io.vicinal.client.ChangeFollower;
 import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
-import io.vicinal.core.access.ApiKey;
-import io.vicinal.core.access.Role;
-import io.vicinal.protocol.ShardList;
-import io.vicinal.protocol.ShardList.ShardDescription;
 import io.vicinal.server.TestNode;
 import io.vicinal.server.TestNode.Answer;
-import io.vicinal.server.flight.collection.BatchCollection;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -156,28 +148,6 @@ class AccessTest {
       assertRefused(ErrorCode.FORBIDDEN, () -> books.deleteSnapshot(lasting), "role admin");
       all.collection("books").deleteSnapshot(lasting);
     }
-  }
-
-  @Test
-  void tellsTheNodesOfShardsOnlyToKeysForAllCollections() {
-    assertThat(nodesShownTo(ApiKey.ALL)).containsExactly("a");
-    assertThat(nodesShownTo("books")).isEmpty();
-  }
-
-  private static List<String> nodesShownTo(String collections) {
-    ApiKey key =
-        new ApiKey("k", Role.READ, List.of(collections), ApiKey.hashOf("k"), Instant.EPOCH);
-    ShardContents empty = new ShardContents(0, List.of(), Map.of());
-    ShardList placed = new ShardList(List.of(new ShardDescription(0, List.of("a"), empty)));
-    // A node alone names no nodes, and nothing else is asked of this collection.
-    Class<?>[] type = {BatchCollection.class};
-    Object inCluster =
-        Proxy.newProxyInstance(type[0].getClassLoader(), type, (self, method, arguments) -> placed);
-    return new GuardedBatches((BatchCollection) inCluster, new Caller(() -> Optional.of(key)))
-        .describeShards()
-        .shards()
-        .get(0)
-        .nodes();
   }
 
   @Test

@@ -1,0 +1,117 @@
+package io.vicinal.server.access;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorDatabase;
+import io.vicinal.api.VicinalException;
+import io.vicinal.core.access.Role;
+import io.vicinal.server.flight.call.CallPermit;
+import io.vicinal.server.flight.collection.BatchCollection;
+import io.vicinal.server.flight.collection.BatchDatabase;
+import io.vicinal.server.metrics.NodeMetrics;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.function.Supplier;
+
+/**
+ * Authorizes and measures the operations of one caller, over both REST and Flight. Thread safe.
+ *
+ * <p>The caller gets only proxies of the database and its collections. A proxy looks up each call
+ * in {@link DatabaseOperations} or {@link CollectionOperations}, and refuses a call that has no
+ * entry. The role is checked first, so the metrics of an operation leave out forbidden calls.
+ */
+public final class Interceptor implements BatchDatabase {
+  private static final Object[] NO_ARGUMENTS = {};
+
+  private final BatchDatabase inner;
+  private final Caller caller;
+  private final NodeMetrics metrics;
+
+  /** Creates the caller's view of a database. */
+  public Interceptor(BatchDatabase inner, Caller caller, NodeMetrics metrics) {
+    this.inner = inner;
+    this.caller = caller;
+    this.metrics = metrics;
+  }
+
+  @Override
+  public VectorDatabase database() {
+    // Only a caller who may create a federation or an attachment may drop one.
+    return intercept(
+        DatabaseOperations.TABLE,
+        inner.checkingExternalDrops(caller::requireEverything).database());
+  }
+
+  @Override
+  public BatchCollection collection(String given) {
+    String name = resolveAlias(given);
+    caller.require(Role.READ, name, given);
+    return intercept(CollectionOperations.BATCHES, find(name, () -> inner.collection(name)));
+  }
+
+  @Override
+  public CallPermit permit() {
+    return caller;
+  }
+
+  Caller caller() {
+    return caller;
+  }
+
+  NodeMetrics metrics() {
+    return metrics;
+  }
+
+  String resolveAlias(String name) {
+    return inner.resolve(name);
+  }
+
+  /** Runs a lookup. If the collection is unknown, the error lists only readable collections. */
+  <T> T find(String name, Supplier<T> lookup) {
+    try {
+      return lookup.get();
+    } catch (VicinalException e) {
+      if (e.code() != ErrorCode.UNKNOWN_COLLECTION) {
+        throw e;
+      }
+      throw new VicinalException(
+          ErrorCode.UNKNOWN_COLLECTION,
+          "no collection '" + name + "'; the collections are " + database().collectionNames(),
+          e);
+    }
+  }
+
+  /** Returns a proxy that runs each call of the target as the table says. */
+  <T> T intercept(OperationTable<T> table, T target) {
+    Class<T> type = table.type();
+    InvocationHandler handler =
+        (proxy, method, given) -> {
+          Object[] arguments = given == null ? NO_ARGUMENTS : given;
+          if (method.getDeclaringClass() == Object.class) {
+            return method.getName().equals("equals")
+                ? proxy == arguments[0]
+                : method.invoke(target);
+          }
+          if (table.isDerived(method)) {
+            return InvocationHandler.invokeDefault(proxy, method, arguments);
+          }
+          OperationTable.Entry<T> entry = table.entry(method);
+          return entry
+              .guard()
+              .run(new Call<>(this, type.cast(proxy), target, method, arguments, entry.meter()));
+        };
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  /** Puts a proxy in front of a collection that a method has returned. */
+  Object interceptResult(Method method, Object result) {
+    if (VectorCollection.class.isAssignableFrom(method.getReturnType())) {
+      return intercept(CollectionOperations.RECORDS, (VectorCollection) result);
+    }
+    if (BatchCollection.class.isAssignableFrom(method.getReturnType())) {
+      return intercept(CollectionOperations.BATCHES, (BatchCollection) result);
+    }
+    return result;
+  }
+}
