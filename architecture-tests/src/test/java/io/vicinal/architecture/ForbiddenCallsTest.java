@@ -47,7 +47,8 @@ class ForbiddenCallsTest {
           Map.of(
               "io.vicinal.flink.connection.Retries", "between attempts; an interrupt ends it",
               "io.vicinal.spark.functions.FolderModel", "between attempts; an interrupt ends it",
-              "io.vicinal.spark.neighbors.NodeChannel", "between attempts; an interrupt ends it",
+              "io.vicinal.spark.neighbors.index.NodeChannel",
+                  "between attempts; an interrupt ends it",
               "io.vicinal.examples.flinkjob.SynsetsToVicinal", "Flink has nothing to wait on"),
           "java.lang.System.exit(int)",
           Map.of("io.vicinal.examples.quickstart.Leash", "its process lost the one it works for"),

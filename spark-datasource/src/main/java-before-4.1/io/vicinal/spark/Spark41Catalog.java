@@ -1,7 +1,7 @@
 package io.vicinal.spark;
 
 import io.vicinal.api.Existing;
-import io.vicinal.spark.table.TableClauses;
+import io.vicinal.spark.table.definition.TableClauses;
 import java.util.Map;
 import org.apache.spark.sql.catalyst.analysis.NoSuchNamespaceException;
 import org.apache.spark.sql.catalyst.analysis.TableAlreadyExistsException;

@@ -2,7 +2,7 @@ package io.vicinal.spark;
 
 import io.vicinal.api.Existing;
 import io.vicinal.api.Printable;
-import io.vicinal.spark.table.TableClauses;
+import io.vicinal.spark.table.definition.TableClauses;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;

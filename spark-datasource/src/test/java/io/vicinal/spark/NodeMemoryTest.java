@@ -53,7 +53,7 @@ final class NodeMemoryTest {
         };
     spark.session().udf().register("filling", filling, DataTypes.LongType);
 
-    try (Warnings log = Warnings.of(Class.forName("io.vicinal.spark.neighbors.NodeChannel"));
+    try (Warnings log = Warnings.of(Class.forName("io.vicinal.spark.neighbors.index.NodeChannel"));
         Reservation others = budget.charge(REQUESTS, 0)) {
       FILL.set(() -> others.set(2 * budget.limit(REQUESTS)));
       CompletableFuture<Void> freed =

@@ -9,7 +9,7 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.VectorField;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.join.NearestSettings;
-import io.vicinal.spark.table.TableProperties;
+import io.vicinal.spark.table.definition.TableProperties;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

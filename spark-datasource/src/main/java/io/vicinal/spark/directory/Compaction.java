@@ -9,7 +9,7 @@ import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.Edition;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.spark.connection.TableOption;
-import io.vicinal.spark.table.ForeignOptions;
+import io.vicinal.spark.table.definition.ForeignOptions;
 import io.vicinal.spark.write.SegmentSizes;
 import io.vicinal.spark.write.WriteSettings;
 import java.util.ArrayList;

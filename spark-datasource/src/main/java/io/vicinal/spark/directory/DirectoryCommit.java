@@ -9,7 +9,7 @@ import io.vicinal.core.directory.Edition;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.spark.connection.TableOption;
-import io.vicinal.spark.write.SegmentJob;
+import io.vicinal.spark.write.job.SegmentJob;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.vicinal.spark.directory;
 
 import io.vicinal.core.directory.ShippedSegment;
-import io.vicinal.spark.write.SegmentJob;
 import io.vicinal.spark.write.SegmentSizes;
+import io.vicinal.spark.write.job.SegmentJob;
 import java.util.function.Consumer;
 
 /**

@@ -8,7 +8,7 @@ import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.Edition;
 import io.vicinal.spark.connection.PositionOptions;
 import io.vicinal.spark.connection.SerialSpec;
-import io.vicinal.spark.table.ForeignOptions;
+import io.vicinal.spark.table.definition.ForeignOptions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

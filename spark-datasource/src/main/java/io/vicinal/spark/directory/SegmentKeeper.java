@@ -9,7 +9,7 @@ import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.segment.SegmentFiles;
-import io.vicinal.spark.write.SegmentJob;
+import io.vicinal.spark.write.job.SegmentJob;
 import java.nio.file.Path;
 
 /** Uploads segments to the folder of a job, each under a name of its own. */

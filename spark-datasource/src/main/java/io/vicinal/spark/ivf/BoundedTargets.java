@@ -6,8 +6,8 @@ import io.vicinal.spark.neighbors.CellRdd;
 import io.vicinal.spark.neighbors.FlatIterator;
 import io.vicinal.spark.neighbors.JoinTask;
 import io.vicinal.spark.neighbors.Projections;
-import io.vicinal.spark.neighbors.SideReader;
-import io.vicinal.spark.neighbors.TargetScan;
+import io.vicinal.spark.neighbors.scan.SideReader;
+import io.vicinal.spark.neighbors.scan.TargetScan;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
@@ -47,7 +47,7 @@ final class BoundedTargets {
             task.parts().bringing(List.of()),
             asking,
             task.targets(),
-            task.scanning(TargetScan.Scope.LISTS).source(),
+            TargetScan.withScope(task, TargetScan.Scope.LISTS).source(),
             task.metrics().sharingDistances(listed.context()));
     List<CellRdd.Share> eachWithItself =
         IntStream.range(0, layout.partitions())

@@ -10,7 +10,7 @@ import io.vicinal.spark.interop.Conjunctions;
 import io.vicinal.spark.neighbors.CellRdd;
 import io.vicinal.spark.neighbors.JoinTask;
 import io.vicinal.spark.neighbors.NearestSpec;
-import io.vicinal.spark.neighbors.TargetScan;
+import io.vicinal.spark.neighbors.scan.TargetScan;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -78,7 +78,7 @@ final class Calibration {
     this.settings = settings;
     this.truth = GroundTruth.of(task, sample, listed);
     this.orders = listed.layout().lists().rank(sample.queries(), IvfCosts.MOST_PROBES);
-    this.inPlace = task.scanning(TargetScan.Scope.ALL)::joined;
+    this.inPlace = TargetScan.withScope(task, TargetScan.Scope.ALL)::joined;
   }
 
   /**
@@ -217,7 +217,11 @@ final class Calibration {
   }
 
   private IvfJoin join(Probing probing, Workload work) {
-    JoinTask scan = probing.reduced().map(chosen -> task.reducing(chosen.reduction())).orElse(task);
+    JoinTask scan =
+        probing
+            .reduced()
+            .map(chosen -> TargetScan.withReduction(task, chosen.reduction()))
+            .orElse(task);
     return new IvfJoin(
         scan, listed.layout(), probing.probes().rule(), work.splits(settings.tasks()));
   }

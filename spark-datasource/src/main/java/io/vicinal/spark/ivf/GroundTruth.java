@@ -13,7 +13,7 @@ import io.vicinal.spark.neighbors.JoinMetrics;
 import io.vicinal.spark.neighbors.JoinParts;
 import io.vicinal.spark.neighbors.JoinTask;
 import io.vicinal.spark.neighbors.NearestSpec;
-import io.vicinal.spark.neighbors.TargetScan;
+import io.vicinal.spark.neighbors.scan.TargetScan;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.Collections;
@@ -97,7 +97,7 @@ final class GroundTruth implements Serializable {
                 spec.within(Float.POSITIVE_INFINITY).withK(spec.k() + 1)),
             RowShuffles.append(task.queries(), "number", DataTypes.IntegerType),
             targets.columns(),
-            task.scanning(TargetScan.Scope.ALL).source(),
+            TargetScan.withScope(task, TargetScan.Scope.ALL).source(),
             JoinMetrics.create(spark));
     List<UnsafeRow> queries = sample.queries().stream().map(KeyedRow::row).toList();
     int count = queries.size();

@@ -4,7 +4,7 @@ import io.vicinal.api.Metric;
 import io.vicinal.core.join.CoarseQuantizer;
 import io.vicinal.core.join.IvfCosts;
 import io.vicinal.core.join.ProbeRule;
-import io.vicinal.spark.neighbors.SideReader;
+import io.vicinal.spark.neighbors.scan.SideReader;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -8,8 +8,8 @@ import io.vicinal.spark.neighbors.JoinTask;
 import io.vicinal.spark.neighbors.NearestSpec;
 import io.vicinal.spark.neighbors.PartialRows;
 import io.vicinal.spark.neighbors.Projections;
-import io.vicinal.spark.neighbors.SideReader;
-import io.vicinal.spark.neighbors.TargetScan;
+import io.vicinal.spark.neighbors.scan.SideReader;
+import io.vicinal.spark.neighbors.scan.TargetScan;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -111,7 +111,7 @@ final class IvfJoin implements Serializable {
   Iterator<InternalRow> joinInPlace(Cell cell) {
     TargetScan.Scope scope =
         rescans(task.parts().spec()) ? TargetScan.Scope.LISTS_THEN_ALL : TargetScan.Scope.LISTS;
-    return task.scanning(scope).joined(probing(cell));
+    return TargetScan.withScope(task, scope).joined(probing(cell));
   }
 
   private CellRdd inPlace(RDD<InternalRow> queries, RDD<InternalRow> targets, CellRdd.Work work) {
@@ -134,11 +134,13 @@ final class IvfJoin implements Serializable {
   private JavaRDD<InternalRow> partialRows(
       JavaRDD<InternalRow> queries, RDD<InternalRow> targets, Round round) {
     int tasks = tasks();
-    JoinTask scan = task.scanning(TargetScan.Scope.LISTS);
+    JoinTask scan = TargetScan.withScope(task, TargetScan.Scope.LISTS);
     Seq<Attribute> columns = PartialRows.columns(task.parts());
     CellRdd.Work work =
         round == Round.PROBE_BOTH_WAYS
-            ? cell -> RowShuffles.withAside(columns, aside -> scan.partialBothWays(cell, aside))
+            ? cell ->
+                RowShuffles.withAside(
+                    columns, aside -> TargetScan.partialBothWays(scan, cell, aside))
             : cell -> scan.partial(cell, scan.metrics().partialRows());
     CellRdd cells =
         layout.shards() == 1 && round != Round.RESCAN

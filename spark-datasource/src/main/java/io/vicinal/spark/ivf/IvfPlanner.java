@@ -7,7 +7,7 @@ import io.vicinal.core.join.SampledRecall;
 import io.vicinal.spark.neighbors.CellRdd;
 import io.vicinal.spark.neighbors.JoinKeys;
 import io.vicinal.spark.neighbors.JoinTask;
-import io.vicinal.spark.neighbors.TargetScan;
+import io.vicinal.spark.neighbors.scan.TargetScan;
 import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
@@ -168,6 +168,6 @@ public final class IvfPlanner {
         rows.getNumPartitions(),
         inRunsOfKeys,
         1,
-        task.scanning(TargetScan.Scope.ALL)::joined);
+        TargetScan.withScope(task, TargetScan.Scope.ALL)::joined);
   }
 }

@@ -3,7 +3,7 @@ package io.vicinal.spark.ivf;
 import io.vicinal.spark.neighbors.FlatIterator;
 import io.vicinal.spark.neighbors.JoinTask;
 import io.vicinal.spark.neighbors.Projections;
-import io.vicinal.spark.neighbors.SideReader;
+import io.vicinal.spark.neighbors.scan.SideReader;
 import java.io.Serializable;
 import java.util.Collections;
 import java.util.Iterator;

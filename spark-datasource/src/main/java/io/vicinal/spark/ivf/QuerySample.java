@@ -2,7 +2,7 @@ package io.vicinal.spark.ivf;
 
 import io.vicinal.core.join.IvfCosts;
 import io.vicinal.spark.neighbors.JoinTask;
-import io.vicinal.spark.neighbors.SideReader;
+import io.vicinal.spark.neighbors.scan.SideReader;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;

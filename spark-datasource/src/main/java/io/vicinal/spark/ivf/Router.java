@@ -1,6 +1,6 @@
 package io.vicinal.spark.ivf;
 
-import io.vicinal.spark.neighbors.SideReader;
+import io.vicinal.spark.neighbors.scan.SideReader;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.neighbors.JoinKeys;
 import io.vicinal.spark.neighbors.JoinTask;
 import io.vicinal.spark.neighbors.NearestSpec;
-import io.vicinal.spark.neighbors.SideReader;
+import io.vicinal.spark.neighbors.scan.SideReader;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

@@ -8,7 +8,7 @@ import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.ScanEndpoint;
 import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.connection.PositionOptions;
-import io.vicinal.spark.neighbors.NodeIndex;
+import io.vicinal.spark.neighbors.index.NodeIndex;
 import io.vicinal.spark.read.VicinalScan;
 import java.util.List;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import io.vicinal.api.filter.Filter;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.spark.directory.DirectoryScan;
 import io.vicinal.spark.directory.SegmentShipment;
-import io.vicinal.spark.neighbors.SegmentIndex;
+import io.vicinal.spark.neighbors.index.SegmentIndex;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -16,7 +16,7 @@ import io.vicinal.spark.interop.Functions;
 import io.vicinal.spark.interop.Plans;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.neighbors.NearestSpec;
-import io.vicinal.spark.table.TableProperties;
+import io.vicinal.spark.table.definition.TableProperties;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.vicinal.api.PrimaryKey;
 import io.vicinal.spark.columns.DistanceColumn;
 import io.vicinal.spark.functions.VectorConversions;
 import io.vicinal.spark.interop.Seqs;
-import io.vicinal.spark.table.TableProperties;
+import io.vicinal.spark.table.definition.TableProperties;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.vicinal.spark.join;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.spark.directory.DirectoryScan;
-import io.vicinal.spark.neighbors.IndexLocation;
+import io.vicinal.spark.neighbors.index.IndexLocation;
 import io.vicinal.spark.read.VicinalScan;
 import java.util.List;
 import java.util.Optional;

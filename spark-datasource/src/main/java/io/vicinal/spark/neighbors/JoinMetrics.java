@@ -65,24 +65,24 @@ public record JoinMetrics(Map<String, SQLMetric> named) implements Serializable 
     return List.of(metric("numTrueNeighborsFound"), metric("numTrueNeighbors"), metric("recall"));
   }
 
-  SQLMetric rescans() {
+  public SQLMetric rescans() {
     return metric("numRescans");
   }
 
-  SQLMetric queries() {
+  public SQLMetric queries() {
     return metric("numQueries");
   }
 
-  SQLMetric distances() {
+  public SQLMetric distances() {
     return metric("numDistanceComputations");
   }
 
-  SQLMetric waitingNanos() {
+  public SQLMetric waitingNanos() {
     return metric("waitingTime");
   }
 
   /** Notes the bytes of a block of queries. */
-  void held(long bytes) {
+  public void held(long bytes) {
     SQLMetric peak = metric("peakMemory");
     peak.set(Math.max(peak.value(), bytes));
   }

@@ -1,11 +1,9 @@
 package io.vicinal.spark.neighbors;
 
-import io.vicinal.core.exact.Reduction;
 import io.vicinal.spark.interop.Seqs;
 import java.io.Serializable;
 import java.util.Iterator;
 import java.util.function.BiPredicate;
-import java.util.function.Consumer;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.BasePredicate;
@@ -48,14 +46,9 @@ public record JoinTask(
     return (query, target) -> condition.eval(pair.apply(query, target));
   }
 
-  /** This task, whose source is a scan, with another scope. */
-  public JoinTask scanning(TargetScan.Scope scope) {
-    return new JoinTask(parts, queries, targets, ((TargetScan) source).over(scope), metrics);
-  }
-
-  /** This task, whose source is a scan, on reduced vectors. */
-  public JoinTask reducing(Reduction reduction) {
-    return new JoinTask(parts, queries, targets, ((TargetScan) source).on(reduction), metrics);
+  /** Returns this task with another source of neighbors. */
+  public JoinTask withSource(NeighborSource other) {
+    return new JoinTask(parts, queries, targets, other, metrics);
   }
 
   /** The joined rows of a cell that has all targets. */
@@ -70,17 +63,6 @@ public record JoinTask(
     return cell.queries().hasNext()
         ? new PartialRows(source.open(this, cell), this, cell.targetPart(), count)
         : cell.queries();
-  }
-
-  /**
-   * As {@link #partial}, by a scan of lists in a self-join.
-   *
-   * @param mirrored takes the partial rows of {@link MirroredNeighbors}, while the others are read;
-   *     each is valid until the next
-   */
-  public Iterator<InternalRow> partialBothWays(Cell cell, Consumer<InternalRow> mirrored) {
-    ScanCursor cursor = new ScanCursor(this, cell, (TargetScan) source, mirrored);
-    return new PartialRows(cursor, this, cell.targetPart(), metrics.partialRows());
   }
 
   /** Each query of a cell, and then the distance beyond which it wants no more targets. */

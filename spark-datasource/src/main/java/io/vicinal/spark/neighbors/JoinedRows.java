@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import scala.collection.immutable.Seq;
 
 /** The rows of a join, in the order of its queries, nearest neighbours first. */
-final class JoinedRows extends RowIterator {
+public final class JoinedRows extends RowIterator {
   private final NeighborCursor cursor;
   private final UnsafeProjection projection;
   private final JoinedRow joined = new JoinedRow();
@@ -20,7 +20,8 @@ final class JoinedRows extends RowIterator {
 
   private @Nullable InternalRow query;
 
-  JoinedRows(NeighborCursor cursor, JoinParts parts, Seq<Attribute> queries, SQLMetric count) {
+  public JoinedRows(
+      NeighborCursor cursor, JoinParts parts, Seq<Attribute> queries, SQLMetric count) {
     super(count);
     this.cursor = cursor;
     this.projection = Projections.toBinary(parts.output(queries));

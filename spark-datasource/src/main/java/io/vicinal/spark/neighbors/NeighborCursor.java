@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * Queries, each with its neighbours. For one thread; a row is valid until the next of its kind is
  * asked for.
  */
-interface NeighborCursor {
+public interface NeighborCursor {
   /** Goes on to the next query, with neighbours or without; null after the last. */
   @Nullable InternalRow nextQuery();
 

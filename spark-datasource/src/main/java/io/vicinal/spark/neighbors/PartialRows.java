@@ -23,7 +23,7 @@ import scala.collection.immutable.Seq;
  * <pre>
  * hash       of the query
  * query      its row, in Spark's binary form
- * part       the number of the part, or of a block of {@link MirroredNeighbors}, which is greater
+ * part       the number of the part, or of a block of {@code MirroredNeighbors}, which is greater
  * neighbors  an array, nearest first
  * </pre>
  *
@@ -42,7 +42,7 @@ public final class PartialRows extends RowIterator {
   private final UnsafeProjection neighbors;
   private final UnsafeProjection projection;
 
-  PartialRows(NeighborCursor cursor, JoinTask task, long part, SQLMetric count) {
+  public PartialRows(NeighborCursor cursor, JoinTask task, long part, SQLMetric count) {
     super(count);
     this.cursor = cursor;
     this.part = part;
@@ -52,7 +52,7 @@ public final class PartialRows extends RowIterator {
   }
 
   /** The part of what targets find in a block of a task. */
-  static long mirroredPart(int task, int block) {
+  public static long mirroredPart(int task, int block) {
     return (task + 1L) << Integer.SIZE | block;
   }
 

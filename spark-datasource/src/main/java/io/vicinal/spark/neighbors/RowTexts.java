@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 import scala.collection.immutable.Seq;
 
 /** Evaluates the texts of the queries of a join. For one thread. */
-final class RowTexts {
+public final class RowTexts {
   private final UnsafeProjection projection;
   private final Expression text;
   private final List<Attribute> columns;
 
-  RowTexts(Expression text, Seq<Attribute> columns) {
+  public RowTexts(Expression text, Seq<Attribute> columns) {
     this.projection = Projections.of(List.of(text), columns);
     this.text = text;
     this.columns = Seqs.toList(columns);
@@ -30,7 +30,7 @@ final class RowTexts {
    *
    * @throws VicinalException naming the row, if the text is too long for a query
    */
-  @Nullable String of(InternalRow row) {
+  public @Nullable String of(InternalRow row) {
     UTF8String value = projection.apply(row).getUTF8String(0);
     String found = value == null ? "" : value.toString();
     try {

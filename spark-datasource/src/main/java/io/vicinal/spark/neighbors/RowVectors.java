@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 import scala.collection.immutable.Seq;
 
 /** Evaluates the vectors of the rows of one side of a join. For one thread. */
-final class RowVectors {
+public final class RowVectors {
   /** In place of a dimension, while none is known. */
-  static final int ANY_DIMENSION = -1;
+  public static final int ANY_DIMENSION = -1;
 
   private final UnsafeProjection projection;
   private final VectorType type;
@@ -28,7 +28,7 @@ final class RowVectors {
   private final List<Attribute> columns;
 
   /** The role, "query" or "target", is for messages. */
-  RowVectors(Expression vector, Seq<Attribute> columns, Metric metric, String role) {
+  public RowVectors(Expression vector, Seq<Attribute> columns, Metric metric, String role) {
     this.projection = Projections.of(List.of(vector), columns);
     this.type = VectorType.of(vector.dataType()).orElseThrow();
     this.metric = metric;
@@ -44,7 +44,7 @@ final class RowVectors {
    * @throws VicinalException {@link ErrorCode#INVALID_VECTOR} if it has another dimension, or
    *     components that are not finite
    */
-  float @Nullable [] of(InternalRow row, int dimension) {
+  public float @Nullable [] of(InternalRow row, int dimension) {
     InternalRow projected = projection.apply(row);
     // The generic accessor looks up the session's settings for each row.
     Object value =

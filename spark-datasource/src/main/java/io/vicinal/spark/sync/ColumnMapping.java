@@ -6,7 +6,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.columns.StoredTypes;
-import io.vicinal.spark.table.ColumnProperties;
+import io.vicinal.spark.table.definition.ColumnProperties;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.HashSet;

@@ -2,7 +2,7 @@ package io.vicinal.spark.sync;
 
 import io.vicinal.api.RecordId;
 import io.vicinal.spark.columns.ColumnNames;
-import io.vicinal.spark.write.NumberedJob;
+import io.vicinal.spark.write.job.NumberedJob;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

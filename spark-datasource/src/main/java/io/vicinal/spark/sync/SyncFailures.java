@@ -3,7 +3,7 @@ package io.vicinal.spark.sync;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
-import io.vicinal.spark.write.RefusedRowException;
+import io.vicinal.spark.write.row.RefusedRowException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;

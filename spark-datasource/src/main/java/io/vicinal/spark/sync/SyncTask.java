@@ -1,7 +1,7 @@
 package io.vicinal.spark.sync;
 
 import io.vicinal.api.RecordId;
-import io.vicinal.spark.write.NumberedJob;
+import io.vicinal.spark.write.job.NumberedJob;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.InternalRow;

@@ -3,7 +3,7 @@ package io.vicinal.spark.sync;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.core.directory.DirectoryManifest;
-import io.vicinal.spark.table.TableProperties;
+import io.vicinal.spark.table.definition.TableProperties;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

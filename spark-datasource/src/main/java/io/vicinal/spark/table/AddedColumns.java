@@ -5,6 +5,7 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.connection.Connections;
+import io.vicinal.spark.table.definition.Alteration;
 import io.vicinal.spark.write.Evolution;
 import io.vicinal.spark.write.WriteDestination;
 import java.util.function.Function;

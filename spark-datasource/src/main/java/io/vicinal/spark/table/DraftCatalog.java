@@ -2,6 +2,7 @@ package io.vicinal.spark.table;
 
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.interop.Conversions;
+import io.vicinal.spark.table.definition.Alteration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -3,6 +3,7 @@ package io.vicinal.spark.table;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.interop.Conversions;
+import io.vicinal.spark.table.definition.TableProperties;
 import java.util.List;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
@@ -12,11 +13,6 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * left them out, and one more column would change the {@code SELECT *} of their programs.
  */
 final class SparseColumns {
-  /** The property of a collection that shows them. Spark sets it when it declares such a field. */
-  static final String PROPERTY = "spark.sparse-vectors";
-
-  static final String SHOWN = "shown";
-
   private SparseColumns() {}
 
   /**
@@ -27,9 +23,9 @@ final class SparseColumns {
     TableOption option = TableOption.SPARSE_VECTORS;
     String wanted =
         option.find(options).isPresent()
-            ? option.choose(options, List.of("hidden", SHOWN))
-            : schema.layout().properties().get(PROPERTY);
-    return SHOWN.equalsIgnoreCase(wanted)
+            ? option.choose(options, List.of("hidden", TableProperties.SHOWN))
+            : schema.layout().properties().get(TableProperties.SPARSE_VECTORS);
+    return TableProperties.SHOWN.equalsIgnoreCase(wanted)
         && Conversions.toJava(SparkSession.getActiveSession()).map(WriteRules::areIn).orElse(true);
   }
 }

@@ -16,6 +16,7 @@ import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.connection.Connections;
 import io.vicinal.spark.table.SystemProcedure.Arguments;
 import io.vicinal.spark.table.SystemProcedure.Parameter;
+import io.vicinal.spark.table.definition.TableProperties;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

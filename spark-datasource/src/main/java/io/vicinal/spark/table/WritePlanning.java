@@ -8,6 +8,7 @@ import io.vicinal.spark.interop.CaseClasses;
 import io.vicinal.spark.interop.Functions;
 import io.vicinal.spark.interop.Spark40;
 import io.vicinal.spark.interop.SparkRelease;
+import io.vicinal.spark.table.definition.ForeignOptions;
 import io.vicinal.spark.write.Replacement;
 import java.util.List;
 import java.util.Optional;

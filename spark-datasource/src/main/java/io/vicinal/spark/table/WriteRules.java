@@ -12,6 +12,7 @@ import io.vicinal.spark.interop.Conversions;
 import io.vicinal.spark.interop.Functions;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.interop.SparkRelease;
+import io.vicinal.spark.table.definition.ForeignOptions;
 import io.vicinal.spark.write.WholeDocuments;
 import java.util.ArrayList;
 import java.util.Collections;

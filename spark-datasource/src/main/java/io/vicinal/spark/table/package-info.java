@@ -1,4 +1,4 @@
-/** Collections as tables: their properties, metadata tables and procedures. Not for users. */
+/** Shows collections as tables, with write rules, metadata tables and procedures. Not for users. */
 @NullMarked
 package io.vicinal.spark.table;
 

@@ -1,6 +1,9 @@
 package io.vicinal.spark.write;
 
 import io.vicinal.spark.connection.CollectionHandle;
+import io.vicinal.spark.write.metrics.ReplacedRows;
+import io.vicinal.spark.write.metrics.WriteMetrics;
+import io.vicinal.spark.write.row.InvalidRowHandler;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.spark.sql.connector.metric.CustomMetric;
 import org.apache.spark.sql.connector.metric.CustomTaskMetric;

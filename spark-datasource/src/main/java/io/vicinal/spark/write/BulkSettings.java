@@ -33,7 +33,7 @@ public record BulkSettings(boolean isShuffled, @Nullable Integer tasks, @Nullabl
   }
 
   /** The tasks after a shuffle of some rows, of which each shard has equally many. */
-  int tasksFor(int shards, Dataset<Row> rows) {
+  public int tasksFor(int shards, Dataset<Row> rows) {
     return roundedUp(
         tasks == null ? TaskSlots.of(rows.sparkSession()).forRowsOf(rows) : tasks, shards);
   }

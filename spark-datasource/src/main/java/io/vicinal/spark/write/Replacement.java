@@ -14,7 +14,7 @@ public sealed interface Replacement {
   /** No other. */
   record None() implements Replacement {}
 
-  /** The other chunks of the documents of the rows, which must have {@link DistinctKeys}. */
+  /** The other chunks of the documents of the rows, which must have {@code DistinctKeys}. */
   record Documents() implements Replacement {}
 
   /**

@@ -1,6 +1,7 @@
 package io.vicinal.spark.write;
 
 import io.vicinal.api.RecordId;
+import io.vicinal.spark.write.row.RowBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -8,7 +9,7 @@ import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.spark.sql.catalyst.InternalRow;
 
 /** Rows of a task that wait to be staged, in their order and outside of the heap. */
-final class RowBuffer {
+public final class RowBuffer {
 
   private final Supplier<RowBatch> newBatch;
   private final List<RowBatch> batches = new ArrayList<>();
@@ -16,12 +17,12 @@ final class RowBuffer {
   private long bytes;
   private long inFullBatches;
 
-  RowBuffer(Supplier<RowBatch> newBatch) {
+  public RowBuffer(Supplier<RowBatch> newBatch) {
     this.newBatch = newBatch;
   }
 
   /** See {@link RowBatch#add}. */
-  RecordId add(InternalRow row) {
+  public RecordId add(InternalRow row) {
     if (batches.isEmpty()) {
       batches.add(newBatch.get());
     } else if (last().isFull()) {
@@ -45,7 +46,7 @@ final class RowBuffer {
   }
 
   /** Whether it is time for segments, where the rows may take so many bytes. */
-  boolean isFull(long mostBytes) {
+  public boolean isFull(long mostBytes) {
     return memory() >= mostBytes || count >= SegmentSizes.MOST_GRAPH_ROWS;
   }
 
@@ -55,17 +56,17 @@ final class RowBuffer {
   }
 
   /** Of their values. */
-  long bytes() {
+  public long bytes() {
     return bytes;
   }
 
   /** The rows as upserts, until they are cleared. */
-  List<VectorSchemaRoot> batches() {
+  public List<VectorSchemaRoot> batches() {
     return batches.stream().map(RowBatch::finish).toList();
   }
 
   /** Forgets the rows, and frees their memory. */
-  void clear() {
+  public void clear() {
     batches.forEach(RowBatch::close);
     batches.clear();
     count = 0;

@@ -3,6 +3,7 @@ package io.vicinal.spark.write;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.core.bulk.ShardRows;
 import io.vicinal.core.bulk.TemporaryFolder;
+import io.vicinal.spark.write.metrics.BuildProgress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;

@@ -49,7 +49,7 @@ public final class ShuffleKeyFunction implements UnboundFunction {
   }
 
   /** The same as a column of some rows. */
-  static Column column(Dataset<Row> rows, List<String> key, int tasks) {
+  public static Column column(Dataset<Row> rows, List<String> key, int tasks) {
     List<Attribute> output = Seqs.toList(rows.queryExecution().analyzed().output());
     List<Attribute> columns = key.stream().map(rows.schema()::fieldIndex).map(output::get).toList();
     return Spark40.column(

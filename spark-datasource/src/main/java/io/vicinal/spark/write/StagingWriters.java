@@ -1,6 +1,7 @@
 package io.vicinal.spark.write;
 
 import io.vicinal.client.RemoteCollection;
+import io.vicinal.spark.write.metrics.BuildProgress;
 import java.util.Iterator;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.connector.write.DataWriter;
@@ -19,7 +20,7 @@ import org.apache.spark.sql.types.StructType;
  * @param progress of its segments
  * @param replacesDocuments see {@link Replacement.Documents}
  */
-record StagingWriters(
+public record StagingWriters(
     JobParts parts,
     WriteSettings settings,
     StructType columns,

@@ -3,6 +3,7 @@ package io.vicinal.spark.write;
 import com.esotericsoftware.kryo.DefaultSerializer;
 import com.esotericsoftware.kryo.serializers.JavaSerializer;
 import io.vicinal.api.StagedPart;
+import io.vicinal.spark.write.metrics.IdSample;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
  * @param wasRetried whether other attempts of the task may have staged parts, too
  */
 @DefaultSerializer(JavaSerializer.class) // Spark's Kryo cannot serialize a record.
-record TaskParts(List<UUID> deletions, List<UUID> upserts, IdSample ids, boolean wasRetried)
+public record TaskParts(List<UUID> deletions, List<UUID> upserts, IdSample ids, boolean wasRetried)
     implements IdSample.Holder {
   private static final long serialVersionUID = 1L;
 
@@ -35,7 +36,7 @@ record TaskParts(List<UUID> deletions, List<UUID> upserts, IdSample ids, boolean
    *
    * @param tasks by partition
    */
-  static List<StagedPart> inOrder(List<TaskParts> tasks) {
+  public static List<StagedPart> inOrder(List<TaskParts> tasks) {
     return Stream.concat(
             tasks.stream().flatMap(task -> task.deletions().stream()),
             tasks.stream().flatMap(task -> task.upserts().stream()))

@@ -3,6 +3,8 @@ package io.vicinal.spark.write;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.StagedPart;
 import io.vicinal.spark.connection.CachedReads;
+import io.vicinal.spark.write.metrics.BuildProgress;
+import io.vicinal.spark.write.metrics.ReplacedRows;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

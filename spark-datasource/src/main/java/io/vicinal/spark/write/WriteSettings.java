@@ -2,6 +2,7 @@ package io.vicinal.spark.write;
 
 import io.vicinal.api.Staging;
 import io.vicinal.spark.connection.TableOption;
+import io.vicinal.spark.write.row.OnError;
 import java.io.Serializable;
 import java.time.Duration;
 import java.util.List;

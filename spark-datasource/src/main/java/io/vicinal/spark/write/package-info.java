@@ -1,4 +1,4 @@
-/** Writes of jobs and of streams: rows to batches and segments, and their commit. Not for users. */
+/** Sends or stages the rows of batch and streaming writes, and commits them. Not for users. */
 @NullMarked
 package io.vicinal.spark.write;
 

@@ -3,8 +3,8 @@ package io.vicinal.spark.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.spark.table.Dimensions;
-import io.vicinal.spark.table.TableDefinition;
+import io.vicinal.spark.table.definition.Dimensions;
+import io.vicinal.spark.table.definition.TableDefinition;
 import java.util.List;
 import java.util.Map;
 import org.apache.spark.sql.types.DataTypes;

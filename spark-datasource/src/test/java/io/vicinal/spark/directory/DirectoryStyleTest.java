@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.core.bulk.SegmentStyle;
-import io.vicinal.spark.table.Dimensions;
-import io.vicinal.spark.table.TableDefinition;
+import io.vicinal.spark.table.definition.Dimensions;
+import io.vicinal.spark.table.definition.TableDefinition;
 import io.vicinal.spark.write.SegmentSizes;
 import java.util.Map;
 import java.util.Optional;
