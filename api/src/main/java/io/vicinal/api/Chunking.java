@@ -1,7 +1,7 @@
 package io.vicinal.api;
 
-import io.vicinal.api.internal.ChunkingProperties;
-import io.vicinal.api.internal.document.ChunkDigest;
+import io.vicinal.api.internal.rules.ChunkDigest;
+import io.vicinal.api.internal.rules.ChunkingProperties;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

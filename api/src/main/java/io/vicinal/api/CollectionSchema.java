@@ -1,7 +1,7 @@
 package io.vicinal.api;
 
-import io.vicinal.api.internal.TextProperties;
-import io.vicinal.api.internal.TombstoneRules;
+import io.vicinal.api.internal.rules.TextProperties;
+import io.vicinal.api.internal.rules.TombstoneRules;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,8 +1,8 @@
 package io.vicinal.api;
 
-import io.vicinal.api.internal.AnalyzerSupport;
-import io.vicinal.api.internal.PurgeRules;
-import io.vicinal.api.internal.TombstoneRules;
+import io.vicinal.api.internal.rules.AnalyzerSupport;
+import io.vicinal.api.internal.rules.PurgeRules;
+import io.vicinal.api.internal.rules.TombstoneRules;
 import java.util.List;
 
 /**

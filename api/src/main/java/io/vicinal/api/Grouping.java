@@ -1,6 +1,6 @@
 package io.vicinal.api;
 
-import io.vicinal.api.internal.ValuePath;
+import io.vicinal.api.internal.search.ValuePath;
 
 /**
  * Neighbours in groups of those that share the value of an attribute, as SQL's {@code GROUP BY} has

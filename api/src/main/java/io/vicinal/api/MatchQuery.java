@@ -1,6 +1,6 @@
 package io.vicinal.api;
 
-import io.vicinal.api.internal.Unicode;
+import io.vicinal.api.internal.text.Unicode;
 import java.util.Optional;
 
 /**

@@ -1,8 +1,8 @@
 package io.vicinal.api;
 
-import io.vicinal.api.internal.MergeRules;
-import io.vicinal.api.internal.ReplaceRules;
-import io.vicinal.api.internal.TombstoneRules;
+import io.vicinal.api.internal.rules.MergeRules;
+import io.vicinal.api.internal.rules.ReplaceRules;
+import io.vicinal.api.internal.rules.TombstoneRules;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;

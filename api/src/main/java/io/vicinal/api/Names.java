@@ -1,7 +1,7 @@
 package io.vicinal.api;
 
-import io.vicinal.api.internal.DroppedName;
-import io.vicinal.api.internal.Unicode;
+import io.vicinal.api.internal.address.DroppedName;
+import io.vicinal.api.internal.text.Unicode;
 import java.util.regex.Pattern;
 
 /** Which names collections, snapshots, fields, writers and owners may have. */

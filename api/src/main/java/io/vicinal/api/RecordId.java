@@ -1,6 +1,6 @@
 package io.vicinal.api;
 
-import io.vicinal.api.internal.Unicode;
+import io.vicinal.api.internal.text.Unicode;
 import java.nio.charset.StandardCharsets;
 
 /** The primary key of a record: an integer or a string, as the collection's {@link IdType} says. */

@@ -1,6 +1,6 @@
 package io.vicinal.api;
 
-import io.vicinal.api.internal.PlaceholderProperty;
+import io.vicinal.api.internal.rules.PlaceholderProperty;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.vicinal.api;
 
-import io.vicinal.api.internal.Unicode;
+import io.vicinal.api.internal.text.Unicode;
 
 /**
  * A text to search for, which the node {@linkplain VectorCollection#embed embeds} with the field's

@@ -2,7 +2,7 @@ package io.vicinal.api;
 
 import static java.time.temporal.ChronoField.NANO_OF_SECOND;
 
-import io.vicinal.api.internal.Unicode;
+import io.vicinal.api.internal.text.Unicode;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;

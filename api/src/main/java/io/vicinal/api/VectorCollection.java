@@ -1,13 +1,13 @@
 package io.vicinal.api;
 
 import io.vicinal.api.filter.Filter;
-import io.vicinal.api.internal.AlikeRequests;
-import io.vicinal.api.internal.Counting;
-import io.vicinal.api.internal.CursorFormat;
-import io.vicinal.api.internal.FilteredWrite;
-import io.vicinal.api.internal.MergedPage;
-import io.vicinal.api.internal.QueryEmbedder;
-import io.vicinal.api.internal.SortedScan;
+import io.vicinal.api.internal.scan.Counting;
+import io.vicinal.api.internal.scan.CursorFormat;
+import io.vicinal.api.internal.scan.FilteredWrite;
+import io.vicinal.api.internal.scan.MergedPage;
+import io.vicinal.api.internal.scan.SortedScan;
+import io.vicinal.api.internal.search.AlikeRequests;
+import io.vicinal.api.internal.search.QueryEmbedder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -84,7 +84,7 @@ class PackagesTest {
 
   /** Modules with a cycle of packages that stays, and why. */
   private static final Map<String, String> CYCLES =
-      Map.of("api", "requests hold filters, and a filter is bound to a schema: one public api");
+      Map.of("api", "requests hold filters, which are bound to a schema; see also ApiPackagesTest");
 
   /** With {@code -Dmaven.test.skip} the rules for tests passed, and had not read one. */
   @Test

@@ -1,6 +1,6 @@
 package io.vicinal.arrow;
 
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;

@@ -4,7 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

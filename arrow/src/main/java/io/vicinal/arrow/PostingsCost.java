@@ -2,7 +2,7 @@ package io.vicinal.arrow;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.SparseField;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import java.util.BitSet;
 import org.apache.arrow.vector.IntVector;
 import org.apache.arrow.vector.VectorSchemaRoot;

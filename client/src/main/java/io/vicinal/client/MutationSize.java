@@ -4,7 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.api.internal.WireSize;
+import io.vicinal.api.internal.size.WireSize;
 
 /** The bytes that a change takes in a batch, but for bitmaps and offsets. */
 public final class MutationSize {

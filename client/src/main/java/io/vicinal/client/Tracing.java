@@ -1,7 +1,7 @@
 package io.vicinal.client;
 
 import io.vicinal.api.Printable;
-import io.vicinal.api.internal.TraceContext;
+import io.vicinal.api.internal.request.TraceContext;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -19,7 +19,7 @@ import io.vicinal.api.ScalarType;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.api.internal.document.ChunkDigest;
+import io.vicinal.api.internal.rules.ChunkDigest;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.raft.SimulatedReplicatedLogs;
 import io.vicinal.cluster.raft.ratis.RatisOptions;

@@ -17,7 +17,7 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.api.internal.document.ChunkDigest;
+import io.vicinal.api.internal.rules.ChunkDigest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -18,7 +18,7 @@ import io.vicinal.api.TypeText;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.filter.FilterParser;
-import io.vicinal.api.internal.PurgeRules;
+import io.vicinal.api.internal.rules.PurgeRules;
 import io.vicinal.core.engine.SettableClock;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.FaultyDirectory.Unsynced;

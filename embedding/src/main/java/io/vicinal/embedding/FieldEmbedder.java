@@ -4,9 +4,9 @@ import io.vicinal.api.Chunking;
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VectorCollection;
-import io.vicinal.api.internal.TextVectors;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.document.TokenCounter;
+import io.vicinal.api.internal.model.TextVectors;
 import java.util.List;
 import java.util.function.IntConsumer;
 

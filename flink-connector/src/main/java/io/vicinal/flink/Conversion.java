@@ -6,7 +6,7 @@ import io.vicinal.api.Condition;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.PlaceholderProperty;
+import io.vicinal.api.internal.rules.PlaceholderProperty;
 import io.vicinal.client.MutationSize;
 import io.vicinal.flink.batch.DirectConverter;
 import io.vicinal.flink.documents.DocumentBuffer;

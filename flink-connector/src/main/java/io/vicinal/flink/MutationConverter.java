@@ -4,7 +4,7 @@ import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.ChunkingProperties;
+import io.vicinal.api.internal.rules.ChunkingProperties;
 import io.vicinal.formats.ColumnAliases;
 import io.vicinal.formats.KeyEvidence;
 import java.io.Serializable;

@@ -10,7 +10,7 @@ import io.vicinal.api.SparseVector;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.TombstoneRules;
+import io.vicinal.api.internal.rules.TombstoneRules;
 import io.vicinal.formats.AbsentColumns.Shape;
 import io.vicinal.formats.FormatOptions.JsonStrings;
 import io.vicinal.formats.FormatOptions.UnknownFields;

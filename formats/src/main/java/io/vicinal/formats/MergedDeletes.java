@@ -8,7 +8,7 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.Timestamps;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.MergeRules;
+import io.vicinal.api.internal.rules.MergeRules;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.vicinal.formats;
 
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.PlaceholderProperty;
+import io.vicinal.api.internal.rules.PlaceholderProperty;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

@@ -4,7 +4,7 @@ import io.vicinal.api.DenseVector;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.TextVectors;
+import io.vicinal.api.internal.model.TextVectors;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

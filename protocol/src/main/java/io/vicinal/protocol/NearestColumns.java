@@ -2,7 +2,7 @@ package io.vicinal.protocol;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Grouping;
-import io.vicinal.api.internal.ValuePath;
+import io.vicinal.api.internal.search.ValuePath;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.protocol.search.HighlightColumn;
 import java.util.ArrayList;

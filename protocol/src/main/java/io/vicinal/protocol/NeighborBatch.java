@@ -5,7 +5,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Neighbor;
 import io.vicinal.api.NeighborGroup;
 import io.vicinal.api.SearchResult;
-import io.vicinal.api.internal.ValuePath;
+import io.vicinal.api.internal.search.ValuePath;
 import io.vicinal.arrow.ColumnValues;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.arrow.TableBatch;

@@ -8,7 +8,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.api.internal.ReplaceRules;
+import io.vicinal.api.internal.rules.ReplaceRules;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashSet;

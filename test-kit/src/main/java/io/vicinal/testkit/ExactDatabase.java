@@ -10,7 +10,7 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.document.ChunkDigest;
+import io.vicinal.api.internal.rules.ChunkDigest;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.Filter.Operator;
 import io.vicinal.api.filter.FilterLexer.Kind;
 import io.vicinal.api.filter.FilterLexer.Token;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Instant;

@@ -2,7 +2,7 @@ package io.vicinal.api.filter;
 
 import io.vicinal.api.MatchQuery;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.LikeMatcher;
+import io.vicinal.api.internal.text.LikeMatcher;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;

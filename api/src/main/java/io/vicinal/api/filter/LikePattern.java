@@ -1,6 +1,6 @@
 package io.vicinal.api.filter;
 
-import io.vicinal.api.internal.LikeMatcher;
+import io.vicinal.api.internal.text.LikeMatcher;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 

@@ -2,7 +2,7 @@ package io.vicinal.api.filter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vicinal.api.internal.LikeMatcher;
+import io.vicinal.api.internal.text.LikeMatcher;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;

@@ -1,7 +1,7 @@
 package io.vicinal.cluster.admission;
 
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.core.memory.Reservation;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;

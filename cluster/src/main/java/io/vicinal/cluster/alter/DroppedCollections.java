@@ -20,10 +20,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Lists, brings back and deletes the collections that were dropped or replaced under a retention.
  *
- * <p>Such a collection is an ordinary one with a {@link io.vicinal.api.internal.DroppedName}, so it
- * is moved, repaired and verified like any other. An undrop is a rename, and a deletion is a drop.
- * Both entries name the collection's present name, so of two that race only one has an effect.
- * Thread safe.
+ * <p>Such a collection is an ordinary one with a {@link
+ * io.vicinal.api.internal.address.DroppedName}, so it is moved, repaired and verified like any
+ * other. An undrop is a rename, and a deletion is a drop. Both entries name the collection's
+ * present name, so of two that race only one has an effect. Thread safe.
  *
  * @param clock by which retentions end
  */

@@ -6,7 +6,7 @@ import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.DroppedName;
+import io.vicinal.api.internal.address.DroppedName;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.membership.ClusterNodes;
 import io.vicinal.cluster.membership.JoinHandshake;

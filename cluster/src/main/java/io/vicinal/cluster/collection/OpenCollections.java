@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.StagedName;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.DroppedName;
+import io.vicinal.api.internal.address.DroppedName;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.node.Closer;
 import io.vicinal.cluster.node.Futures;

@@ -4,7 +4,7 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.StagedName;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.PurgeRules;
+import io.vicinal.api.internal.rules.PurgeRules;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.raft.entry.EntryHeader;
 import io.vicinal.core.catalog.Retention;

@@ -3,7 +3,7 @@ package io.vicinal.cluster.job;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.TraceContext;
+import io.vicinal.api.internal.request.TraceContext;
 import io.vicinal.cluster.node.DatabaseThreads;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.protocol.cluster.JobDocument;

@@ -5,7 +5,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.LastWrite;
+import io.vicinal.api.internal.address.LastWrite;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.leader.Freshness;
 import io.vicinal.cluster.leader.LeaderClient;

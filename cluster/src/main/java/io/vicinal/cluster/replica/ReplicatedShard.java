@@ -4,7 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.TraceContext;
+import io.vicinal.api.internal.request.TraceContext;
 import io.vicinal.cluster.leader.Freshness;
 import io.vicinal.cluster.leader.LeaderClient;
 import io.vicinal.cluster.leader.LeaderLocator;

@@ -4,7 +4,7 @@ import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.Selection;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.api.internal.HeapSize;
+import io.vicinal.api.internal.size.HeapSize;
 import io.vicinal.cluster.shard.SearchTrace;
 import io.vicinal.core.engine.search.Hit;
 import io.vicinal.core.engine.search.Hits;

@@ -2,7 +2,7 @@ package io.vicinal.cluster.search;
 
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.SearchQuery;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.cluster.search.remote.PeerHits;
 import io.vicinal.cluster.search.remote.RemoteSearch;
 import io.vicinal.cluster.search.remote.RemoteTarget;

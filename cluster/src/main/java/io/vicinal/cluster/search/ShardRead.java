@@ -6,7 +6,7 @@ import io.vicinal.api.ReadOptions;
 import io.vicinal.api.ShardOutcome;
 import io.vicinal.api.ShardReport;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.cluster.leader.Freshness;
 import io.vicinal.cluster.search.remote.RemoteTarget;
 import io.vicinal.cluster.shard.Freeze;

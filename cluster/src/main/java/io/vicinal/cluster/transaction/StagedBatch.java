@@ -3,7 +3,7 @@ package io.vicinal.cluster.transaction;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.Staging;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.arrow.BatchMessages;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.write.BatchSplit;

@@ -7,7 +7,7 @@ import io.vicinal.api.Staging;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.WriterClaim;
-import io.vicinal.api.internal.TraceContext;
+import io.vicinal.api.internal.request.TraceContext;
 import io.vicinal.cluster.shard.Freeze;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.cluster.write.OverloadRetry;

@@ -6,7 +6,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.shard.LayoutEpoch;
 import io.vicinal.cluster.shard.ShardAccess;

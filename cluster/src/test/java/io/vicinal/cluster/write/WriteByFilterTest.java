@@ -12,7 +12,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterParser;
-import io.vicinal.api.internal.FilteredWrite;
+import io.vicinal.api.internal.scan.FilteredWrite;
 import io.vicinal.cluster.Layouts;
 import io.vicinal.cluster.Points;
 import io.vicinal.cluster.ShardedCollection;

@@ -1,7 +1,7 @@
 package io.vicinal.core.analysis;
 
 import io.vicinal.api.TextAnalyzer;
-import io.vicinal.api.internal.AnalyzerSupport;
+import io.vicinal.api.internal.rules.AnalyzerSupport;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,7 +1,7 @@
 package io.vicinal.core.attribute;
 
 import io.vicinal.api.filter.FieldReference;
-import io.vicinal.api.internal.RecordOrder;
+import io.vicinal.api.internal.scan.RecordOrder;
 import io.vicinal.core.memory.MemoryBudget;
 import java.util.Map;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.vicinal.core.catalog;
 
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DroppedCollection;
-import io.vicinal.api.internal.DroppedName;
+import io.vicinal.api.internal.address.DroppedName;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package io.vicinal.core.filter;
 
 import io.vicinal.api.filter.Filter;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.core.attribute.AttributeIndexes;
 import io.vicinal.core.attribute.IndexedField;
 import io.vicinal.core.attribute.IndexedField.Kind;

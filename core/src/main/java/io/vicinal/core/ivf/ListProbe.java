@@ -1,6 +1,6 @@
 package io.vicinal.core.ivf;
 
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import java.util.Arrays;
 
 /**

@@ -2,7 +2,7 @@ package io.vicinal.core.remote;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;

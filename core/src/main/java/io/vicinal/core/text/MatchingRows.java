@@ -1,7 +1,7 @@
 package io.vicinal.core.text;
 
 import io.vicinal.api.MatchQuery;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.LongStream;

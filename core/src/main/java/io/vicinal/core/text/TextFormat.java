@@ -2,7 +2,7 @@ package io.vicinal.core.text;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.vicinal.api.TextAnalyzer;
-import io.vicinal.api.internal.TextProperties;
+import io.vicinal.api.internal.rules.TextProperties;
 import io.vicinal.core.analysis.Tokens;
 import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.IndexFault;

@@ -4,7 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.TextAnalyzer;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.TextProperties;
+import io.vicinal.api.internal.rules.TextProperties;
 import io.vicinal.core.memory.MemoryBudget;
 import java.util.List;
 import java.util.Map;

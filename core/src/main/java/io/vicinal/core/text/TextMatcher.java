@@ -2,7 +2,7 @@ package io.vicinal.core.text;
 
 import io.vicinal.api.Highlight;
 import io.vicinal.api.MatchQuery.Operator;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.core.analysis.Tokens;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

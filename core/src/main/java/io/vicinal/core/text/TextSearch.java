@@ -1,6 +1,6 @@
 package io.vicinal.core.text;
 
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.sparse.NearestRows;
 import io.vicinal.core.sparse.SparseResult;

@@ -2,7 +2,7 @@ package io.vicinal.core.transaction;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DocumentKey;
-import io.vicinal.api.internal.ChunkingProperties;
+import io.vicinal.api.internal.rules.ChunkingProperties;
 
 /**
  * Names the rules by which a shard applies a write to the chunks of documents.

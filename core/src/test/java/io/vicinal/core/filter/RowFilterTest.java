@@ -16,7 +16,7 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterBinding;
 import io.vicinal.api.filter.FilterParser;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.core.engine.collection.EngineFixture;
 import io.vicinal.core.segment.Rows;
 import io.vicinal.core.segment.SegmentFixture;

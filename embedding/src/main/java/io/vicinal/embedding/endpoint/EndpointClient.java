@@ -2,7 +2,7 @@ package io.vicinal.embedding.endpoint;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.TextVectors;
+import io.vicinal.api.internal.model.TextVectors;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RateLimitedException;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.TextVectors;
+import io.vicinal.api.internal.model.TextVectors;
 import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
 import java.nio.file.Files;

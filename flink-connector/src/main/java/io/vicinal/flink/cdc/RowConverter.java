@@ -11,7 +11,7 @@ import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.Printable;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.api.internal.TombstoneRules;
+import io.vicinal.api.internal.rules.TombstoneRules;
 import io.vicinal.flink.MutationConverter;
 import io.vicinal.flink.documents.DocumentConverter;
 import io.vicinal.protocol.json.Json;

@@ -8,7 +8,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.ReplaceRules;
+import io.vicinal.api.internal.rules.ReplaceRules;
 import io.vicinal.flink.MutationConverter;
 import io.vicinal.flink.columns.TableColumns.Column;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.vicinal.flink.columns;
 import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.ChunkingProperties;
+import io.vicinal.api.internal.rules.ChunkingProperties;
 import java.util.List;
 import java.util.Optional;
 import org.apache.flink.table.api.ValidationException;

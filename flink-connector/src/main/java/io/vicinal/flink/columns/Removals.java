@@ -6,7 +6,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.Printable;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.TombstoneRules;
+import io.vicinal.api.internal.rules.TombstoneRules;
 import java.io.Serializable;
 import java.util.Set;
 import java.util.function.Function;

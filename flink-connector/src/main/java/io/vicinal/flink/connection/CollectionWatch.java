@@ -4,7 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.ModelChange;
+import io.vicinal.api.internal.model.ModelChange;
 import io.vicinal.client.RemoteCollection;
 import java.util.Collection;
 import java.util.List;

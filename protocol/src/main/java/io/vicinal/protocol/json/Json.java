@@ -143,7 +143,7 @@ public final class Json {
    * As {@link #read(byte[], Class, String)}, of what a client sent. It is parsed as it arrives and
    * charged to the current request, and its vectors are read as floats. The input stays open.
    *
-   * @throws VicinalException also as {@link io.vicinal.api.internal.RequestMeter#take} does
+   * @throws VicinalException also as {@link io.vicinal.api.internal.request.RequestMeter#take} does
    */
   public static <T> T readRequest(InputStream json, Class<T> type, String what) {
     TreeReader reader = new TreeReader();

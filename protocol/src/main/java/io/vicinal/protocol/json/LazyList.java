@@ -1,6 +1,6 @@
 package io.vicinal.protocol.json;
 
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import java.util.Iterator;
 import java.util.function.Function;
 

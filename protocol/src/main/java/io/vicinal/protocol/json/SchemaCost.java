@@ -1,7 +1,7 @@
 package io.vicinal.protocol.json;
 
 import io.vicinal.api.CollectionSpec;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 
 /** Charges the columns that a request declares: a few bytes each become objects in every shard. */
 public final class SchemaCost {

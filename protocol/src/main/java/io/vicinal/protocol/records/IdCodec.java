@@ -10,7 +10,7 @@ import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.ChunkingProperties;
+import io.vicinal.api.internal.rules.ChunkingProperties;
 import io.vicinal.arrow.ValueConversion;
 import io.vicinal.protocol.json.Json;
 import java.util.ArrayList;

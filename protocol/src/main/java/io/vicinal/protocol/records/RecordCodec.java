@@ -19,7 +19,7 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.ValuePath;
+import io.vicinal.api.internal.search.ValuePath;
 import io.vicinal.arrow.Faults;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.json.UnknownKeys;

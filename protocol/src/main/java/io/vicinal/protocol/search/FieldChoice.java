@@ -8,7 +8,7 @@ import io.vicinal.api.SparseField;
 import io.vicinal.api.SparseVector;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.TextProperties;
+import io.vicinal.api.internal.rules.TextProperties;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -17,7 +17,7 @@ import io.vicinal.api.TextQuery;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.api.filter.FilterText;
-import io.vicinal.api.internal.HybridFields;
+import io.vicinal.api.internal.search.HybridFields;
 import io.vicinal.protocol.json.NamedConstant;
 import io.vicinal.protocol.json.Required;
 import io.vicinal.protocol.records.RecordCodec;

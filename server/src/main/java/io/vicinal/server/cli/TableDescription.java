@@ -11,7 +11,7 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.TypeText;
 import io.vicinal.api.VectorField;
-import io.vicinal.api.internal.ChunkingProperties;
+import io.vicinal.api.internal.rules.ChunkingProperties;
 import io.vicinal.protocol.json.TypeNames;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.vicinal.api.ReadOptions;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.QueryEmbedder;
+import io.vicinal.api.internal.search.QueryEmbedder;
 import io.vicinal.cluster.metadata.ExternalCollections;
 import io.vicinal.core.catalog.FederationEntry;
 import io.vicinal.core.engine.FutureValue;

@@ -3,7 +3,7 @@ package io.vicinal.server.lake;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.VectorDatabase;
-import io.vicinal.api.internal.QueryEmbedder;
+import io.vicinal.api.internal.search.QueryEmbedder;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.metadata.MetadataLog;
 import io.vicinal.cluster.node.DatabaseThreads;

@@ -3,7 +3,7 @@ package io.vicinal.server.logging;
 import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.pattern.ClassicConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import io.vicinal.api.internal.TraceContext;
+import io.vicinal.api.internal.request.TraceContext;
 
 /** Plain lines, which end with the trace of the thread that logs. */
 final class TextLines extends PatternLayout {

@@ -8,7 +8,7 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.WriteResult;
-import io.vicinal.api.internal.ForwardingPage;
+import io.vicinal.api.internal.scan.ForwardingPage;
 import io.vicinal.server.flight.scan.BatchSource;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.vicinal.server.rest;
 
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;

@@ -8,7 +8,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.ModelChange;
+import io.vicinal.api.internal.model.ModelChange;
 import io.vicinal.cluster.admission.Remedy;
 import io.vicinal.protocol.collection.AlterationDocument;
 import io.vicinal.protocol.collection.AttachDocument;

@@ -8,7 +8,7 @@ import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.cluster.admission.Admission;
 import io.vicinal.cluster.admission.Remedy;
 import io.vicinal.cluster.admission.RequestAccount;

@@ -1,6 +1,6 @@
 package io.vicinal.server.rest;
 
-import io.vicinal.api.internal.TraceContext;
+import io.vicinal.api.internal.request.TraceContext;
 import io.vicinal.server.logging.Redaction;
 import io.vicinal.server.logging.RequestIds;
 import java.io.FilterOutputStream;

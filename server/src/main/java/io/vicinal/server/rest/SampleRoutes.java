@@ -11,7 +11,7 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.cluster.admission.Remedy;
 import io.vicinal.protocol.records.IdCodec;
 import io.vicinal.protocol.records.SampleDocument;

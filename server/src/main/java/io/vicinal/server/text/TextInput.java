@@ -9,7 +9,7 @@ import io.vicinal.api.ScalarType;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.ChunkingProperties;
+import io.vicinal.api.internal.rules.ChunkingProperties;
 import io.vicinal.protocol.json.Required;
 import java.util.ArrayList;
 import java.util.Collections;

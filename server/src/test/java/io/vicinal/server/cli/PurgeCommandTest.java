@@ -8,7 +8,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.api.internal.PurgeRules;
+import io.vicinal.api.internal.rules.PurgeRules;
 import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;

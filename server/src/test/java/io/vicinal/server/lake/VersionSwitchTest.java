@@ -13,7 +13,7 @@ import io.vicinal.api.RecordCursor;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VectorCollection;
-import io.vicinal.api.internal.QueryEmbedder;
+import io.vicinal.api.internal.search.QueryEmbedder;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.memory.MemoryBudget;

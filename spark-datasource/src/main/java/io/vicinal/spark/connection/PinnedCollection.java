@@ -6,7 +6,7 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.PresentAddress;
+import io.vicinal.api.internal.address.PresentAddress;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.ScanEndpoint;
 import io.vicinal.protocol.TicketDocument;

@@ -2,7 +2,7 @@ package io.vicinal.spark.join;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.VectorField;
-import io.vicinal.api.internal.TextProperties;
+import io.vicinal.api.internal.rules.TextProperties;
 import io.vicinal.protocol.KeywordOptions;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.interop.Substitution;

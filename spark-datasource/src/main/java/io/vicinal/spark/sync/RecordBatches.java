@@ -4,7 +4,7 @@ import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.TextVectors;
+import io.vicinal.api.internal.model.TextVectors;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.spark.connection.Connections;
 import io.vicinal.spark.write.job.NumberedJob;

@@ -9,7 +9,7 @@ import io.vicinal.api.Expiry;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.ChunkingProperties;
+import io.vicinal.api.internal.rules.ChunkingProperties;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.StoredTypes;
 import io.vicinal.spark.table.definition.Dimensions;

@@ -2,7 +2,7 @@ package io.vicinal.spark.table;
 
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.Printable;
-import io.vicinal.api.internal.TableSettings;
+import io.vicinal.api.internal.rules.TableSettings;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.connection.CollectionHandle;

@@ -5,7 +5,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.ChunkingProperties;
+import io.vicinal.api.internal.rules.ChunkingProperties;
 import io.vicinal.spark.columns.ColumnNames;
 import java.util.List;
 import org.apache.spark.sql.types.StructType;

@@ -11,7 +11,7 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.ColumnProperties;
+import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.tools.parquet.ExportedTable;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -9,7 +9,7 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.TypeText;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.ColumnProperties;
+import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.arrow.ColumnNames;
 import io.vicinal.arrow.Faults;
 import io.vicinal.tools.files.DataSet;

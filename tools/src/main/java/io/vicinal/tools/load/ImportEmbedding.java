@@ -9,7 +9,7 @@ import io.vicinal.api.TextField;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.ColumnProperties;
+import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.arrow.ColumnNames;
 import io.vicinal.embedding.FieldEmbedder;
 import io.vicinal.embedding.SentenceEmbedder;

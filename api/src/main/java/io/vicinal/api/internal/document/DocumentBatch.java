@@ -16,10 +16,10 @@ import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.ChunkingProperties;
-import io.vicinal.api.internal.ReplaceRules;
-import io.vicinal.api.internal.TextVectors;
 import io.vicinal.api.internal.document.ChunkRecords.Draft;
+import io.vicinal.api.internal.model.TextVectors;
+import io.vicinal.api.internal.rules.ChunkingProperties;
+import io.vicinal.api.internal.rules.ReplaceRules;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -45,7 +45,7 @@ import java.util.function.IntPredicate;
  * </ol>
  *
  * <p>A step that fails may be repeated. A chunk whose text a stored chunk of its document has gets
- * that one's vector if its {@link ChunkDigest} fits, which is right however old it is. But a patch
+ * that one's vector if its {@code ChunkDigest} fits, which is right however old it is. But a patch
  * or a merge builds on the stored chunks, so earlier changes of its document must have been
  * committed.
  */

@@ -1,6 +1,7 @@
 package io.vicinal.api.internal.document;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.internal.rules.ChunkDigest;
 import java.lang.System.Logger.Level;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -8,7 +8,7 @@ public interface TokenCounter {
   /** The tokens of a text; any number above {@link #limit} if it has more. */
   int count(String text);
 
-  /** The name of that model, which goes into each {@link ChunkDigest}; empty if it has none. */
+  /** The name of that model, which goes into each {@code ChunkDigest}; empty if it has none. */
   default String model() {
     return "";
   }

@@ -5,7 +5,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.filter.FieldReference;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterBinding;
-import io.vicinal.api.internal.TextProperties;
+import io.vicinal.api.internal.rules.TextProperties;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.vicinal.cluster.raft.ratis;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.TraceContext;
+import io.vicinal.api.internal.request.TraceContext;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.core.engine.FutureValue;
 import java.io.ByteArrayInputStream;

@@ -1,6 +1,6 @@
 package io.vicinal.cluster.raft.ratis;
 
-import io.vicinal.api.internal.TraceContext;
+import io.vicinal.api.internal.request.TraceContext;
 import io.vicinal.cluster.raft.ratis.PeerMessages.Traced;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.vicinal.cluster.raft.ratis;
 
-import io.vicinal.api.internal.TraceContext;
+import io.vicinal.api.internal.request.TraceContext;
 import java.util.Optional;
 import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.apache.ratis.thirdparty.io.grpc.ClientInterceptors;

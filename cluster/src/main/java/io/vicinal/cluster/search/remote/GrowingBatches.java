@@ -2,8 +2,8 @@ package io.vicinal.cluster.search.remote;
 
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.api.internal.HeapSize;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
+import io.vicinal.api.internal.size.HeapSize;
 import io.vicinal.arrow.ColumnWidth;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.core.engine.BatchScan;

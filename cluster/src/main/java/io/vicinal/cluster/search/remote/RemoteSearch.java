@@ -1,8 +1,8 @@
 package io.vicinal.cluster.search.remote;
 
 import io.vicinal.api.ReadOptions;
-import io.vicinal.api.internal.RequestMeter;
-import io.vicinal.api.internal.TraceContext;
+import io.vicinal.api.internal.request.RequestMeter;
+import io.vicinal.api.internal.request.TraceContext;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.engine.search.QueryBatch;
 import java.nio.ByteBuffer;

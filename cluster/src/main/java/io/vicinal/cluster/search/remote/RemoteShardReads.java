@@ -1,7 +1,7 @@
 package io.vicinal.cluster.search.remote;
 
 import io.vicinal.api.Snapshot;
-import io.vicinal.api.internal.LastWrite;
+import io.vicinal.api.internal.address.LastWrite;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.search.remote.ShardRequest.Operation;

@@ -6,7 +6,7 @@ import io.vicinal.api.Neighbor;
 import io.vicinal.api.Projection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.BatchMessages;
 import io.vicinal.arrow.RecordBatches;

@@ -4,7 +4,7 @@ import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.VectorField;
-import io.vicinal.api.internal.document.ChunkDigest;
+import io.vicinal.api.internal.rules.ChunkDigest;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.write.ChangeColumn;
 import io.vicinal.core.segment.Keys;

@@ -3,7 +3,7 @@ package io.vicinal.core.engine.admission;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VectorField;
-import io.vicinal.api.internal.ColumnProperties;
+import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.write.ChangeColumn;
 import io.vicinal.core.segment.Keys;

@@ -3,7 +3,7 @@ package io.vicinal.core.engine.collection;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Timestamps;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.LastWrite;
+import io.vicinal.api.internal.address.LastWrite;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.BatchScan;

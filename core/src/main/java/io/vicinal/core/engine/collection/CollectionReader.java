@@ -24,7 +24,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterBinding;
 import io.vicinal.api.filter.NamedIds;
-import io.vicinal.api.internal.OrderedScan;
+import io.vicinal.api.internal.scan.OrderedScan;
 import io.vicinal.api.internal.schema.SchemaMapping;
 import io.vicinal.api.internal.schema.SchemaRef;
 import io.vicinal.api.internal.schema.SchemaVersion;

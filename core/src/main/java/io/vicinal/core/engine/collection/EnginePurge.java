@@ -2,7 +2,7 @@ package io.vicinal.core.engine.collection;
 
 import io.vicinal.api.Timestamps;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.PurgeRules;
+import io.vicinal.api.internal.rules.PurgeRules;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.TimeSource;
 import io.vicinal.core.engine.merge.Compactor;

@@ -13,7 +13,7 @@ import io.vicinal.api.Snapshot;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.filter.Filter;
-import io.vicinal.api.internal.OrderedScan;
+import io.vicinal.api.internal.scan.OrderedScan;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.scan.IdPartition;

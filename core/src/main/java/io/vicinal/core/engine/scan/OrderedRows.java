@@ -1,10 +1,10 @@
 package io.vicinal.core.engine.scan;
 
 import io.vicinal.api.RecordId;
-import io.vicinal.api.internal.OrderedScan;
-import io.vicinal.api.internal.RecordOrder;
-import io.vicinal.api.internal.RequestMeter;
-import io.vicinal.api.internal.TopN;
+import io.vicinal.api.internal.request.RequestMeter;
+import io.vicinal.api.internal.scan.OrderedScan;
+import io.vicinal.api.internal.scan.RecordOrder;
+import io.vicinal.api.internal.scan.TopN;
 import io.vicinal.core.attribute.KeyRanges;
 import io.vicinal.core.attribute.RowKeys;
 import io.vicinal.core.attribute.SortedRows;

@@ -1,6 +1,6 @@
 package io.vicinal.core.engine.scan;
 
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.ChunkLimits;
 import io.vicinal.core.segment.ChunkBuilder;

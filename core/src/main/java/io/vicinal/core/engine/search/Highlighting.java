@@ -11,7 +11,7 @@ import io.vicinal.api.OffsetUnit;
 import io.vicinal.api.Projection;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.core.text.Highlighter;
 import io.vicinal.core.text.QueryTerms;
 import io.vicinal.core.text.TextMatcher;

@@ -1,6 +1,6 @@
 package io.vicinal.core.engine.search;
 
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.core.text.TextStatistics;
 import java.util.ArrayList;
 import java.util.List;

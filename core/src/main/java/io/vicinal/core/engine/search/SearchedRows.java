@@ -3,7 +3,7 @@ package io.vicinal.core.engine.search;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.api.internal.ValuePath;
+import io.vicinal.api.internal.search.ValuePath;
 import io.vicinal.arrow.ColumnValues;
 import io.vicinal.core.engine.scan.RecordReader;
 import io.vicinal.core.engine.view.SegmentView;

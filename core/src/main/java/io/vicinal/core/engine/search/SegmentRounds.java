@@ -3,7 +3,7 @@ package io.vicinal.core.engine.search;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.SearchEffort;
 import io.vicinal.api.SearchQuery;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.core.engine.search.SegmentSearch.Depth;
 import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.StagedSearch;

@@ -3,7 +3,7 @@ package io.vicinal.core.engine.search;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.MatchQuery;
 import io.vicinal.api.TextField;
-import io.vicinal.api.internal.AnalyzerSupport;
+import io.vicinal.api.internal.rules.AnalyzerSupport;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.memory.MemoryBudget;

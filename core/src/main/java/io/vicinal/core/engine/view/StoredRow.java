@@ -1,7 +1,7 @@
 package io.vicinal.core.engine.view;
 
 import io.vicinal.api.RecordId;
-import io.vicinal.api.internal.RecordOrder;
+import io.vicinal.api.internal.scan.RecordOrder;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.segment.Keys;

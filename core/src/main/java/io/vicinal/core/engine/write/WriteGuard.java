@@ -5,7 +5,7 @@ import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterBinding;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.api.filter.FilterText;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.api.internal.schema.FilterMapping;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.view.StoredRow;

@@ -19,7 +19,7 @@ import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.api.internal.PlaceholderProperty;
+import io.vicinal.api.internal.rules.PlaceholderProperty;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.DatabaseOptions;
 import io.vicinal.core.EmbeddedDatabase;

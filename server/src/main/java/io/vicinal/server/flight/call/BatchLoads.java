@@ -1,7 +1,7 @@
 package io.vicinal.server.flight.call;
 
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -6,7 +6,7 @@ import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.cluster.admission.Admission;
 import io.vicinal.cluster.admission.Remedy;
 import io.vicinal.cluster.admission.RequestAccount;

@@ -1,7 +1,7 @@
 package io.vicinal.server.flight.call;
 
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.api.internal.TraceContext;
+import io.vicinal.api.internal.request.TraceContext;
 import io.vicinal.arrow.TableView;
 import io.vicinal.protocol.Actions;
 import io.vicinal.protocol.collection.ReadColumns;

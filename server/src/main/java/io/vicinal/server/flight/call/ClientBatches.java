@@ -1,7 +1,7 @@
 package io.vicinal.server.flight.call;
 
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.arrow.TableView;
 import java.util.Optional;
 import java.util.concurrent.Future;

@@ -2,7 +2,7 @@ package io.vicinal.server.flight.call;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.TraceContext;
+import io.vicinal.api.internal.request.TraceContext;
 import io.vicinal.server.flight.call.CallObserver.EndedCall;
 import java.time.Duration;
 import java.util.HashSet;

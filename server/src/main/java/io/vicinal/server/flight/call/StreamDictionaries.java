@@ -2,7 +2,7 @@ package io.vicinal.server.flight.call;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.arrow.ChunkedDictionary;
 import io.vicinal.server.flight.call.InboundMessages.DictionaryUpdate;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.vicinal.server.flight.call;
 
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import java.nio.ByteBuffer;
 import java.util.function.IntFunction;
 import org.apache.arrow.flatbuf.Field;

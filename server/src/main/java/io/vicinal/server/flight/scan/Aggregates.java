@@ -5,7 +5,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Projection;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.SortField;
-import io.vicinal.api.internal.RecordOrder;
+import io.vicinal.api.internal.scan.RecordOrder;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.ColumnValues;
 import io.vicinal.protocol.AggregateDocument;

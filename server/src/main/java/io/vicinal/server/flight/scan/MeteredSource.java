@@ -1,6 +1,6 @@
 package io.vicinal.server.flight.scan;
 
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.cluster.admission.RequestAccount;
 import io.vicinal.server.flight.call.BatchLoads;
 import java.util.function.Supplier;

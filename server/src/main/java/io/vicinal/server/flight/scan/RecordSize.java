@@ -4,7 +4,7 @@ import io.vicinal.api.DenseVector;
 import io.vicinal.api.SparseVector;
 import io.vicinal.api.Variant;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Map;

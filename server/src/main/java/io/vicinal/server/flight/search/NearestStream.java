@@ -10,7 +10,7 @@ import io.vicinal.api.SearchResult;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.arrow.ColumnWidth;
 import io.vicinal.cluster.admission.Admission;
 import io.vicinal.cluster.admission.RequestAccount;

@@ -4,7 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Grouping;
 import io.vicinal.api.Projection;
 import io.vicinal.api.SearchResult;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.arrow.BatchMessages;
 import io.vicinal.arrow.TableView;
 import io.vicinal.protocol.NeighborBatch;

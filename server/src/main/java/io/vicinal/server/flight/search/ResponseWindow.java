@@ -2,7 +2,7 @@ package io.vicinal.server.flight.search;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.cluster.admission.Admission;
 import io.vicinal.cluster.admission.RequestAccount;
 import io.vicinal.server.flight.call.CallMemory;

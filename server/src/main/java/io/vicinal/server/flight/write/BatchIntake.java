@@ -1,8 +1,8 @@
 package io.vicinal.server.flight.write;
 
 import io.vicinal.api.Mutation;
-import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.api.internal.document.DocumentBatch;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.server.flight.call.ClientBatches;
 import io.vicinal.server.flight.call.FlightLimits;

@@ -1,7 +1,7 @@
 package io.vicinal.server.flight.write;
 
 import io.vicinal.api.TransactionId;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;

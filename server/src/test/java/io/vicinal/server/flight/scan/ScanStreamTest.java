@@ -8,7 +8,7 @@ import io.vicinal.api.RecordCursor;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.TraceContext;
+import io.vicinal.api.internal.request.TraceContext;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.server.flight.FlightFixture;
 import io.vicinal.server.flight.call.CallObserver;

@@ -23,7 +23,7 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.arrow.ColumnValues;
 import io.vicinal.client.NeighborStream;
 import io.vicinal.cluster.admission.Admission;

@@ -5,7 +5,7 @@ import io.vicinal.api.Expiry;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.TableSettings;
+import io.vicinal.api.internal.rules.TableSettings;
 import io.vicinal.spark.connection.PositionOptions;
 import io.vicinal.spark.connection.Spelling;
 import io.vicinal.spark.connection.TableOption;

@@ -8,7 +8,7 @@ import io.vicinal.api.LogicalType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.ScalarType;
-import io.vicinal.api.internal.TableSettings;
+import io.vicinal.api.internal.rules.TableSettings;
 import io.vicinal.spark.connection.Spelling;
 import io.vicinal.spark.connection.TableOption;
 import java.util.HashMap;

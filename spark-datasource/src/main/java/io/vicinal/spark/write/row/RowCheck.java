@@ -12,7 +12,7 @@ import io.vicinal.api.SparseVector;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.PlaceholderProperty;
+import io.vicinal.api.internal.rules.PlaceholderProperty;
 import io.vicinal.spark.columns.MllibVectors;
 import io.vicinal.spark.columns.SparkValues;
 import io.vicinal.spark.columns.SparseVectors;

@@ -1,0 +1,23 @@
+package io.vicinal.api.internal.rules;
+
+import io.vicinal.api.EmbeddingModel;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Knows the properties of a table that belong to one column, and go where it goes. */
+public final class ColumnProperties {
+  private ColumnProperties() {}
+
+  /** The property that names the text column from which a vector field was created. */
+  public static String source(String vectorField) {
+    return "embedding." + vectorField + ".source";
+  }
+
+  /** Those of its embedding model and its text index, in the same order for every column. */
+  public static List<String> names(String column) {
+    List<String> names = new ArrayList<>(TextProperties.names(column));
+    names.add(EmbeddingModel.property(column));
+    names.add(source(column));
+    return names;
+  }
+}

@@ -1,0 +1,5 @@
+/** Estimates the bytes that records take on the heap and in a batch. */
+@NullMarked
+package io.vicinal.api.internal.size;
+
+import org.jspecify.annotations.NullMarked;
