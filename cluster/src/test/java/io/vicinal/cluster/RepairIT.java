@@ -10,7 +10,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.cluster.node.ShardedOptions;
-import io.vicinal.cluster.raft.entry.EntryHeader;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.replica.DamagedReplica;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.scrub.ScrubPass;
@@ -123,7 +123,7 @@ class RepairIT {
   void aDroppedCollectionIsRepairedAndComesBackWhole() throws IOException {
     await()
         .atMost(PATIENCE)
-        .until(() -> cluster.node("a").status().versions().agreed() == EntryHeader.NEWEST);
+        .until(() -> cluster.node("a").status().versions().agreed() == Feature.NEWEST_VERSION);
     cluster.node("a").admin().retainDropped(Duration.ofHours(1));
     cluster.stop("c");
     // Without an answer of that node, the shard is fenced.

@@ -10,8 +10,8 @@ import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.collection.CollectionLayout;
 import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.metadata.MetadataLog;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.raft.entry.Alteration;
-import io.vicinal.cluster.raft.entry.EntryHeader;
 import io.vicinal.cluster.raft.entry.MetadataResult;
 import io.vicinal.cluster.raft.entry.Renaming;
 import io.vicinal.cluster.split.SplitCoordinator;
@@ -33,7 +33,7 @@ public record Alterations(CollectionLifecycle lifecycle, SplitCoordinator splits
    * Gives a collection what a function makes of its current schema, and asks again if overtaken.
    */
   public void alter(String name, UnaryOperator<SchemaVersion> change) {
-    if (!lifecycle.peers().allKnow(EntryHeader.WITH_SCHEMA_IDS)
+    if (!lifecycle.peers().features().allows(Feature.SCHEMA_IDS)
         && !latest(name).schemas().hasEvolved()) {
       splits.alter(name, entry -> forOlderNodes(entry, change));
       return;
@@ -64,7 +64,7 @@ public record Alterations(CollectionLifecycle lifecycle, SplitCoordinator splits
     SchemaVersion from = entry.schemas().current();
     SchemaVersion to = change.apply(from);
     if (!to.continues(from) || SpecJson.needsIndexTypes(to.schema())) {
-      lifecycle.peers().requireAllKnow(EntryHeader.WITH_SCHEMA_IDS, "this change of columns");
+      lifecycle.peers().features().require(Feature.SCHEMA_IDS, "this change of columns");
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,
           "Cannot change columns: the cluster was upgraded just now; try again");

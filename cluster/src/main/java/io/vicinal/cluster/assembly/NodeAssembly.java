@@ -18,12 +18,12 @@ import io.vicinal.cluster.metadata.MetadataLog;
 import io.vicinal.cluster.node.Closer;
 import io.vicinal.cluster.node.DatabaseThreads;
 import io.vicinal.cluster.node.ShardedOptions;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.placement.Placement;
 import io.vicinal.cluster.raft.BudgetedLogs;
 import io.vicinal.cluster.raft.EncryptedLogs;
 import io.vicinal.cluster.raft.ProcessLimit;
 import io.vicinal.cluster.raft.ReplicatedLogs;
-import io.vicinal.cluster.raft.entry.EntryHeader;
 import io.vicinal.cluster.raft.ratis.RatisVersion;
 import io.vicinal.cluster.rebalance.RaftReconfiguration;
 import io.vicinal.cluster.rebalance.Rebalancer;
@@ -130,7 +130,7 @@ public final class NodeAssembly {
     NodeFile identity = deployment.identity(directory);
     Catalog catalog = Catalog.open(directory);
     directory.subdirectory(DataDirectory.NODE_LOGS);
-    MembersFile known = MembersFile.open(directory, EntryHeader.NEWEST);
+    MembersFile known = MembersFile.open(directory, Feature.NEWEST_VERSION);
     ShardContext context =
         ShardContext.of(
             deployment.shardMode(), directory, options, membership, memory, threads, known::agreed);
@@ -145,7 +145,7 @@ public final class NodeAssembly {
         new VersionAgreement(known, membership.node(), context.nodes()::names, started.peers());
     if (isNew && deployment.shardMode() == ShardMode.STANDALONE) {
       // It has no former release to return to.
-      versions.use(EntryHeader.NEWEST);
+      versions.use(Feature.NEWEST_VERSION);
     }
     ReplicatedLogs logs = new GatedLogs(started, versions);
     context.nodes().follow(catalog.nodes(), logs::connect);

@@ -12,11 +12,11 @@ import io.vicinal.cluster.collection.CollectionLayout;
 import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.collection.OpenCollections;
 import io.vicinal.cluster.collection.ReplicaDamage;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.placement.Placement;
-import io.vicinal.cluster.raft.entry.SnapshotEntries;
 import io.vicinal.cluster.replica.PreparedFiles;
 import io.vicinal.cluster.replica.SnapshotCopy;
 import io.vicinal.cluster.replica.SnapshotCopy.Preparation;
@@ -211,15 +211,17 @@ public final class BackupRestore {
         IntStream.range(0, backup.spec().shards())
             .mapToObj(shard -> preparedFiles.shard(files, shard))
             .toList());
-    peers.requireAllKnow(
-        RestoredFormats.versionOf(preparedFiles.directory(files), backup.schemas()),
-        "backup '" + backup.address() + "'");
+    peers
+        .features()
+        .require(
+            RestoredFormats.requiredFeature(preparedFiles.directory(files), backup.schemas()),
+            "backup '" + backup.address() + "'");
     backups.progress().checkCancelled();
   }
 
   /** Refuses a backup of a cluster while some node is of a release that has none. */
   void requireClusterBackups(String name) {
-    peers.requireAllKnow(SnapshotEntries.CONSISTENT_VERSION, "cluster backup '" + name + "'");
+    peers.features().require(Feature.CONSISTENT_SNAPSHOTS, "cluster backup '" + name + "'");
   }
 
   /**

@@ -1,9 +1,9 @@
 package io.vicinal.cluster.check;
 
 import io.vicinal.cluster.membership.NodeFile;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.placement.Placement;
 import io.vicinal.cluster.raft.LogEvidence;
-import io.vicinal.cluster.raft.entry.EntryHeader;
 import io.vicinal.cluster.replica.InitializedShards;
 import io.vicinal.cluster.replica.PreparedFiles;
 import io.vicinal.cluster.replica.ShardLocation;
@@ -86,7 +86,7 @@ public final class NodeCheck {
     examination.verify(
         path(MembersFile.FILE),
         NodeFile.REMEDY,
-        () -> MembersFile.open(directory, EntryHeader.NEWEST));
+        () -> MembersFile.open(directory, Feature.NEWEST_VERSION));
     LogCheck.of(examination, logs, NodeFile.REMEDY, isShared)
         .ifPresent(found -> checkLogged(node, found));
   }

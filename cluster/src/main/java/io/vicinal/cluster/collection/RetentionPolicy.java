@@ -5,8 +5,8 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.StagedName;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.PurgeRules;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.peer.Peers;
-import io.vicinal.cluster.raft.entry.EntryHeader;
 import io.vicinal.core.catalog.Retention;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -67,7 +67,7 @@ public final class RetentionPolicy {
 
   private void requireAllRetain(String name) {
     try {
-      peers.requireAllKnow(EntryHeader.WITH_RETENTION, "data.drop-retention");
+      peers.features().require(Feature.RETENTION, "data.drop-retention");
     } catch (VicinalException e) {
       throw new VicinalException(
           e.code(),

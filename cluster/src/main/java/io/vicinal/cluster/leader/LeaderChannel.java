@@ -1,6 +1,7 @@
 package io.vicinal.cluster.leader;
 
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.peer.FeatureGate;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.raft.Applied;
 import java.util.concurrent.CompletableFuture;
@@ -11,14 +12,8 @@ public interface LeaderChannel {
   /** Completes when the entry that came of a request is applied by the leader and here. */
   CompletableFuture<Applied> call(PeerRequest request);
 
-  /** Whether whichever node leads knows a version of entries. */
-  boolean knows(int version);
-
-  /** See {@link io.vicinal.cluster.peer.Peers#isInUse}. */
-  boolean uses(int version);
-
-  /** Refuses something unless it {@link #knows} a version, and names the nodes to upgrade. */
-  void requireKnown(int version, String what);
+  /** The features that every possible leader supports. */
+  FeatureGate features();
 
   /** Has calls fail that wait for a leader, which the log will never have again. */
   void end(Supplier<VicinalException> error);

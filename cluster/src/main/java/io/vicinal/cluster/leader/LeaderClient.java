@@ -5,6 +5,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.request.TraceContext;
 import io.vicinal.cluster.node.DatabaseThreads;
+import io.vicinal.cluster.peer.FeatureGate;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
@@ -246,17 +247,7 @@ public final class LeaderClient implements LeaderChannel {
   }
 
   @Override
-  public void requireKnown(int version, String what) {
-    peers.requireAllKnow(version, what);
-  }
-
-  @Override
-  public boolean knows(int version) {
-    return peers.allKnow(version);
-  }
-
-  @Override
-  public boolean uses(int version) {
-    return peers.isInUse(version);
+  public FeatureGate features() {
+    return peers.features();
   }
 }

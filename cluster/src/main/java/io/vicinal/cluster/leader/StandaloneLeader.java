@@ -1,6 +1,7 @@
 package io.vicinal.cluster.leader;
 
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.peer.FeatureGate;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.raft.Applied;
@@ -22,18 +23,8 @@ public record StandaloneLeader(Function<PeerRequest, CompletableFuture<Applied>>
   }
 
   @Override
-  public void requireKnown(int version, String what) {
-    peers.requireAllKnow(version, what);
-  }
-
-  @Override
-  public boolean knows(int version) {
-    return peers.allKnow(version);
-  }
-
-  @Override
-  public boolean uses(int version) {
-    return peers.isInUse(version);
+  public FeatureGate features() {
+    return peers.features();
   }
 
   @Override

@@ -2,11 +2,11 @@ package io.vicinal.cluster.membership;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.peer.JoinMessage;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
-import io.vicinal.cluster.raft.entry.EntryHeader;
 import io.vicinal.cluster.upgrade.MembersFile;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.io.StorageDirectory;
@@ -115,7 +115,7 @@ public final class JoinHandshake {
             membership.id(),
             membership.names(),
             false,
-            EntryHeader.NEWEST);
+            Feature.NEWEST_VERSION);
     ByteBuffer request = new PeerRequest(Kind.INTRODUCE, membership.id(), own.encode()).encode();
     List<String> others = new ArrayList<>(membership.others());
     for (int tries = 0; !others.isEmpty(); tries++) {
@@ -196,7 +196,12 @@ public final class JoinHandshake {
     known.remember(newcomer.node(), newcomer.directory());
     NodeFile own = self;
     return new JoinMessage(
-        own.node(), own.directory(), own.cluster(), own.members(), isAwaited, EntryHeader.NEWEST);
+        own.node(),
+        own.directory(),
+        own.cluster(),
+        own.members(),
+        isAwaited,
+        Feature.NEWEST_VERSION);
   }
 
   private void requireSameNodes(UUID told, JoinMessage newcomer) {

@@ -1,8 +1,8 @@
 package io.vicinal.cluster.metadata;
 
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.raft.ReplicatedLog;
-import io.vicinal.cluster.raft.entry.EntryHeader;
 import java.time.Duration;
 
 /**
@@ -36,7 +36,7 @@ public final class MetadataTrimming {
    * @throws io.vicinal.api.VicinalException when its files cannot be listed
    */
   public void run(ReplicatedLog log, long now) {
-    if (!peers.allKnow(EntryHeader.WITH_CATALOG_TRANSFER) || !log.status().isReady()) {
+    if (!peers.features().allows(Feature.CATALOG_TRANSFER) || !log.status().isReady()) {
       return;
     }
     boolean isOld = Duration.ofNanos((now - since) / AGE_FACTOR).compareTo(shardAge) >= 0;

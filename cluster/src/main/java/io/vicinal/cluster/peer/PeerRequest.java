@@ -25,12 +25,6 @@ import java.util.UUID;
  * @param body depends on the kind
  */
 public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
-  /** The version of entries that came with {@link Kind#WRITE_ALL}. */
-  public static final int WITH_WRITE_ALL = 15;
-
-  /** The version of entries that came with {@link Kind#SEARCH}. */
-  public static final int WITH_SEARCH = 15;
-
   private static final int VERSION = 1;
   private static final int HEADER_BYTES = 4 + 2 * Long.BYTES;
 
@@ -72,7 +66,7 @@ public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
     DATA_KEYS(8),
     /** To read of a shard that the asked node has; {@code ShardRequestHandler} says more. */
     READ_SHARD(9),
-    /** To search some shards that the asked node has; see {@link #WITH_SEARCH}. */
+    /** To search some shards that the asked node has; see {@link Feature#BATCH_SEARCH}. */
     SEARCH(30),
     /** To have a snapshot ready as the first records of a shard: {@code Preparation}. */
     PREPARE_SHARD(10),
@@ -109,7 +103,7 @@ public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
     PURGE_STATE(55),
     /**
      * To write batches without patches and conditions, all or none; the body is an entry of them.
-     * Nodes know it that know {@link #WITH_WRITE_ALL}.
+     * It needs {@link Feature#WRITE_ALL}.
      */
     WRITE_ALL(26);
 

@@ -14,9 +14,6 @@ public interface Peers {
           CompletableFuture.failedFuture(
               new VicinalException(ErrorCode.UNAVAILABLE, "there is no way to node " + node));
 
-  /** The version of entries that came with {@link #overStreams}. */
-  int WITH_STREAMS = 16;
-
   /**
    * Asks a node, which answers by its {@link PeerHandler}.
    *
@@ -29,31 +26,13 @@ public interface Peers {
    */
   CompletableFuture<ByteBuffer> ask(String node, ByteBuffer request);
 
-  /** The same nodes by a cheaper way to {@link #ask}, for when all know {@link #WITH_STREAMS}. */
+  /** The same nodes by a cheaper way to {@link #ask}, which needs {@link Feature#STREAMS}. */
   default Peers overStreams() {
     return this;
   }
 
-  /**
-   * Whether all nodes have agreed on a version of entries, and know the requests that came with it.
-   */
-  default boolean allKnow(int version) {
-    return true;
-  }
-
-  /**
-   * As {@link #allKnow}, but false while a standalone node can still return to its former release.
-   */
-  default boolean isInUse(int version) {
-    return allKnow(version);
-  }
-
-  /**
-   * Refuses something unless {@link #allKnow} holds.
-   *
-   * @throws VicinalException naming the nodes to upgrade
-   */
-  default void requireAllKnow(int version, String what) {
-    // Without an agreement to ask, all nodes are of this release.
+  /** The features that the nodes have agreed on. Without an agreement, all are allowed. */
+  default FeatureGate features() {
+    return feature -> true;
   }
 }

@@ -4,9 +4,9 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.membership.ClusterNodes;
 import io.vicinal.cluster.node.DatabaseThreads;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.Peers;
-import io.vicinal.cluster.raft.entry.EntryHeader;
 import io.vicinal.cluster.replica.ShardContext;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.ClusterNode;
@@ -78,7 +78,8 @@ public final class ReplicaReplacement {
     // While a node is of a former release, none can be put under maintenance.
     policy
         .filter(
-            rules -> lifecycle.metadata().isLeader() && peers.allKnow(EntryHeader.WITH_MAINTENANCE))
+            rules ->
+                lifecycle.metadata().isLeader() && peers.features().allows(Feature.MAINTENANCE))
         .filter(rules -> isWorthPlanning(silent(rules)) && isPlanning.compareAndSet(false, true))
         .ifPresent(rules -> thread.execute(DatabaseThreads.guarded(() -> attempt(rules))));
   }

@@ -6,7 +6,7 @@ import io.vicinal.cluster.membership.NodeFile;
 import io.vicinal.cluster.node.Closer;
 import io.vicinal.cluster.node.DatabaseThreads;
 import io.vicinal.cluster.node.ShardedOptions;
-import io.vicinal.cluster.raft.entry.EntryHeader;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.upgrade.MembersFile;
 import io.vicinal.core.catalog.DataDirectory;
 import io.vicinal.core.engine.memory.DatabaseMemory;
@@ -114,7 +114,7 @@ public final class ClusterRecovery implements AutoCloseable {
       directory.create(DataDirectory.RECOVERING).close();
       directory.sync();
       StorageDirectory home = options.encryption().open(directory).files();
-      MembersFile.create(home, EntryHeader.NEWEST);
+      MembersFile.create(home, Feature.NEWEST_VERSION);
       catalog.writeTo(home);
       writeShards(home, losses);
       // Last, because older releases do not know the mark, and refuse a catalog without this.

@@ -1,7 +1,7 @@
 package io.vicinal.cluster.recover;
 
 import io.vicinal.cluster.membership.NodeFile;
-import io.vicinal.cluster.raft.entry.EntryHeader;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.raft.ratis.RatisLogReader;
 import io.vicinal.cluster.upgrade.MembersFile;
 import io.vicinal.core.catalog.Catalog;
@@ -26,7 +26,7 @@ record Survivor(Path path, NodeFile identity, KeyRing keys, MembersFile members)
         path,
         NodeFile.read(keys.files()),
         keys,
-        MembersFile.open(keys.files(), EntryHeader.NEWEST));
+        MembersFile.open(keys.files(), Feature.NEWEST_VERSION));
   }
 
   String node() {

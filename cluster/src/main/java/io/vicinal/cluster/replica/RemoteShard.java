@@ -11,8 +11,8 @@ import io.vicinal.cluster.leader.Freshness;
 import io.vicinal.cluster.leader.LeaderClient;
 import io.vicinal.cluster.leader.ReadBarrier;
 import io.vicinal.cluster.node.Futures;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.peer.Peers;
-import io.vicinal.cluster.raft.entry.StepEntries;
 import io.vicinal.cluster.search.remote.RemoteShardReads;
 import io.vicinal.cluster.shard.ReadPoint;
 import io.vicinal.cluster.shard.SearchTrace;
@@ -178,7 +178,7 @@ public final class RemoteShard implements ShardAccess {
   @Override
   public CompletableFuture<CommitRange> askCommits(long atLeast) {
     // An older node does not know the question, and beside one no commit was ever decided.
-    return atLeast == 0 && !peers.allKnow(StepEntries.VERSION)
+    return atLeast == 0 && !peers.features().allows(Feature.STAGING)
         ? CompletableFuture.completedFuture(reads.commits())
         : reads.askCommits(atLeast);
   }

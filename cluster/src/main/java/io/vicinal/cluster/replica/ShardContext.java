@@ -4,7 +4,7 @@ import io.vicinal.cluster.membership.ClusterNodes;
 import io.vicinal.cluster.membership.Membership;
 import io.vicinal.cluster.node.DatabaseThreads;
 import io.vicinal.cluster.node.ShardedOptions;
-import io.vicinal.cluster.raft.entry.EntryHeader;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.search.SearchCache;
 import io.vicinal.cluster.search.remote.PeerLoads;
 import io.vicinal.cluster.transaction.SegmentAdmission;
@@ -62,7 +62,7 @@ public record ShardContext(
       DatabaseThreads threads,
       IntSupplier agreedVersion) {
     SegmentUpgrade upgrade =
-        new SegmentUpgrade(() -> agreedVersion.getAsInt() >= EntryHeader.WITH_BLOCK_CHECKSUMS);
+        new SegmentUpgrade(() -> agreedVersion.getAsInt() >= Feature.BLOCK_CHECKSUMS.version());
 
     return new ShardContext(
         mode,

@@ -7,10 +7,10 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.AbsentVectors;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.leader.LeaderChannel;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.raft.Applied;
-import io.vicinal.cluster.raft.entry.EntryHeader;
 import io.vicinal.cluster.raft.entry.FreezeEntries;
 import io.vicinal.cluster.raft.entry.LogEntry;
 import io.vicinal.cluster.raft.entry.StepEntries;
@@ -56,15 +56,12 @@ public record ShardWriter(
     InstantSource clock,
     Supplier<CollectionSchema> schema)
     implements WriteAccess {
-  /** From this format version on, nodes apply deletes without making room for vectors. */
-  private static final int WITH_ABSENT_VECTORS = 15;
-
   @Override
   public CompletableFuture<WriteResult> write(EntryBatch batch) {
     requireOpen.run();
     if (batch.guard().isPresent()) {
       // An older leader would log what it cannot apply.
-      leader.requireKnown(EntryHeader.WITH_GUARDS, "a write by filter");
+      leader.features().require(Feature.GUARDS, "a write by filter");
     }
     batch.transaction().ifPresent(this::requireKept);
     Kind kind = kind(batch);
@@ -77,12 +74,12 @@ public record ShardWriter(
 
   @Override
   public boolean tellsLastWrite() {
-    return leader.knows(EntryHeader.WITH_TIMES);
+    return leader.features().allows(Feature.TIMES);
   }
 
   @Override
   public boolean logsTimes() {
-    return leader.uses(EntryHeader.WITH_TIMES);
+    return leader.features().isInUse(Feature.TIMES);
   }
 
   private OptionalLong now() {
@@ -91,7 +88,7 @@ public record ShardWriter(
 
   /** The rules of the collection, once all nodes can apply them. */
   private DocumentRules documentRules() {
-    return leader.knows(EntryHeader.WITH_DOCUMENT_RULES)
+    return leader.features().allows(Feature.DOCUMENT_RULES)
         ? DocumentRules.of(schema.get())
         : DocumentRules.BASIC;
   }
@@ -102,13 +99,13 @@ public record ShardWriter(
       return step;
     }
     DocumentRules rules = documentRules();
-    boolean mayReplace = leader.uses(EntryHeader.WITH_EXTENDED_BATCHES);
+    boolean mayReplace = leader.features().isInUse(Feature.EXTENDED_BATCHES);
     return new Step.Apply(apply.decisions(), mayReplace ? rules : rules.forPlainWrites());
   }
 
   private void requireKept(TransactionId transaction) {
     if (!transaction.properties().isEmpty()) {
-      leader.requireKnown(EntryHeader.WITH_TIMES, "a commit with properties");
+      leader.features().require(Feature.TIMES, "a commit with properties");
     }
   }
 
@@ -117,14 +114,14 @@ public record ShardWriter(
     guard
         .extension(schema)
         .map(part -> "a write by a filter with " + part)
-        .ifPresent(what -> leader.requireKnown(EntryHeader.WITH_EXTENDED_FILTERS, what));
+        .ifPresent(what -> leader.features().require(Feature.EXTENDED_FILTERS, what));
   }
 
   @Override
   public CompletableFuture<List<WriteResult>> writeLeading(
       List<VectorSchemaRoot> batches, int schemaId) {
     requireOpen.run();
-    return leader.knows(PeerRequest.WITH_WRITE_ALL)
+    return leader.features().allows(Feature.WRITE_ALL)
         ? writeAll(batches, schemaId)
         : inAgreedFormat(batches.get(0), first -> writeAll(List.of(first), schemaId));
   }
@@ -132,22 +129,22 @@ public record ShardWriter(
   @Override
   public <T> T inAgreedFormat(VectorSchemaRoot batch, Function<VectorSchemaRoot, T> call) {
     if (WriteBatches.hasMerge(batch)) {
-      leader.requireKnown(EntryHeader.WITH_EXTENDED_BATCHES, "a merge");
+      leader.features().require(Feature.EXTENDED_BATCHES, "a merge");
     }
     if (WriteBatches.hasVersionedDelete(batch)) {
-      leader.requireKnown(EntryHeader.WITH_EXTENDED_BATCHES, "a delete with a version");
+      leader.features().require(Feature.EXTENDED_BATCHES, "a delete with a version");
     }
     if (WriteBatches.hasReplace(batch)) {
-      leader.requireKnown(EntryHeader.WITH_EXTENDED_BATCHES, "a replacement of a document");
+      leader.features().require(Feature.EXTENDED_BATCHES, "a replacement of a document");
     }
-    return leader.knows(WITH_ABSENT_VECTORS)
+    return leader.features().allows(Feature.ABSENT_VECTORS)
         ? call.apply(batch)
         : AbsentVectors.filledUp(batch, call);
   }
 
   private CompletableFuture<List<WriteResult>> writeAll(
       List<VectorSchemaRoot> batches, int schemaId) {
-    return leader.knows(PeerRequest.WITH_WRITE_ALL)
+    return leader.features().allows(Feature.WRITE_ALL)
         ? write(Kind.WRITE_ALL, LogEntry.encodeWrites(batches, schemaId, now(), documentRules()))
         : write(
             Kind.WRITE, EntryBatchFormat.encode(EntryBatch.of(batches.get(0)).inSchema(schemaId)));
@@ -165,7 +162,7 @@ public record ShardWriter(
     if (step instanceof Step.Commit commit) {
       requireKept(commit.transaction());
     } else if (step instanceof Step.Purge) {
-      leader.requireKnown(EntryHeader.WITH_PURGES, "a purge");
+      leader.features().require(Feature.PURGES, "a purge");
     }
     PeerRequest request =
         new PeerRequest(Kind.STEP, group, StepEntries.encode(withRules(step).at(now())).encode());

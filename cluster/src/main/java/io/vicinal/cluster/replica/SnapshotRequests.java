@@ -4,11 +4,11 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.leader.LeaderChannel;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.SnapshotStep;
 import io.vicinal.cluster.raft.Applied;
-import io.vicinal.cluster.raft.entry.EntryHeader;
 import io.vicinal.cluster.raft.entry.LogEntry;
 import io.vicinal.cluster.raft.entry.SnapshotEntries;
 import io.vicinal.core.engine.FutureValue;
@@ -38,11 +38,11 @@ record SnapshotRequests(UUID group, LeaderChannel leader) {
   }
 
   boolean supportsSteps() {
-    return leader.knows(SnapshotEntries.CONSISTENT_VERSION);
+    return leader.features().allows(Feature.CONSISTENT_SNAPSHOTS);
   }
 
   boolean keepsProperties() {
-    return leader.knows(EntryHeader.WITH_SNAPSHOT_PROPERTIES);
+    return leader.features().allows(Feature.SNAPSHOT_PROPERTIES);
   }
 
   CompletableFuture<Applied> step(SnapshotStep step) {

@@ -1,5 +1,7 @@
 package io.vicinal.cluster.upgrade;
 
+import io.vicinal.cluster.peer.Feature;
+import io.vicinal.cluster.peer.FeatureGate;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.raft.Applied;
@@ -64,7 +66,7 @@ public final class GatedLogs extends ForwardingLogs {
     @Override
     public CompletableFuture<ByteBuffer> ask(String node, ByteBuffer bytes) {
       PeerRequest request = PeerRequest.decode(bytes);
-      Peers way = allKnow(WITH_STREAMS) ? peers.overStreams() : peers;
+      Peers way = agreement.allows(Feature.STREAMS) ? peers.overStreams() : peers;
       if (request.kind() == PeerRequest.Kind.SUBMIT) {
         return ifAgreed(request.body(), () -> way.ask(node, bytes));
       }
@@ -74,26 +76,13 @@ public final class GatedLogs extends ForwardingLogs {
                   CompletableFuture.failedFuture(
                       PeerRequest.isUnknownKind(failure)
                           ? agreement.refusal(
-                              "this request (" + request.kind() + ")", EntryHeader.NEWEST)
+                              "this request (" + request.kind() + ")", Feature.NEWEST_VERSION)
                           : failure));
     }
 
     @Override
-    public boolean allKnow(int version) {
-      return agreement.allows(version);
-    }
-
-    @Override
-    public boolean isInUse(int version) {
-      return agreement.isInUse(version);
-    }
-
-    @Override
-    public void requireAllKnow(int version, String what) {
-      agreement.use(version);
-      if (!allKnow(version)) {
-        throw agreement.refusal(what, version);
-      }
+    public FeatureGate features() {
+      return agreement;
     }
   }
 }

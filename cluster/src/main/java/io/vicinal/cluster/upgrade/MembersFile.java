@@ -3,6 +3,7 @@ package io.vicinal.cluster.upgrade;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.core.io.FormatVersions;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.io.StoredJson;
@@ -21,7 +22,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class MembersFile {
   /** The version of releases that do not tell theirs. */
-  static final int BASE_VERSION = 8;
+  static final int BASE_VERSION = Feature.TRANSACTIONS.version();
 
   /** The name of the file in a node's directory. */
   public static final String FILE = "members.json";

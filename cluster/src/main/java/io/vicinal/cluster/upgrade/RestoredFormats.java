@@ -2,7 +2,7 @@ package io.vicinal.cluster.upgrade;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.internal.schema.SchemaHistory;
-import io.vicinal.cluster.raft.entry.EntryHeader;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.manifest.ChecksummedJson;
 import io.vicinal.core.manifest.ManifestStore;
@@ -15,30 +15,25 @@ public final class RestoredFormats {
   /** The newest manifest that releases before the agreement on versions read. */
   private static final int BASE_MANIFEST = 2;
 
-  /** The version of the first release with that agreement, which reads all later manifests. */
-  private static final int FIRST_AGREED = 12;
-
   private RestoredFormats() {}
 
-  /**
-   * The version of entries that a node must know to read the shards in a directory. Thread safe.
-   */
-  public static int versionOf(StorageDirectory collection, SchemaHistory schemas) {
+  /** The newest feature that a node needs to read the shards in a directory. Thread safe. */
+  public static Feature requiredFeature(StorageDirectory collection, SchemaHistory schemas) {
     if (schemas.hasEvolved()) {
-      return EntryHeader.WITH_SCHEMA_IDS;
+      return Feature.SCHEMA_IDS;
     }
     CollectionSchema schema = schemas.current().schema();
     if (within(collection).flatMap(RestoredFormats::within).anyMatch(SegmentCopies::isUpgraded)) {
-      return EntryHeader.WITH_BLOCK_CHECKSUMS;
+      return Feature.BLOCK_CHECKSUMS;
     }
     if (within(collection)
         .flatMap(RestoredFormats::within)
         .anyMatch(segment -> SegmentSchema.lacksColumns(segment, schema))) {
-      return EntryHeader.WITH_ADDED_ATTRIBUTES;
+      return Feature.ADDED_ATTRIBUTES;
     }
     return within(collection).anyMatch(RestoredFormats::isNewer)
-        ? FIRST_AGREED
-        : MembersFile.BASE_VERSION;
+        ? Feature.LATER_MANIFESTS
+        : Feature.TRANSACTIONS;
   }
 
   private static Stream<StorageDirectory> within(StorageDirectory directory) {

@@ -2,10 +2,11 @@ package io.vicinal.cluster.upgrade;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.peer.Feature;
+import io.vicinal.cluster.peer.FeatureGate;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.peer.VersionMessage;
-import io.vicinal.cluster.raft.entry.EntryHeader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * <p>Any node may do this at any time, since versions only rise. A node promises nothing to one
  * that does not know of all members, which could have overlooked an old one. Thread safe.
  */
-public final class VersionAgreement {
+public final class VersionAgreement implements FeatureGate {
   private static final Logger logger = LoggerFactory.getLogger(VersionAgreement.class);
 
   private static final int ANSWER_SECONDS = 5;
@@ -157,6 +158,19 @@ public final class VersionAgreement {
     return new ClusterVersions(agreed(), nodes);
   }
 
+  @Override
+  public void require(Feature feature, String operation) {
+    use(feature.version());
+    if (!allows(feature)) {
+      throw refusal(operation, feature.version());
+    }
+  }
+
+  @Override
+  public boolean allows(Feature feature) {
+    return allows(feature.version());
+  }
+
   /** Whether every node can apply entries of a version. */
   boolean allows(int version) {
     return version <= file.agreed() || version <= agreed();
@@ -167,14 +181,16 @@ public final class VersionAgreement {
    * until then, so only from then on does it write the segments of that version.
    */
   public void use(int version) {
-    if (version >= EntryHeader.WITH_BLOCK_CHECKSUMS && version > file.agreed() && allows(version)) {
+    if (version >= Feature.BLOCK_CHECKSUMS.version()
+        && version > file.agreed()
+        && allows(version)) {
       file.agree(version);
     }
   }
 
-  /** Whether a version may be used without ending a return to the former release. */
-  boolean isInUse(int version) {
-    return version <= file.agreed();
+  @Override
+  public boolean isInUse(Feature feature) {
+    return feature.version() <= file.agreed();
   }
 
   private int agreed() {

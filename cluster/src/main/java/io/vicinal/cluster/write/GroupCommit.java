@@ -3,9 +3,9 @@ package io.vicinal.cluster.write;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.raft.Applied;
 import io.vicinal.cluster.raft.ReplicatedLog;
-import io.vicinal.cluster.raft.entry.EntryHeader;
 import io.vicinal.cluster.raft.entry.EntryType;
 import io.vicinal.cluster.raft.entry.LogEntry;
 import io.vicinal.cluster.raft.entry.SlicedEntry;
@@ -327,10 +327,10 @@ public final class GroupCommit {
     List<Batches> writes = group.stream().map(Batches.class::cast).toList();
     List<ByteBuffer> messages = writes.stream().flatMap(each -> each.messages().stream()).toList();
     if (messages.stream().anyMatch(EntryBatchFormat::isExtended)) {
-      return new LogEntry(LogEntry.versionOfExtended(messages), EntryType.WRITE, messages);
+      return new LogEntry(LogEntry.featureOfExtended(messages), EntryType.WRITE, messages);
     }
     if (messages.stream().anyMatch(EntryBatchFormat::isGuarded)) {
-      return new LogEntry(EntryHeader.WITH_GUARDS, EntryType.WRITE, messages);
+      return new LogEntry(Feature.GUARDS, EntryType.WRITE, messages);
     }
     if (messages.stream().anyMatch(EntryBatchFormat::isTransaction)) {
       return LogEntry.ofTransactions(messages);

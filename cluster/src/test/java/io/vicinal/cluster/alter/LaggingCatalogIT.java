@@ -22,6 +22,7 @@ import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.SimulatedDatabase;
 import io.vicinal.cluster.TestCluster;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.peer.PeerHandler;
 import io.vicinal.cluster.raft.ForwardingLogs;
 import io.vicinal.cluster.raft.LogGroup;
@@ -81,7 +82,7 @@ class LaggingCatalogIT {
     for (String node : NODES) {
       await()
           .atMost(PATIENCE)
-          .until(() -> cluster.node(node).status().versions().agreed() == EntryHeader.NEWEST);
+          .until(() -> cluster.node(node).status().versions().agreed() == Feature.NEWEST_VERSION);
       cluster.node(node).admin().retainDropped(Duration.ofHours(1));
     }
     cluster.node("a").createCollection(Points.spec(1)).upsert(Points.points(0, 3));

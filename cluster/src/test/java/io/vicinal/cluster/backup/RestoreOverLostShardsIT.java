@@ -15,7 +15,7 @@ import io.vicinal.cluster.Points;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.SimulatedDatabase;
 import io.vicinal.cluster.TestCluster;
-import io.vicinal.cluster.raft.entry.EntryHeader;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.backup.ClusterBackup;
 import io.vicinal.core.io.FaultyDirectory;
@@ -95,7 +95,7 @@ class RestoreOverLostShardsIT {
     for (String each : NODES) {
       await()
           .atMost(PATIENCE)
-          .until(() -> cluster.node(each).status().versions().agreed() == EntryHeader.NEWEST);
+          .until(() -> cluster.node(each).status().versions().agreed() == Feature.NEWEST_VERSION);
     }
     COLLECTIONS.forEach(
         name -> node.createCollection(Points.spec(1).named(name)).upsert(Points.points(0, 10)));

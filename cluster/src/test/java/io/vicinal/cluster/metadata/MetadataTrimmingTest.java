@@ -2,13 +2,14 @@ package io.vicinal.cluster.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.cluster.peer.Feature;
+import io.vicinal.cluster.peer.FeatureGate;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.raft.ForwardingLog;
 import io.vicinal.cluster.raft.LogStorage;
 import io.vicinal.cluster.raft.RecordingMachine;
 import io.vicinal.cluster.raft.ReplicatedLog;
 import io.vicinal.cluster.raft.SimulatedReplicatedLogs;
-import io.vicinal.cluster.raft.entry.EntryHeader;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.UUID;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class MetadataTrimmingTest {
   private static final long DAY = Duration.ofDays(1).toNanos();
 
-  private int agreed = EntryHeader.NEWEST;
+  private int agreed = Feature.NEWEST_VERSION;
   private long bytes = 1000;
   private boolean isLacked;
   private int trims;
@@ -31,8 +32,8 @@ class MetadataTrimmingTest {
         }
 
         @Override
-        public boolean allKnow(int version) {
-          return version <= agreed;
+        public FeatureGate features() {
+          return feature -> feature.version() <= agreed;
         }
       };
   private final ReplicatedLog log =

@@ -14,7 +14,7 @@ import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.TestCluster;
 import io.vicinal.cluster.node.ShardedOptions;
-import io.vicinal.cluster.raft.entry.EntryHeader;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.raft.ratis.RatisOptions;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.replica.RemoteShard;
@@ -194,7 +194,7 @@ class ShardMoveIT {
     ShardedDatabase first = cluster.node("a");
     await()
         .atMost(TestCluster.PATIENCE)
-        .until(() -> first.status().versions().agreed() == EntryHeader.NEWEST);
+        .until(() -> first.status().versions().agreed() == Feature.NEWEST_VERSION);
     first.createCollection(Points.spec(1)).upsert(Points.points(0, 100));
     points("a").createSnapshot("monday", Optional.empty());
     List<String> before = nodes("a").replicas();
@@ -221,7 +221,7 @@ class ShardMoveIT {
   void aFenceOutlastsTheSilenceOfALostNodeUntilThatIsReplaced() {
     await()
         .atMost(TestCluster.PATIENCE)
-        .until(() -> cluster.node("a").status().versions().agreed() == EntryHeader.NEWEST);
+        .until(() -> cluster.node("a").status().versions().agreed() == Feature.NEWEST_VERSION);
     cluster.node("a").createCollection(Points.spec(1)).upsert(Points.points(0, 100));
     List<String> before = nodes("a").replicas();
     String lost = before.get(0);

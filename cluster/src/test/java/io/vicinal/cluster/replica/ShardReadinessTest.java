@@ -7,6 +7,7 @@ import io.vicinal.cluster.collection.ShardOpener;
 import io.vicinal.cluster.membership.Membership;
 import io.vicinal.cluster.node.DatabaseThreads;
 import io.vicinal.cluster.node.ShardedOptions;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.raft.ForwardingLog;
 import io.vicinal.cluster.raft.ForwardingLogs;
 import io.vicinal.cluster.raft.LogGroup;
@@ -15,7 +16,6 @@ import io.vicinal.cluster.raft.ReplicatedLog;
 import io.vicinal.cluster.raft.ReplicatedLogs;
 import io.vicinal.cluster.raft.ReplicatedStateMachine;
 import io.vicinal.cluster.raft.SimulatedReplicatedLogs;
-import io.vicinal.cluster.raft.entry.EntryHeader;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.engine.memory.DatabaseMemory;
 import io.vicinal.core.io.FaultyDirectory;
@@ -60,7 +60,7 @@ class ShardReadinessTest {
             new Membership("test", "a", members, Optional.empty()),
             memory,
             DatabaseThreads.none(),
-            () -> EntryHeader.NEWEST);
+            () -> Feature.NEWEST_VERSION);
     ShardOpener opening = new ShardOpener(disk, context, logs, (home, leader) -> {});
     opening.open(List.of(COLLECTION));
     Map<Integer, LocalShard> shards = Objects.requireNonNull(opening.opened().get(COLLECTION));

@@ -33,6 +33,7 @@ import io.vicinal.cluster.SimulatedDatabase;
 import io.vicinal.cluster.TestCluster;
 import io.vicinal.cluster.metadata.Aliases;
 import io.vicinal.cluster.metadata.ApiKeys;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.peer.PeerHandler;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.Peers;
@@ -45,7 +46,6 @@ import io.vicinal.cluster.raft.ReplicatedLog;
 import io.vicinal.cluster.raft.ReplicatedLogs;
 import io.vicinal.cluster.raft.ReplicatedStateMachine;
 import io.vicinal.cluster.raft.SimulatedReplicatedLogs;
-import io.vicinal.cluster.raft.entry.EntryHeader;
 import io.vicinal.cluster.snapshot.ShardedSnapshots;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.KeyLimits;
@@ -135,7 +135,7 @@ class RollingUpgradeIT {
       cluster.start("c");
       await()
           .atMost(TestCluster.PATIENCE)
-          .until(() -> database.status().versions().agreed() == EntryHeader.NEWEST);
+          .until(() -> database.status().versions().agreed() == Feature.NEWEST_VERSION);
       cluster.awaitCaughtUp("c");
       cluster.stop("b");
 

@@ -16,8 +16,8 @@ import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.SimulatedDatabase;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.raft.SimulatedReplicatedLogs;
-import io.vicinal.cluster.raft.entry.EntryHeader;
 import io.vicinal.core.io.FaultyDirectory;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +42,7 @@ class SegmentVersionTest {
       load(database, "a");
     }
 
-    assertThat(versionOf(1)).isEqualTo(EntryHeader.WITH_BLOCK_CHECKSUMS);
+    assertThat(versionOf(1)).isEqualTo(Feature.BLOCK_CHECKSUMS.version());
   }
 
   @Test
@@ -61,8 +61,8 @@ class SegmentVersionTest {
       load(database, "b");
     }
 
-    assertThat(versionOf(1)).isLessThan(EntryHeader.WITH_BLOCK_CHECKSUMS);
-    assertThat(versionOf(2)).isEqualTo(EntryHeader.WITH_BLOCK_CHECKSUMS);
+    assertThat(versionOf(1)).isLessThan(Feature.BLOCK_CHECKSUMS.version());
+    assertThat(versionOf(2)).isEqualTo(Feature.BLOCK_CHECKSUMS.version());
     assertRefused(ErrorCode.FORMAT_TOO_NEW, () -> MembersFile.open(disk, 15), "version 16");
   }
 
@@ -72,8 +72,9 @@ class SegmentVersionTest {
   }
 
   private int versionOf(int collection) {
-    return RestoredFormats.versionOf(
-        disk.subdirectory("collection-" + collection), SchemaHistory.of(SCHEMA));
+    return RestoredFormats.requiredFeature(
+            disk.subdirectory("collection-" + collection), SchemaHistory.of(SCHEMA))
+        .version();
   }
 
   private static ShardedCollection load(ShardedDatabase database, String name) {

@@ -4,6 +4,7 @@ import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.peer.VersionMessage;
@@ -160,13 +161,13 @@ class VersionAgreementTest {
         };
     ByteBuffer read =
         new PeerRequest(PeerRequest.Kind.READ, IDENTITY, ByteBuffer.allocate(0)).encode();
-    start("b", Peers.WITH_STREAMS);
-    start("c", Peers.WITH_STREAMS - 1);
-    try (GatedLogs logs = new GatedLogs(both, start("a", Peers.WITH_STREAMS))) {
+    start("b", Feature.STREAMS.version());
+    start("c", Feature.STREAMS.version() - 1);
+    try (GatedLogs logs = new GatedLogs(both, start("a", Feature.STREAMS.version()))) {
       Peers peers = logs.peers();
       assertThat(peers.ask("b", read)).isCompletedExceptionally();
 
-      start("c", Peers.WITH_STREAMS);
+      start("c", Feature.STREAMS.version());
 
       assertThat(peers.ask("b", read)).isCompletedWithValue(read);
     }

@@ -9,7 +9,7 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.cluster.raft.entry.EntryHeader;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.protocol.cluster.ClusterDocument;
 import io.vicinal.testkit.Seed;
 import java.io.IOException;
@@ -83,14 +83,14 @@ final class UpgradeTrial {
       for (ProcessMember member : members) {
         await("the version of " + member)
             .atMost(PATIENCE)
-            .until(() -> agreed(member) == EntryHeader.NEWEST);
+            .until(() -> agreed(member) == Feature.NEWEST_VERSION);
       }
       clients.stop();
       // What processes had in mind is gone then: nothing changes any more.
       for (ProcessMember member : members) {
         member.kill();
       }
-      if (olderVersion < EntryHeader.NEWEST) {
+      if (olderVersion < Feature.NEWEST_VERSION) {
         requireRefusal(first);
       }
       for (ProcessMember member : members) {
@@ -174,6 +174,6 @@ final class UpgradeTrial {
   private String summary() {
     return "3 nodes from format version %s to %d, %s, seed %d"
         .formatted(
-            olderVersion == 0 ? "unknown" : olderVersion, EntryHeader.NEWEST, progress, seed);
+            olderVersion == 0 ? "unknown" : olderVersion, Feature.NEWEST_VERSION, progress, seed);
   }
 }

@@ -1,8 +1,8 @@
 package io.vicinal.cluster.raft.entry;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.core.io.StoredJson;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -19,10 +19,7 @@ public record AliasChange(String alias, Optional<String> collection) {
   public LogEntry entry() {
     ObjectNode json = JsonPart.create().put(ALIAS, alias);
     collection.ifPresent(name -> json.put(COLLECTION, name));
-    return new LogEntry(
-        EntryDescriptor.WITH_CONSISTENT_SNAPSHOTS,
-        EntryType.SET_ALIAS,
-        List.of(JsonPart.encode(json)));
+    return JsonPart.entry(Feature.ALIASES, EntryType.SET_ALIAS, json);
   }
 
   /** The inverse of {@link #entry}. */

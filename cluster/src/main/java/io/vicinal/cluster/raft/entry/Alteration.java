@@ -3,13 +3,13 @@ package io.vicinal.cluster.raft.entry;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.schema.SchemaVersion;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.SchemaJson;
 import io.vicinal.core.catalog.SplitAlteration;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.log.LogPosition;
-import java.util.List;
 
 /**
  * Changes the schema of a collection, as a compare-and-set in the log of the metadata. Immutable.
@@ -24,8 +24,7 @@ public record Alteration(long collection, SchemaVersion from, SchemaVersion to) 
     ObjectNode json = JsonPart.create().put("id", collection);
     SchemaJson.write(from, json.putObject("from"));
     SchemaJson.write(to, json.putObject("to"));
-    return new LogEntry(
-        EntryHeader.WITH_SCHEMA_IDS, EntryType.ALTER_COLLECTION, List.of(JsonPart.encode(json)));
+    return JsonPart.entry(Feature.SCHEMA_IDS, EntryType.ALTER_COLLECTION, json);
   }
 
   /** The inverse of {@link #entry}. */

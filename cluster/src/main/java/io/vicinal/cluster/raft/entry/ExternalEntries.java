@@ -2,10 +2,10 @@ package io.vicinal.cluster.raft.entry;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.core.catalog.ExternalEntry;
 import io.vicinal.core.catalog.FederationEntry;
 import io.vicinal.core.catalog.SpecJson;
-import java.util.List;
 import java.util.UUID;
 
 /** The entries of the log of the metadata for federations and attached directories. */
@@ -16,26 +16,24 @@ public final class ExternalEntries {
   public static LogEntry create(ExternalEntry external) {
     ObjectNode json = JsonPart.create();
     external.write(json);
-    int version =
+    Feature feature =
         external instanceof FederationEntry federation
-            ? version(federation.spec())
-            : EntryHeader.WITH_ATTACHMENTS;
-    return entry(version, EntryType.CREATE_EXTERNAL, json);
+            ? feature(federation.spec())
+            : Feature.ATTACHMENTS;
+    return JsonPart.entry(feature, EntryType.CREATE_EXTERNAL, json);
   }
 
-  private static int version(CollectionSpec spec) {
+  private static Feature feature(CollectionSpec spec) {
     if (SpecJson.needsIndexTypes(spec.schema())) {
-      return EntryHeader.WITH_INDEX_TYPES;
+      return Feature.INDEX_TYPES;
     }
-    return SpecJson.version(spec) >= SpecJson.WITH_TABLES
-        ? EntryHeader.WITH_TABLES
-        : EntryDescriptor.WITH_FEDERATIONS;
+    return SpecJson.version(spec) >= SpecJson.WITH_TABLES ? Feature.TABLES : Feature.FEDERATIONS;
   }
 
   /** An entry that drops one, and never a later one of its name. */
   public static LogEntry drop(UUID external) {
-    return entry(
-        EntryDescriptor.WITH_FEDERATIONS,
+    return JsonPart.entry(
+        Feature.FEDERATIONS,
         EntryType.DROP_EXTERNAL,
         JsonPart.create().put("uuid", external.toString()));
   }
@@ -48,9 +46,5 @@ public final class ExternalEntries {
   /** What an entry of type {@link EntryType#DROP_EXTERNAL} drops. */
   public static UUID dropped(LogEntry entry, String location) {
     return JsonPart.decode(entry, location).uuid("uuid");
-  }
-
-  private static LogEntry entry(int version, EntryType type, ObjectNode json) {
-    return new LogEntry(version, type, List.of(JsonPart.encode(json)));
   }
 }

@@ -1,7 +1,7 @@
 package io.vicinal.cluster.raft.entry;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.List;
+import io.vicinal.cluster.peer.Feature;
 import java.util.UUID;
 
 /** The entries that freeze and thaw a shard. Their part is a JSON object that names the split. */
@@ -37,7 +37,7 @@ public final class FreezeEntries {
 
   private static LogEntry entry(EntryType type, UUID split) {
     ObjectNode json = JsonPart.create().put(SPLIT, split.toString());
-    return new LogEntry(EntryDescriptor.WITH_SPLITS, type, List.of(JsonPart.encode(json)));
+    return JsonPart.entry(Feature.SPLITS, type, json);
   }
 
   /** The split that an entry of either type names. */

@@ -3,11 +3,13 @@ package io.vicinal.cluster.raft.entry;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.StoredJson;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /** A JSON object as the one part of an entry. */
 final class JsonPart {
@@ -37,5 +39,10 @@ final class JsonPart {
     } catch (IOException e) {
       throw new DamagedFileException(location, 0, "JSON", "" + e.getMessage());
     }
+  }
+
+  /** An entry whose only part is a JSON object, and which needs a feature. */
+  static LogEntry entry(Feature feature, EntryType type, ObjectNode json) {
+    return new LogEntry(feature, type, List.of(encode(json)));
   }
 }

@@ -1,10 +1,10 @@
 package io.vicinal.cluster.raft.entry;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.ApiKeyJson;
 import io.vicinal.core.io.StoredJson;
-import java.util.List;
 
 /**
  * Changes an API key, unless it was changed or revoked meanwhile.
@@ -20,8 +20,7 @@ public record KeyReplacement(ApiKey from, ApiKey to, boolean managed) {
     ApiKeyJson.write(from, json.putObject("from"));
     ApiKeyJson.write(to, json.putObject("to"));
     json.put("managed", managed);
-    return new LogEntry(
-        EntryDescriptor.WITH_KEY_LIMITS, EntryType.REPLACE_KEY, List.of(JsonPart.encode(json)));
+    return JsonPart.entry(Feature.KEY_LIMITS, EntryType.REPLACE_KEY, json);
   }
 
   /** The inverse of {@link #entry}. */

@@ -3,6 +3,7 @@ package io.vicinal.cluster.raft.entry;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.BatchMessage;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.core.engine.write.EntryBatch;
 import io.vicinal.core.engine.write.EntryBatchFormat;
 import io.vicinal.core.io.DamagedFileException;
@@ -29,6 +30,11 @@ public record LogEntry(int version, EntryType type, List<ByteBuffer> parts) {
     parts = List.copyOf(parts);
   }
 
+  /** An entry of the version that introduced a feature. */
+  public LogEntry(Feature feature, EntryType type, List<ByteBuffer> parts) {
+    this(feature.version(), type, parts);
+  }
+
   /** An entry of the first version. */
   public LogEntry(EntryType type, List<ByteBuffer> parts) {
     this(EntryDescriptor.VERSIONS.oldest(), type, parts);
@@ -41,19 +47,19 @@ public record LogEntry(int version, EntryType type, List<ByteBuffer> parts) {
 
   /** An entry of batches of which some have the columns of patches and conditions. */
   public static LogEntry ofConditionalWrites(List<ByteBuffer> batches) {
-    return new LogEntry(EntryDescriptor.WITH_CONDITIONS, EntryType.WRITE, batches);
+    return new LogEntry(Feature.CONDITIONS, EntryType.WRITE, batches);
   }
 
   /** An entry of batches of which some are transactions. */
   public static LogEntry ofTransactions(List<ByteBuffer> batches) {
-    return new LogEntry(EntryDescriptor.WITH_TRANSACTIONS, EntryType.WRITE, batches);
+    return new LogEntry(Feature.TRANSACTIONS, EntryType.WRITE, batches);
   }
 
-  /** The version of an entry of batches of which some have an extension header. */
-  public static int versionOfExtended(List<ByteBuffer> batches) {
+  /** The feature that an entry needs if some of its batches have an extension header. */
+  public static Feature featureOfExtended(List<ByteBuffer> batches) {
     return batches.stream().allMatch(each -> EntryBatchFormat.rules(each) == DocumentRules.BASIC)
-        ? EntryHeader.WITH_EXTENDED_BATCHES
-        : EntryHeader.WITH_DOCUMENT_RULES;
+        ? Feature.EXTENDED_BATCHES
+        : Feature.DOCUMENT_RULES;
   }
 
   /** The size of an entry of so many parts, which have so many bytes together. */
@@ -83,7 +89,7 @@ public record LogEntry(int version, EntryType type, List<ByteBuffer> parts) {
             EntryBatch.of(batches.get(0)).inSchema(schemaId).at(time).under(rules));
     int version =
         extension.length > 0
-            ? versionOfExtended(List.of(ByteBuffer.wrap(extension)))
+            ? featureOfExtended(List.of(ByteBuffer.wrap(extension))).version()
             : EntryDescriptor.VERSIONS.oldest();
     List<BatchMessage> messages = new ArrayList<>(batches.size());
     try {

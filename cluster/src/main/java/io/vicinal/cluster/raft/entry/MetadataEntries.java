@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.ApiKeyJson;
 import io.vicinal.core.catalog.ReplicasJson;
@@ -64,24 +65,24 @@ public final class MetadataEntries {
 
     private int version() {
       if (retention.isPresent()) {
-        return EntryHeader.WITH_RETENTION;
+        return Feature.RETENTION.version();
       }
       if (schemas.hasEvolved()) {
-        return EntryHeader.WITH_SCHEMA_IDS;
+        return Feature.SCHEMA_IDS.version();
       }
       if (SpecJson.needsIndexTypes(spec.schema())) {
-        return EntryHeader.WITH_INDEX_TYPES;
+        return Feature.INDEX_TYPES.version();
       }
       if (SpecJson.version(spec) >= SpecJson.WITH_TABLES) {
-        return EntryHeader.WITH_TABLES;
+        return Feature.TABLES.version();
       }
       if (!nodes.isEmpty()) {
-        return EntryDescriptor.WITH_REPLICAS;
+        return Feature.REPLICAS.version();
       }
       if (origin.isPresent()) {
-        return EntryDescriptor.OF_CLUSTERS;
+        return Feature.CLUSTERS.version();
       }
-      return replaced.isPresent() ? EntryDescriptor.WITH_CONDITIONS : SpecJson.version(spec);
+      return replaced.isPresent() ? Feature.CONDITIONS.version() : SpecJson.version(spec);
     }
   }
 
@@ -111,23 +112,22 @@ public final class MetadataEntries {
   public static LogEntry drop(long collectionId, String name, Retention retention) {
     ObjectNode json = JsonPart.create().put("id", collectionId).put(NAME, name);
     retention.write(json);
-    return new LogEntry(
-        EntryHeader.WITH_RETENTION, EntryType.DROP_COLLECTION, List.of(JsonPart.encode(json)));
+    return JsonPart.entry(Feature.RETENTION, EntryType.DROP_COLLECTION, json);
   }
 
   /** An entry that adds an API key. */
   public static LogEntry createKey(ApiKey key) {
     ObjectNode json = JsonPart.create();
     ApiKeyJson.write(key, json);
-    int version = key.isPlain() ? EntryDescriptor.WITH_KEYS : EntryDescriptor.WITH_KEY_LIMITS;
-    return new LogEntry(version, EntryType.CREATE_KEY, List.of(JsonPart.encode(json)));
+    Feature feature = key.isPlain() ? Feature.API_KEYS : Feature.KEY_LIMITS;
+    return JsonPart.entry(feature, EntryType.CREATE_KEY, json);
   }
 
   /** An entry that takes the API key of a name away. */
   public static LogEntry revokeKey(String name) {
     ObjectNode json = JsonPart.create();
     json.put(NAME, name);
-    return revocation(EntryDescriptor.WITH_KEYS, json);
+    return JsonPart.entry(Feature.API_KEYS, EntryType.REVOKE_KEY, json);
   }
 
   /**
@@ -138,11 +138,7 @@ public final class MetadataEntries {
     ObjectNode json = JsonPart.create();
     json.put(NAME, name);
     json.put(MANAGED, true);
-    return revocation(EntryDescriptor.OF_CLUSTERS, json);
-  }
-
-  private static LogEntry revocation(int version, ObjectNode json) {
-    return new LogEntry(version, EntryType.REVOKE_KEY, List.of(JsonPart.encode(json)));
+    return JsonPart.entry(Feature.CLUSTERS, EntryType.REVOKE_KEY, json);
   }
 
   /** The API key that an entry of type {@link EntryType#CREATE_KEY} adds. */

@@ -1,6 +1,7 @@
 package io.vicinal.cluster.raft.entry;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.io.StoredJson;
@@ -26,17 +27,15 @@ public record NodesChange(List<ClusterNode> before, List<ClusterNode> after) {
     ObjectNode json = JsonPart.create();
     ClusterNode.write(before, json.putArray(BEFORE));
     ClusterNode.write(after, json.putArray(AFTER));
-    return new LogEntry(version(), EntryType.CHANGE_NODES, List.of(JsonPart.encode(json)));
+    return JsonPart.entry(feature(), EntryType.CHANGE_NODES, json);
   }
 
-  private int version() {
+  private Feature feature() {
     List<ClusterNode> named = Stream.concat(before.stream(), after.stream()).toList();
     if (named.stream().anyMatch(ClusterNode::maintenance)) {
-      return EntryHeader.WITH_MAINTENANCE;
+      return Feature.MAINTENANCE;
     }
-    return named.stream().anyMatch(ClusterNode::hasZone)
-        ? EntryDescriptor.WITH_SPLITS
-        : EntryDescriptor.WITH_MOVES;
+    return named.stream().anyMatch(ClusterNode::hasZone) ? Feature.ZONES : Feature.MOVES;
   }
 
   /** What an entry of type {@link EntryType#CHANGE_NODES} changes. */

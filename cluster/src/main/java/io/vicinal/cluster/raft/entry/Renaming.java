@@ -1,11 +1,11 @@
 package io.vicinal.cluster.raft.entry;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.log.LogPosition;
-import java.util.List;
 
 /**
  * Gives a collection another name, in the log of the metadata. Immutable.
@@ -18,8 +18,7 @@ public record Renaming(long collection, String from, String to) {
   /** The entry. */
   public LogEntry entry() {
     ObjectNode json = JsonPart.create().put("id", collection).put("from", from).put("to", to);
-    return new LogEntry(
-        EntryHeader.WITH_SCHEMA_IDS, EntryType.RENAME_COLLECTION, List.of(JsonPart.encode(json)));
+    return JsonPart.entry(Feature.SCHEMA_IDS, EntryType.RENAME_COLLECTION, json);
   }
 
   /** The inverse of {@link #entry}. */

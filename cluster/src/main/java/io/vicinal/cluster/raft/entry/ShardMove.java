@@ -2,6 +2,7 @@ package io.vicinal.cluster.raft.entry;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.ReplicasJson;
 import io.vicinal.core.catalog.ShardNodes;
@@ -30,8 +31,7 @@ public record ShardMove(long collection, int shard, ShardNodes before, ShardNode
     json.put(SHARD, shard);
     ReplicasJson.write(List.of(before), json.putObject(BEFORE));
     ReplicasJson.write(List.of(after), json.putObject(AFTER));
-    return new LogEntry(
-        EntryDescriptor.WITH_MOVES, EntryType.MOVE_SHARD, List.of(JsonPart.encode(json)));
+    return JsonPart.entry(Feature.MOVES, EntryType.MOVE_SHARD, json);
   }
 
   /** What an entry of type {@link EntryType#MOVE_SHARD} changes. */

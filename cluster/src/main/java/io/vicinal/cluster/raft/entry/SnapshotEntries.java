@@ -3,13 +3,13 @@ package io.vicinal.cluster.raft.entry;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.manifest.SnapshotProperties;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -18,9 +18,6 @@ import java.util.OptionalLong;
  * same ones, of the same position. Their part is a JSON object.
  */
 public final class SnapshotEntries {
-  /** The version of the entries of {@link #keepAt}. */
-  public static final int CONSISTENT_VERSION = EntryDescriptor.WITH_CONSISTENT_SNAPSHOTS;
-
   private static final String POSITION = "position";
   private static final String NAME = "name";
   private static final String SCHEMA_ID = "schemaId";
@@ -35,26 +32,26 @@ public final class SnapshotEntries {
    * @param wanted the counts of which do not matter
    */
   public static LogEntry keep(Snapshot wanted) {
-    return keeping(wanted, EntryDescriptor.OF_CLUSTERS, json(wanted));
+    return keeping(wanted, Feature.CLUSTERS, json(wanted));
   }
 
   /** As above, if the last entry that changed the shard has the sequence number of the snapshot. */
   public static LogEntry keepAt(Snapshot wanted) {
     ObjectNode json = json(wanted).put(POSITION, wanted.sequenceNumber());
-    return keeping(wanted, CONSISTENT_VERSION, json);
+    return keeping(wanted, Feature.CONSISTENT_SNAPSHOTS, json);
   }
 
-  private static LogEntry keeping(Snapshot wanted, int oldest, ObjectNode json) {
-    int version = oldest;
+  private static LogEntry keeping(Snapshot wanted, Feature oldest, ObjectNode json) {
+    Feature feature = oldest;
     if (wanted.schemaId() > 0) {
       json.put(SCHEMA_ID, wanted.schemaId());
-      version = EntryHeader.WITH_SCHEMA_IDS;
+      feature = Feature.SCHEMA_IDS;
     }
     if (wanted.properties().isPresent()) {
       SnapshotProperties.write(wanted, json);
-      version = EntryHeader.WITH_SNAPSHOT_PROPERTIES;
+      feature = Feature.SNAPSHOT_PROPERTIES;
     }
-    return new LogEntry(version, EntryType.KEEP_SNAPSHOT, List.of(JsonPart.encode(json)));
+    return JsonPart.entry(feature, EntryType.KEEP_SNAPSHOT, json);
   }
 
   /** Where the shard must be for an entry to keep a snapshot; empty if anywhere. */
@@ -81,8 +78,7 @@ public final class SnapshotEntries {
     ObjectNode json = JsonPart.create();
     json.put(NAME, snapshot.name());
     json.put(CREATED_AT, snapshot.createdAt().toEpochMilli());
-    return new LogEntry(
-        EntryDescriptor.OF_CLUSTERS, EntryType.FORGET_SNAPSHOT, List.of(JsonPart.encode(json)));
+    return JsonPart.entry(Feature.CLUSTERS, EntryType.FORGET_SNAPSHOT, json);
   }
 
   /** What an entry of either type keeps or deletes, with counts of 0. */

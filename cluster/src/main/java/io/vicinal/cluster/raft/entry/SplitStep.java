@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.schema.SchemaVersion;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.SchemaJson;
@@ -84,16 +85,14 @@ public record SplitStep(
     origin.ifPresent(node -> json.put(ORIGIN, node));
     change.write(json);
     basis.ifPresent(version -> SchemaJson.write(version, json.putObject(BASIS)));
-    return new LogEntry(version(), EntryType.SPLIT, List.of(JsonPart.encode(json)));
+    return JsonPart.entry(feature(), EntryType.SPLIT, json);
   }
 
-  private int version() {
+  private Feature feature() {
     if (change.whole().isPresent()) {
-      return EntryHeader.WITH_TABLES;
+      return Feature.TABLES;
     }
-    return change.added().isEmpty()
-        ? EntryDescriptor.WITH_SPLITS
-        : EntryHeader.WITH_ADDED_ATTRIBUTES;
+    return change.added().isEmpty() ? Feature.SPLITS : Feature.ADDED_ATTRIBUTES;
   }
 
   /** The step in an entry of type {@link EntryType#SPLIT}. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.core.engine.write.EntryBatchFormat;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.StoredJson;
@@ -21,9 +22,6 @@ import java.util.List;
  * that stages has the bytes as a second. {@code docs/format/staging.md} has the fields.
  */
 public final class StepEntries {
-  /** The version of these entries, but for those of partition keys and of extended batches. */
-  public static final int VERSION = EntryDescriptor.WITH_STAGING;
-
   private static final String WRITER = "writer";
   private static final String SCHEMA_ID = "schemaId";
   private static final String MODE = "mode";
@@ -39,20 +37,19 @@ public final class StepEntries {
       TransactionJson.writeHeader(stage.header(), json);
       stage.segmentFile().ifPresent(file -> json.put(SEGMENT_FILE, file));
       return new LogEntry(
-          version(stage), EntryType.STAGE, List.of(JsonPart.encode(json), stage.content()));
+          feature(stage), EntryType.STAGE, List.of(JsonPart.encode(json), stage.content()));
     }
     EntryType type = write(step, json);
     TransactionJson.writeTime(step.time(), json);
     if (step instanceof Step.Purge) {
-      return new LogEntry(EntryHeader.WITH_PURGES, type, List.of(JsonPart.encode(json)));
+      return JsonPart.entry(Feature.PURGES, type, json);
     }
     if (step instanceof Step.Apply apply && apply.rules() != DocumentRules.BASIC) {
       json.put(DOCUMENT_RULES, apply.rules().name());
-      return new LogEntry(EntryHeader.WITH_DOCUMENT_RULES, type, List.of(JsonPart.encode(json)));
+      return JsonPart.entry(Feature.DOCUMENT_RULES, type, json);
     }
-    int oldest = step instanceof Step.Append ? EntryHeader.WITH_TABLES : VERSION;
-    return new LogEntry(
-        hasTime(step) ? EntryHeader.WITH_TIMES : oldest, type, List.of(JsonPart.encode(json)));
+    Feature oldest = step instanceof Step.Append ? Feature.TABLES : Feature.STAGING;
+    return JsonPart.entry(hasTime(step) ? Feature.TIMES : oldest, type, json);
   }
 
   private static boolean hasTime(Step step) {
@@ -61,16 +58,14 @@ public final class StepEntries {
         : step.time().isPresent();
   }
 
-  private static int version(Step.Stage stage) {
+  private static Feature feature(Step.Stage stage) {
     if (stage.header().schemaId() > 0) {
-      return EntryHeader.WITH_SCHEMA_IDS;
+      return Feature.SCHEMA_IDS;
     }
     if (stage.segmentFile().isEmpty() && EntryBatchFormat.isExtended(stage.content())) {
-      return EntryHeader.WITH_EXTENDED_BATCHES;
+      return Feature.EXTENDED_BATCHES;
     }
-    return stage.header().role() == StagedBatchHeader.Role.PLAIN
-        ? VERSION
-        : EntryHeader.WITH_TABLES;
+    return stage.header().role() == StagedBatchHeader.Role.PLAIN ? Feature.STAGING : Feature.TABLES;
   }
 
   private static EntryType write(Step step, ObjectNode json) {

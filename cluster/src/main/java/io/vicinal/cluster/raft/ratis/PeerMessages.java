@@ -3,7 +3,7 @@ package io.vicinal.cluster.raft.ratis;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.request.TraceContext;
-import io.vicinal.cluster.peer.Peers;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.core.engine.FutureValue;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -35,7 +35,7 @@ final class PeerMessages {
           .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, "Exchange"))
           .build();
 
-  /** One request, for nodes before {@link Peers#WITH_STREAMS}. */
+  /** One request, for nodes before {@link Feature#STREAMS}. */
   static final MethodDescriptor<ByteBuffer, ByteBuffer> ASK =
       MethodDescriptor.<ByteBuffer, ByteBuffer>newBuilder(new Bytes(), new Bytes())
           .setType(MethodDescriptor.MethodType.UNARY)

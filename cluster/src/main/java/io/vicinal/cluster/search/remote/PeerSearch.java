@@ -4,6 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.internal.schema.SchemaRef;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.search.remote.ShardRequest.Groups;
 import io.vicinal.core.engine.search.OpenGroups;
@@ -112,7 +113,9 @@ record PeerSearch(
             first.trace().isReported(),
             first.trace().usesCache(),
             first.schema(),
-            (isExplained && first.replicas().tellObservedRecall()) ? true : null);
+            (isExplained && first.replicas().features().allows(Feature.OBSERVED_RECALL))
+                ? true
+                : null);
     List<SearchQuery> queries = new ArrayList<>();
     batches.forEach(batch -> queries.addAll(batch.queries()));
     ByteBuffer body = ShardMessage.of(document, PackedVectors.encode(queries)).encode();

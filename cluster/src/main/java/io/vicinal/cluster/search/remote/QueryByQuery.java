@@ -5,6 +5,7 @@ import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.api.internal.request.TraceContext;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.search.remote.ShardRequest.Nearest;
 import io.vicinal.cluster.search.remote.ShardRequest.Operation;
 import io.vicinal.cluster.shard.SearchTrace;
@@ -43,7 +44,7 @@ final class QueryByQuery {
     RequestMeter meter = RequestMeter.current();
     TraceContext context = TraceContext.current();
     Boolean cache =
-        (target.trace().isReported() && target.replicas().tellOrigins())
+        (target.trace().isReported() && target.replicas().features().allows(Feature.ORIGINS))
             ? target.trace().usesCache()
             : null;
     List<Consumer<HitMerge>> answers = new ArrayList<>();

@@ -23,6 +23,7 @@ import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.ChangeColumns;
 import io.vicinal.arrow.RecordBatches;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.search.remote.ReplicaClient.Answer;
 import io.vicinal.cluster.search.remote.ShardRequest.Operation;
 import io.vicinal.cluster.shard.ReadPoint;
@@ -150,7 +151,7 @@ final class RemoteReader implements ShardReader {
 
   @Override
   public RecordCursor scanOrdered(OrderedScan scan) {
-    if (!replicas.orderAndCount()) {
+    if (!replicas.features().allows(Feature.ORDER_AND_COUNT)) {
       return SortedScan.of(scan, this::scan);
     }
     checkFilter(scan.request().filter());
@@ -164,7 +165,7 @@ final class RemoteReader implements ShardReader {
     if (filter.isEmpty()) {
       return statistics().records();
     }
-    if (!replicas.orderAndCount()) {
+    if (!replicas.features().allows(Feature.ORDER_AND_COUNT)) {
       return Counting.records(filter, this::scan);
     }
     checkFilter(filter);

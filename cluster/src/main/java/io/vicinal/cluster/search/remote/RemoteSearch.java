@@ -3,6 +3,7 @@ package io.vicinal.cluster.search.remote;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.api.internal.request.TraceContext;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.engine.search.QueryBatch;
 import java.nio.ByteBuffer;
@@ -44,7 +45,7 @@ public final class RemoteSearch {
     RemoteTarget first = targets.get(0);
     batches.forEach(batch -> first.reader().checkFilter(batch.request().filter()));
     RemoteSearch search = new RemoteSearch(batches);
-    if (!first.replicas().takeBatches()) {
+    if (!first.replicas().features().allows(Feature.BATCH_SEARCH)) {
       targets.forEach(
           each ->
               search.answers.put(each, QueryByQuery.ask(each, search.batchesOf(List.of(each)))));

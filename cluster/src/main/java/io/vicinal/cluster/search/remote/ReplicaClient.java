@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.request.TraceContext;
+import io.vicinal.cluster.peer.FeatureGate;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
@@ -30,15 +31,6 @@ import org.jspecify.annotations.Nullable;
  * probed once a second until it responds.
  */
 final class ReplicaClient {
-  /** The format version with which answers came to have an origin. */
-  private static final int WITH_ORIGINS = 10;
-
-  /** The format version with which nodes came to order and count records for each other. */
-  private static final int WITH_ORDER_AND_COUNT = 15;
-
-  /** The version from which nodes tell each other the observed recall. */
-  private static final int WITH_OBSERVED_RECALL = 16;
-
   private final Place place;
   private final Peers peers;
   private final PeerLoads loads;
@@ -132,11 +124,6 @@ final class ReplicaClient {
                 ShardRequest.of(ShardRequest.Operation.STATISTICS, 0, Optional.empty(), null));
       }
     }
-  }
-
-  /** Whether every node knows {@link PeerSearch}. */
-  boolean takeBatches() {
-    return peers.allKnow(PeerRequest.WITH_SEARCH);
   }
 
   /** Asks one of them, which alone can tell. */
@@ -284,18 +271,8 @@ final class ReplicaClient {
         || known.code().category() != ErrorCategory.USER;
   }
 
-  /** Whether every node can say where an answer came from, which some may not during an upgrade. */
-  boolean tellOrigins() {
-    return peers.allKnow(WITH_ORIGINS);
-  }
-
-  /** Whether every node knows the observed recall of explanations. */
-  boolean tellObservedRecall() {
-    return peers.allKnow(WITH_OBSERVED_RECALL);
-  }
-
-  /** Whether every node knows ordered scans and counts. */
-  boolean orderAndCount() {
-    return peers.allKnow(WITH_ORDER_AND_COUNT);
+  /** The features that every replica supports. */
+  FeatureGate features() {
+    return peers.features();
   }
 }

@@ -25,6 +25,8 @@ import io.vicinal.cluster.Points;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.SimulatedDatabase;
+import io.vicinal.cluster.peer.Feature;
+import io.vicinal.cluster.peer.FeatureGate;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.placement.Placement;
@@ -343,8 +345,8 @@ class RemoteSearchTest {
     }
 
     @Override
-    public boolean allKnow(int version) {
-      return upgraded || version < PeerRequest.WITH_SEARCH;
+    public FeatureGate features() {
+      return feature -> upgraded || feature.version() < Feature.BATCH_SEARCH.version();
     }
   }
 }

@@ -1,0 +1,101 @@
+package io.vicinal.cluster.peer;
+
+import java.util.Arrays;
+
+/**
+ * Lists what nodes may log or ask of each other, with the format version that introduced each
+ * feature. A log entry carries the version of the newest feature that it uses, so the version of a
+ * released feature never changes. Versions 1 and 2 differ only in the specification of a
+ * collection.
+ */
+public enum Feature {
+  /** Writes have patches or conditions, and a new collection replaces another. */
+  CONDITIONS(3),
+  /** Entries create and revoke API keys. */
+  API_KEYS(4),
+  /** Entries keep snapshots, name the origin of a collection, and revoke managed keys. */
+  CLUSTERS(5),
+  /** A collection names the nodes that hold each shard. */
+  REPLICAS(6),
+  /** Nodes join and leave, and shards move. */
+  MOVES(7),
+  /** A write is a transaction. Every release supports this version. */
+  TRANSACTIONS(8),
+  /** Transactions commit in two phases. */
+  STAGING(9),
+  /** Entries create and drop federations. */
+  FEDERATIONS(10),
+  /** A search response names the replica that answered. */
+  ORIGINS(10),
+  /** Shards split. */
+  SPLITS(11),
+  /** A node has a zone. */
+  ZONES(11),
+  /** Entries set aliases. */
+  ALIASES(12),
+  /** A snapshot is kept only at a given log position, as cluster backups require. */
+  CONSISTENT_SNAPSHOTS(12),
+  /** Nodes read shard manifests after version 2. */
+  LATER_MANIFESTS(12),
+  /** Nodes copy the catalog from each other, so the metadata log can be trimmed. */
+  CATALOG_TRANSFER(13),
+  /** A split adds attributes, and nodes read segments that lack them. */
+  ADDED_ATTRIBUTES(14),
+  /** A collection needs {@link io.vicinal.core.catalog.SpecJson#WITH_TABLES}. */
+  TABLES(15),
+  /** A write deletes or patches by filter. */
+  GUARDS(15),
+  /** An API key has limits or is replaced. */
+  KEY_LIMITS(15),
+  /** A batch of deletes leaves out the space for vectors. */
+  ABSENT_VECTORS(15),
+  /** Nodes serve {@link PeerRequest.Kind#WRITE_ALL}. */
+  WRITE_ALL(15),
+  /** Nodes serve {@link PeerRequest.Kind#SEARCH}. */
+  BATCH_SEARCH(15),
+  /** Nodes order and count records for each other. */
+  ORDER_AND_COUNT(15),
+  /** Nodes send requests over long-lived streams. */
+  STREAMS(16),
+  /** The explanation of a search includes the observed recall. */
+  OBSERVED_RECALL(16),
+  /** A guard uses {@link io.vicinal.core.filter.FilterExtensions}. */
+  EXTENDED_FILTERS(16),
+  /** Nodes open segments of version 2. */
+  BLOCK_CHECKSUMS(16),
+  /** A written or staged batch has an extension header. */
+  EXTENDED_BATCHES(16),
+  /** Writes and commits have a time, and transactions have properties. */
+  TIMES(16),
+  /** An entry alters or renames a collection, or names a later schema than the first. */
+  SCHEMA_IDS(16),
+  /** A vector field names its index type or its precision. */
+  INDEX_TYPES(16),
+  /** A node is under maintenance, and nodes report their disk use. */
+  MAINTENANCE(16),
+  /** An entry attaches an index directory. */
+  ATTACHMENTS(16),
+  /** An entry purges a shard. */
+  PURGES(16),
+  /** A dropped or replaced collection is retained. */
+  RETENTION(16),
+  /** A snapshot keeps the properties of its collection. */
+  SNAPSHOT_PROPERTIES(17),
+  /** Writes and commits follow other document rules than the basic ones. */
+  DOCUMENT_RULES(17);
+
+  /** The newest format version that this release supports. */
+  public static final int NEWEST_VERSION =
+      Arrays.stream(values()).mapToInt(Feature::version).max().orElseThrow();
+
+  private final int version;
+
+  Feature(int version) {
+    this.version = version;
+  }
+
+  /** The format version that introduced this feature. */
+  public int version() {
+    return version;
+  }
+}
