@@ -20,6 +20,7 @@ import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.Function;
@@ -127,9 +128,7 @@ public final class EngineSearch implements ShardSearcher {
     ValuePath groupBy =
         request.selection().grouping().map(by -> ValuePath.of(schema, by.attribute())).orElse(null);
     Source source = request.effort().isPresent() ? Source.REQUEST : Source.FIELD;
-    Optional<Function<SegmentView, ShardText.InSegment>> text =
-        Optional.ofNullable(batch.statistics())
-            .map(statistics -> new ShardText(batch, schema, budget).scoredBy(statistics));
+    Function<SegmentSearch.Scope, SegmentSearch> searcher = searcher(batch);
     List<SegmentSearch> searches = new ArrayList<>();
     for (SegmentView segment : segments) {
       if (segment.liveRows() > 0) {
@@ -139,16 +138,20 @@ public final class EngineSearch implements ShardSearcher {
             request.explained()
                 ? new SegmentExplainer(source, recall, System.nanoTime() - start)
                 : null;
-        searches.add(
-            new SegmentSearch(
-                new SearchedRows(segment, request.vectorField(), groupBy, records),
-                batch,
-                rows,
-                explainer,
-                text.map(search -> search.apply(segment)).orElse(null)));
+        SearchedRows searched = new SearchedRows(segment, request.vectorField(), groupBy, records);
+        searches.add(searcher.apply(new SegmentSearch.Scope(searched, batch, rows, explainer)));
       }
     }
     return searches;
+  }
+
+  /** Chooses the search of each segment by the kind of query. */
+  private Function<SegmentSearch.Scope, SegmentSearch> searcher(QueryBatch batch) {
+    if (batch.isText()) {
+      return new ShardText(batch, schema, budget)
+          .scoredBy(Objects.requireNonNull(batch.statistics(), "a text without term statistics"));
+    }
+    return batch.queries().get(0) instanceof DenseVector ? DenseSearch::of : PostingsSearch::sparse;
   }
 
   private synchronized AcceptedRows accepted(Optional<Filter> filter) {

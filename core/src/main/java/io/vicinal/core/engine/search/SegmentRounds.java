@@ -79,8 +79,9 @@ final class SegmentRounds {
     List<Part> remote = new ArrayList<>();
     for (int number = 0; number < segments.size(); number++) {
       Part part = part(number);
-      if (part.segment().isScanned(part.depth(), batch.together())) {
-        scan(number, new Depth(quota, effort));
+      if (part.segment() instanceof DenseSearch dense
+          && dense.isScanned(part.depth(), batch.together())) {
+        scan(number, dense, new Depth(quota, effort));
       } else if (part.segment().isRemote()) {
         remote.add(part);
       } else {
@@ -142,8 +143,7 @@ final class SegmentRounds {
     return new Depth(ofShard.segmentQuota(quota), effort.with(share));
   }
 
-  private void scan(int number, Depth depth) {
-    SegmentSearch segment = segments.get(number);
+  private void scan(int number, DenseSearch segment, Depth depth) {
     for (int from = 0; from < queries.size(); from += MOST_SCANNED) {
       meter.requireWanted();
       int to = Math.min(queries.size(), from + MOST_SCANNED);
@@ -210,23 +210,23 @@ final class SegmentRounds {
       StagedQuery staged =
           new StagedQuery(quota, StagedQuery.budget(effort.asked(), quota, isFiltered));
       for (Part part : parts) {
-        part.segment()
-            .begin(vector, part.depth())
-            .ifPresent(search -> staged.add(part.number(), search));
+        if (part.segment() instanceof DenseSearch dense) {
+          dense.begin(vector, part.depth()).ifPresent(search -> staged.add(part.number(), search));
+        }
       }
       return staged;
     }
 
     void finish(Part part, StagedQuery staged) {
       Optional<StagedSearch> search = staged.of(part.number());
-      if (search.isEmpty()) {
-        firstRound(part);
-      } else {
+      if (search.isPresent() && part.segment() instanceof DenseSearch dense) {
         take(
             part,
             ask(
                 part.number(),
-                () -> part.segment().finish(search.get(), staged.bound(), part.depth(), top)));
+                () -> dense.finish(search.get(), staged.bound(), part.depth(), top)));
+      } else {
+        firstRound(part);
       }
     }
 

@@ -4,29 +4,20 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.MatchQuery;
 import io.vicinal.api.TextField;
 import io.vicinal.api.internal.rules.AnalyzerSupport;
-import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.memory.MemoryBudget;
-import io.vicinal.core.sparse.SparseResult;
 import io.vicinal.core.text.QueryTerms;
 import io.vicinal.core.text.TextIndex;
 import io.vicinal.core.text.TextSearch;
 import io.vicinal.core.text.TextStatistics;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
 
 /** Counts and searches the terms of one text query in the segments of a shard. For one thread. */
 final class ShardText {
   private final TextField field;
   private final QueryTerms terms;
   private final MemoryBudget budget;
-
-  /** Finds the best rows of one segment; see {@link TextSearch#best}. */
-  @FunctionalInterface
-  interface InSegment {
-    SparseResult best(int k, IntPredicate accept, RowOrder ties, float farthest);
-  }
 
   ShardText(QueryBatch batch, CollectionSchema schema, MemoryBudget budget) {
     this.field = schema.textField(batch.request().vectorField());
@@ -49,10 +40,14 @@ final class ShardText {
   }
 
   /** Makes the search of each segment, by the statistics of the collection. */
-  Function<SegmentView, InSegment> scoredBy(TextStatistics statistics) {
+  Function<SegmentSearch.Scope, SegmentSearch> scoredBy(TextStatistics statistics) {
     TextSearch search = new TextSearch(terms, statistics);
-    return segment ->
-        (k, accept, ties, farthest) -> search.best(indexes(segment), k, accept, ties, farthest);
+    return scope ->
+        PostingsSearch.of(
+            scope,
+            "BM25",
+            (query, k, accept, ties, farthest) ->
+                search.best(indexes(scope.source().segment()), k, accept, ties, farthest));
   }
 
   private List<TextIndex> indexes(SegmentView segment) {
