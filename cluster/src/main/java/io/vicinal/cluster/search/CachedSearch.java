@@ -6,11 +6,13 @@ import io.vicinal.api.Selection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.internal.size.HeapSize;
 import io.vicinal.cluster.shard.SearchTrace;
+import io.vicinal.core.engine.search.FieldMatch;
 import io.vicinal.core.engine.search.Hit;
 import io.vicinal.core.engine.search.Hits;
 import io.vicinal.core.engine.search.QueryBatch;
 import io.vicinal.core.engine.search.ShardPlan;
 import io.vicinal.core.engine.search.ShardSearcher;
+import io.vicinal.core.text.TextStatistics;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -102,6 +104,17 @@ final class CachedSearch implements ShardSearcher {
       Hits cached = new Hits(List.copyOf(kept), found.horizon(), 0, CACHED);
       cache.keep(miss.key(), new SearchCache.Answer(version(), cached, bytes));
     }
+  }
+
+  @Override
+  public TextStatistics termStatistics(FieldMatch match) {
+    trace.searched();
+    return search.termStatistics(match);
+  }
+
+  @Override
+  public long statisticsCost(FieldMatch match) {
+    return search.statisticsCost(match);
   }
 
   @Override

@@ -1,12 +1,14 @@
 package io.vicinal.cluster.search.remote;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.MatchQuery;
 import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.internal.schema.SchemaRef;
 import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.search.remote.ShardRequest.Groups;
+import io.vicinal.core.engine.search.FieldMatch;
 import io.vicinal.core.engine.search.OpenGroups;
 import io.vicinal.core.engine.search.QueryBatch;
 import io.vicinal.core.engine.search.QueryShare;
@@ -28,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The document of a request to search some shards of one collection. The dense queries of all
  * batches follow it as {@link PackedVectors}. The response is a {@link PeerSearchResponse}.
+ *
+ * <p>A request for term statistics has the same form, as release 0.3.0 requires: each text is a
+ * batch that wants no hits. No request mixes texts to count with batches to search.
  *
  * @param reported whether the response says how current each replica is
  * @param cache whether the cache may be used
@@ -64,13 +69,28 @@ record PeerSearch(
       SearchRequest request = batch.request().withQuery(batch.queries().get(0));
       OpenGroups open = batch.open();
       return new Batch(
-          SearchOptions.of(request.returning(RecordHit.fields(request, schema))),
+          options(request, schema),
           batch.size(),
           batch.wanted(),
           open == null ? null : Groups.of(open, groupBy(request), new RecordCodec(schema)),
           batch.shards().orElse(null),
           batch.share().fraction(),
           batch.statistics());
+    }
+
+    static Batch of(FieldMatch text, CollectionSchema schema) {
+      SearchRequest request = SearchRequest.nearest(text.field(), text.query(), 1);
+      return new Batch(options(request, schema), 1, 0, null, null, 1, null);
+    }
+
+    private static SearchOptions options(SearchRequest request, CollectionSchema schema) {
+      return SearchOptions.of(request.returning(RecordHit.fields(request, schema)));
+    }
+
+    FieldMatch toMatch(CollectionSchema schema) {
+      SearchRequest request = search.toRequest(schema, search.query(schema).orElseThrow());
+      request.check(schema);
+      return new FieldMatch(request.vectorField(), (MatchQuery) request.query());
     }
 
     /**
@@ -102,22 +122,46 @@ record PeerSearch(
     }
   }
 
-  /** The request for some batches. */
+  /** Whether the request is for term statistics instead of hits. */
+  boolean asksForStatistics() {
+    return !batches.isEmpty() && batches.get(0).wanted() == 0;
+  }
+
+  /** The request for the term statistics of some texts. */
+  static ByteBuffer encodeStatistics(List<RemoteTarget> targets, List<FieldMatch> texts) {
+    CollectionSchema schema = targets.get(0).reader().schema();
+    return encode(
+        targets, texts.stream().map(text -> Batch.of(text, schema)).toList(), List.of(), false);
+  }
+
+  /** The request for the hits of some batches. */
   static ByteBuffer encode(List<RemoteTarget> targets, Collection<QueryBatch> batches) {
+    CollectionSchema schema = targets.get(0).reader().schema();
+    List<SearchQuery> queries = new ArrayList<>();
+    batches.forEach(batch -> queries.addAll(batch.queries()));
+    return encode(
+        targets,
+        batches.stream().map(batch -> Batch.of(batch, schema)).toList(),
+        queries,
+        batches.stream().anyMatch(batch -> batch.request().explained()));
+  }
+
+  private static ByteBuffer encode(
+      List<RemoteTarget> targets,
+      List<Batch> batches,
+      List<SearchQuery> queries,
+      boolean isExplained) {
     RemoteTarget first = targets.get(0);
-    boolean isExplained = batches.stream().anyMatch(batch -> batch.request().explained());
+    boolean wantsRecall =
+        isExplained && first.replicas().features().allows(Feature.OBSERVED_RECALL);
     PeerSearch document =
         new PeerSearch(
             targets.stream().map(RemoteTarget::document).toList(),
-            batches.stream().map(batch -> Batch.of(batch, first.reader().schema())).toList(),
+            batches,
             first.trace().isReported(),
             first.trace().usesCache(),
             first.schema(),
-            (isExplained && first.replicas().features().allows(Feature.OBSERVED_RECALL))
-                ? true
-                : null);
-    List<SearchQuery> queries = new ArrayList<>();
-    batches.forEach(batch -> queries.addAll(batch.queries()));
+            wantsRecall ? true : null);
     ByteBuffer body = ShardMessage.of(document, PackedVectors.encode(queries)).encode();
     return new PeerRequest(PeerRequest.Kind.SEARCH, first.replicas().group(), body).encode();
   }

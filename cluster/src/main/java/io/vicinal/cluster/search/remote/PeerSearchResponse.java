@@ -4,10 +4,10 @@ import io.vicinal.api.Neighbor;
 import io.vicinal.api.Projection;
 import io.vicinal.api.SearchExplanation;
 import io.vicinal.core.engine.search.Hit;
-import io.vicinal.core.engine.search.HitMerge;
 import io.vicinal.core.engine.search.Hits;
 import io.vicinal.core.engine.search.QueryBatch;
 import io.vicinal.core.engine.search.RecordHit;
+import io.vicinal.core.engine.search.ResultMerge;
 import io.vicinal.core.engine.search.ShardPlan;
 import io.vicinal.core.text.TextStatistics;
 import io.vicinal.protocol.json.RecurringDocuments;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The document of the response to a {@link PeerSearch}, whose shards the node has merged. For each
- * batch that does not count there follow, little-endian:
+ * batch that was searched there follow, little-endian:
  *
  * <pre>
  * the {@link PackedNeighbors} of all its queries
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param shards in the order of the request
  * @param plans the different plans that queries had, which refer to them by position
- * @param statistics for each batch that counts; absent if there is none
+ * @param statistics of each text; absent unless the request was for term statistics
  */
 record PeerSearchResponse(
     List<Shard> shards, List<List<Plan>> plans, @Nullable List<TextStatistics> statistics) {
@@ -64,6 +64,25 @@ record PeerSearchResponse(
     }
   }
 
+  static ShardMessage encodeStatistics(List<Shard> shards, List<TextStatistics> statistics) {
+    return ShardMessage.of(
+        new PeerSearchResponse(shards, List.of(), statistics), ShardMessage.NOTHING);
+  }
+
+  static List<TextStatistics> decodeStatistics(ShardMessage message, List<RemoteTarget> targets) {
+    return Objects.requireNonNull(read(message, targets).statistics);
+  }
+
+  /** Parses a response, checks the commit of each shard, and notes the replicas that answered. */
+  private static PeerSearchResponse read(ShardMessage message, List<RemoteTarget> targets) {
+    PeerSearchResponse response = message.as(PARSED);
+    for (int i = 0; i < targets.size(); i++) {
+      targets.get(i).reader().requireAt(response.shards.get(i).commit());
+      targets.get(i).answeredBy(response.shards.get(i).origin());
+    }
+    return response;
+  }
+
   /** Reads the records of the hits, and charges them and the message to the current request. */
   static ShardMessage encode(
       List<Shard> shards,
@@ -74,12 +93,7 @@ record PeerSearchResponse(
     Map<List<ShardPlan>, Integer> plans = new LinkedHashMap<>();
     List<ByteBuffer> parts = new ArrayList<>();
     Iterator<Hits> queries = found.iterator();
-    List<TextStatistics> counted = new ArrayList<>();
     for (QueryBatch batch : batches) {
-      if (batch.isCounting()) {
-        counted.add(queries.next().statistics());
-        continue;
-      }
       List<Neighbor> neighbors = new ArrayList<>();
       ByteBuffer counts =
           ByteBuffer.allocate(QUERY_BYTES * batch.size()).order(ByteOrder.LITTLE_ENDIAN);
@@ -102,8 +116,7 @@ record PeerSearchResponse(
         plans.keySet().stream()
             .map(each -> each.stream().map(plan -> Plan.of(plan, tellsObservedRecall)).toList())
             .toList();
-    return ShardMessage.of(
-        new PeerSearchResponse(shards, documents, counted.isEmpty() ? null : counted), data.flip());
+    return ShardMessage.of(new PeerSearchResponse(shards, documents, null), data.flip());
   }
 
   /**
@@ -115,24 +128,13 @@ record PeerSearchResponse(
       ShardMessage message,
       List<RemoteTarget> targets,
       Map<Integer, QueryBatch> batches,
-      HitMerge merge) {
-    PeerSearchResponse response = message.as(PARSED);
-    for (int i = 0; i < targets.size(); i++) {
-      targets.get(i).reader().requireAt(response.shards.get(i).commit());
-      targets.get(i).answeredBy(response.shards.get(i).origin());
-    }
+      ResultMerge<Hits> merge) {
+    PeerSearchResponse response = read(message, targets);
     List<List<ShardPlan>> plans =
         response.plans.stream().map(each -> each.stream().map(Plan::toPlan).toList()).toList();
     ByteBuffer data = message.rest().slice().order(ByteOrder.LITTLE_ENDIAN);
-    Iterator<TextStatistics> counted =
-        Objects.requireNonNullElse(response.statistics, List.<TextStatistics>of()).iterator();
     batches.forEach(
-        (first, batch) ->
-            merge.add(
-                first,
-                batch.isCounting()
-                    ? List.of(Hits.counted(counted.next()))
-                    : decode(data, batch, plans, targets.get(0).reader())));
+        (first, batch) -> merge.add(first, decode(data, batch, plans, targets.get(0).reader())));
   }
 
   private static List<Hits> decode(

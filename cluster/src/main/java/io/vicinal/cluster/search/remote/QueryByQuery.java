@@ -13,10 +13,10 @@ import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.engine.collection.ShardReader;
 import io.vicinal.core.engine.memory.DatabaseMemory;
 import io.vicinal.core.engine.search.Hit;
-import io.vicinal.core.engine.search.HitMerge;
 import io.vicinal.core.engine.search.Hits;
 import io.vicinal.core.engine.search.QueryBatch;
 import io.vicinal.core.engine.search.RecordHit;
+import io.vicinal.core.engine.search.ResultMerge;
 import io.vicinal.core.engine.search.ShardPlan;
 import io.vicinal.core.engine.search.ShardSearcher;
 import io.vicinal.protocol.search.PackedVectors;
@@ -40,14 +40,15 @@ final class QueryByQuery {
    *
    * @param batches by the number of their first query
    */
-  static CompletableFuture<PeerHits> ask(RemoteTarget target, Map<Integer, QueryBatch> batches) {
+  static CompletableFuture<PeerResults<Hits>> ask(
+      RemoteTarget target, Map<Integer, QueryBatch> batches) {
     RequestMeter meter = RequestMeter.current();
     TraceContext context = TraceContext.current();
     Boolean cache =
         (target.trace().isReported() && target.replicas().features().allows(Feature.ORIGINS))
             ? target.trace().usesCache()
             : null;
-    List<Consumer<HitMerge>> answers = new ArrayList<>();
+    List<Consumer<ResultMerge<Hits>>> answers = new ArrayList<>();
     CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
     for (Map.Entry<Integer, QueryBatch> entry : batches.entrySet()) {
       QueryBatch batch = entry.getValue();
@@ -74,7 +75,8 @@ final class QueryByQuery {
     }
     return last.thenApply(
         done ->
-            new PeerHits(List.of(target), merge -> answers.forEach(each -> each.accept(merge))));
+            new PeerResults<>(
+                List.of(target), merge -> answers.forEach(each -> each.accept(merge))));
   }
 
   private static Hits decode(ShardMessage message, SearchRequest request, RemoteTarget target) {

@@ -5,7 +5,11 @@ import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.api.internal.request.TraceContext;
 import io.vicinal.cluster.peer.Feature;
 import io.vicinal.core.engine.FutureValue;
+import io.vicinal.core.engine.search.FieldMatch;
+import io.vicinal.core.engine.search.Hits;
 import io.vicinal.core.engine.search.QueryBatch;
+import io.vicinal.core.engine.search.ResultMerge;
+import io.vicinal.core.text.TextStatistics;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,6 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /**
  * Asks other nodes for the shards of a search, with one request to each of as few nodes as have
@@ -23,39 +29,79 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Shards of one node have their other replicas on different nodes. So if that node fails or is
  * slow, each shard is asked for alone, through its {@link ReplicaClient}.
+ *
+ * @param <R> the result of one query
  */
-public final class RemoteSearch {
-  private final List<QueryBatch> batches;
+public final class RemoteSearch<R> {
+  private final Function<List<RemoteTarget>, Request<R>> requests;
   private final RequestMeter meter = RequestMeter.current();
   private final TraceContext trace = TraceContext.current();
-  private final Map<RemoteTarget, CompletableFuture<PeerHits>> answers = new LinkedHashMap<>();
+  private final Map<RemoteTarget, CompletableFuture<PeerResults<R>>> answers =
+      new LinkedHashMap<>();
 
-  private RemoteSearch(List<QueryBatch> batches) {
-    this.batches = batches;
+  /** Holds an encoded request of so many queries, and the decoder of its response. */
+  private record Request<R>(
+      ByteBuffer bytes, int queries, BiConsumer<ShardMessage, ResultMerge<R>> decoder) {
+    PeerResults<R> results(List<RemoteTarget> targets, ReplicaClient.Answer answer) {
+      return new PeerResults<>(targets, merge -> decoder.accept(answer.message(), merge));
+    }
+  }
+
+  private RemoteSearch(Function<List<RemoteTarget>, Request<R>> requests) {
+    this.requests = requests;
   }
 
   /**
-   * Sends the requests, and waits for nothing.
+   * Asks for the hits of some batches, and waits for nothing.
    *
    * @param targets at least one, all of one collection
    * @return the answer for each, which several may share
    */
-  public static Map<RemoteTarget, CompletableFuture<PeerHits>> ask(
+  public static Map<RemoteTarget, CompletableFuture<PeerResults<Hits>>> nearest(
       List<RemoteTarget> targets, List<QueryBatch> batches, ReadOptions options) {
     RemoteTarget first = targets.get(0);
     batches.forEach(batch -> first.reader().checkFilter(batch.request().filter()));
-    RemoteSearch search = new RemoteSearch(batches);
-    if (!first.replicas().features().allows(Feature.BATCH_SEARCH)) {
-      targets.forEach(
-          each ->
-              search.answers.put(each, QueryByQuery.ask(each, search.batchesOf(List.of(each)))));
-    } else if (options.shardTimeout().isPresent()) {
-      // A slow shard must not take others with it.
-      targets.forEach(each -> search.answers.put(each, search.askAlone(each, Set.of())));
-    } else {
-      search.askFewestNodes(new ArrayList<>(targets));
+    if (first.replicas().features().allows(Feature.BATCH_SEARCH)) {
+      return new RemoteSearch<Hits>(some -> hitsRequest(some, batches)).ask(targets, options);
     }
-    return search.answers;
+    Map<RemoteTarget, CompletableFuture<PeerResults<Hits>>> answers = new LinkedHashMap<>();
+    targets.forEach(
+        each -> answers.put(each, QueryByQuery.ask(each, batchesOf(List.of(each), batches))));
+    return answers;
+  }
+
+  /** Asks for the term statistics of some texts, in the way that {@link #nearest} asks for hits. */
+  public static Map<RemoteTarget, CompletableFuture<PeerResults<TextStatistics>>> termStatistics(
+      List<RemoteTarget> targets, List<FieldMatch> texts, ReadOptions options) {
+    return new RemoteSearch<TextStatistics>(some -> statisticsRequest(some, texts))
+        .ask(targets, options);
+  }
+
+  private static Request<Hits> hitsRequest(List<RemoteTarget> targets, List<QueryBatch> batches) {
+    Map<Integer, QueryBatch> asked = batchesOf(targets, batches);
+    return new Request<>(
+        PeerSearch.encode(targets, asked.values()),
+        asked.values().stream().mapToInt(QueryBatch::size).sum(),
+        (message, merge) -> PeerSearchResponse.decode(message, targets, asked, merge));
+  }
+
+  private static Request<TextStatistics> statisticsRequest(
+      List<RemoteTarget> targets, List<FieldMatch> texts) {
+    return new Request<>(
+        PeerSearch.encodeStatistics(targets, texts),
+        texts.size(),
+        (message, merge) -> merge.add(0, PeerSearchResponse.decodeStatistics(message, targets)));
+  }
+
+  private Map<RemoteTarget, CompletableFuture<PeerResults<R>>> ask(
+      List<RemoteTarget> targets, ReadOptions options) {
+    if (options.shardTimeout().isPresent()) {
+      // A slow shard must not take others with it.
+      targets.forEach(each -> answers.put(each, askAlone(each, Set.of())));
+    } else {
+      askFewestNodes(new ArrayList<>(targets));
+    }
+    return answers;
   }
 
   /** A greedy set cover. */
@@ -81,17 +127,17 @@ public final class RemoteSearch {
     return targets.stream().filter(each -> each.replicas().isOn(node)).toList();
   }
 
-  private CompletableFuture<PeerHits> askAlone(RemoteTarget target, Set<String> passedOver) {
-    Request request = request(List.of(target));
+  private CompletableFuture<PeerResults<R>> askAlone(RemoteTarget target, Set<String> passedOver) {
+    Request<R> request = request(List.of(target));
     return trace
         .call(() -> target.replicas().search(request.bytes(), request.queries(), passedOver))
-        .thenApply(request::hits);
+        .thenApply(answer -> request.results(List.of(target), answer));
   }
 
   private void askTogether(String node, List<RemoteTarget> targets) {
-    Request request = request(targets);
+    Request<R> request = request(targets);
     CompletableFuture<Void> slow = new CompletableFuture<>();
-    CompletableFuture<PeerHits> together =
+    CompletableFuture<PeerResults<R>> together =
         targets
             .get(0)
             .replicas()
@@ -100,7 +146,7 @@ public final class RemoteSearch {
                 request.bytes(),
                 request.queries() * targets.size(),
                 () -> slow.complete(null))
-            .thenApply(request::hits);
+            .thenApply(answer -> request.results(targets, answer));
     for (RemoteTarget target : targets) {
       target.replicas().probeSuspects();
       answers.put(target, answer(target, node, together, slow));
@@ -111,12 +157,12 @@ public final class RemoteSearch {
    * A hedge counts only if it succeeds. After a failure, the node may still answer for this shard
    * alone.
    */
-  private CompletableFuture<PeerHits> answer(
+  private CompletableFuture<PeerResults<R>> answer(
       RemoteTarget target,
       String node,
-      CompletableFuture<PeerHits> together,
+      CompletableFuture<PeerResults<R>> together,
       CompletableFuture<Void> slow) {
-    CompletableFuture<PeerHits> hedge = new CompletableFuture<>();
+    CompletableFuture<PeerResults<R>> hedge = new CompletableFuture<>();
     CompletableFuture<?> unused =
         slow.thenCompose(late -> askAlone(target, Set.of(node)))
             .thenAccept(
@@ -135,15 +181,15 @@ public final class RemoteSearch {
                     : together);
   }
 
-  private Request request(List<RemoteTarget> targets) {
-    Map<Integer, QueryBatch> asked = batchesOf(targets);
-    ByteBuffer bytes = PeerSearch.encode(targets, asked.values());
-    meter.take(bytes.remaining());
-    return new Request(targets, asked, bytes);
+  private Request<R> request(List<RemoteTarget> targets) {
+    Request<R> request = requests.apply(targets);
+    meter.take(request.bytes().remaining());
+    return request;
   }
 
   /** The batches that ask any of some shards, by the number of their first query. */
-  private Map<Integer, QueryBatch> batchesOf(List<RemoteTarget> targets) {
+  private static Map<Integer, QueryBatch> batchesOf(
+      List<RemoteTarget> targets, List<QueryBatch> batches) {
     Map<Integer, QueryBatch> asked = new TreeMap<>();
     int first = 0;
     for (QueryBatch batch : batches) {
@@ -153,17 +199,5 @@ public final class RemoteSearch {
       first += batch.size();
     }
     return asked;
-  }
-
-  private record Request(
-      List<RemoteTarget> targets, Map<Integer, QueryBatch> batches, ByteBuffer bytes) {
-    int queries() {
-      return batches.values().stream().mapToInt(QueryBatch::size).sum();
-    }
-
-    PeerHits hits(ReplicaClient.Answer answer) {
-      return new PeerHits(
-          targets, merge -> PeerSearchResponse.decode(answer.message(), targets, batches, merge));
-    }
   }
 }

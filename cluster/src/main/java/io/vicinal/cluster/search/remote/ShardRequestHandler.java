@@ -27,6 +27,7 @@ import io.vicinal.core.engine.search.LocalSearch;
 import io.vicinal.core.engine.search.QueryBatch;
 import io.vicinal.core.engine.search.ShardSearcher;
 import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.text.TextStatistics;
 import io.vicinal.core.transaction.PendingCommit;
 import io.vicinal.protocol.CountDocument;
 import io.vicinal.protocol.ScanDocument;
@@ -138,9 +139,16 @@ public final class ShardRequestHandler implements AutoCloseable {
           () -> new PeerSearchResponse.Shard(state.commit(), ShardResponse.Origin.of(trace)));
     }
     CollectionSchema schema = schema(asked.get(0), call.schema()).schema();
+    LocalSearch local = LocalSearch.of(open, searchers);
+    if (call.asksForStatistics()) {
+      List<TextStatistics> counted =
+          local.termStatistics(call.batches().stream().map(each -> each.toMatch(schema)).toList());
+      return PeerSearchResponse.encodeStatistics(
+          reports.stream().map(Supplier::get).toList(), counted);
+    }
     List<QueryBatch> batches = new ArrayList<>();
     call.batches().forEach(batch -> batches.add(batch.toBatch(message.rest(), schema)));
-    List<Hits> found = LocalSearch.of(open, searchers).nearest(batches);
+    List<Hits> found = local.nearest(batches);
     return PeerSearchResponse.encode(
         reports.stream().map(Supplier::get).toList(),
         batches,

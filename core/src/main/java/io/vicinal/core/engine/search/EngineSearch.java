@@ -18,6 +18,7 @@ import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.text.TextStatistics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -74,9 +75,6 @@ public final class EngineSearch implements ShardSearcher {
   @Override
   public List<Hits> nearest(QueryBatch batch) {
     SearchRequest request = batch.request();
-    if (batch.isCounting()) {
-      return List.of(Hits.counted(new ShardText(batch, schema, budget).count(view.segments())));
-    }
     if (request.explained() && batch.together() > 1) {
       return batch.queries().stream()
           .map(query -> nearest(batch.with(List.of(query))).get(0))
@@ -148,7 +146,7 @@ public final class EngineSearch implements ShardSearcher {
   /** Chooses the search of each segment by the kind of query. */
   private Function<SegmentSearch.Scope, SegmentSearch> searcher(QueryBatch batch) {
     if (batch.isText()) {
-      return new ShardText(batch, schema, budget)
+      return new ShardText(batch.match(), schema, budget)
           .scoredBy(Objects.requireNonNull(batch.statistics(), "a text without term statistics"));
     }
     return batch.queries().get(0) instanceof DenseVector ? DenseSearch::of : PostingsSearch::sparse;
@@ -163,14 +161,22 @@ public final class EngineSearch implements ShardSearcher {
   }
 
   @Override
+  public TextStatistics termStatistics(FieldMatch match) {
+    return new ShardText(match, schema, budget).count(view.segments());
+  }
+
+  @Override
+  public long statisticsCost(FieldMatch match) {
+    TextField field = schema.textField(match.field());
+    return DISTANCES_PER_ANALYSIS
+        * view.segments().stream().mapToLong(each -> each.unindexedRows(field)).sum();
+  }
+
+  @Override
   public long cost(QueryBatch batch) {
     SearchRequest request = batch.request();
     if (batch.isText()) {
-      TextField field = schema.textField(request.vectorField());
-      return batch.isCounting()
-          ? DISTANCES_PER_ANALYSIS
-              * view.segments().stream().mapToLong(each -> each.unindexedRows(field)).sum()
-          : view.liveRows() / MATCHED_PER_DISTANCE;
+      return view.liveRows() / MATCHED_PER_DISTANCE;
     }
     boolean isScan =
         request.mode() == SearchMode.EXACT || !(batch.queries().get(0) instanceof DenseVector);

@@ -1,7 +1,6 @@
 package io.vicinal.core.engine.search;
 
 import io.vicinal.api.internal.request.RequestMeter;
-import io.vicinal.core.text.TextStatistics;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -9,7 +8,7 @@ import java.util.List;
  * Merges the hits of shards as they arrive, so that a search holds k hits a query however many
  * shards it asks. The order of arrival makes no difference. Thread safe.
  */
-public final class HitMerge {
+public final class HitMerge implements ResultMerge<Hits> {
   /** A shard's plan in a list; the queries of a batch share its text. */
   private static final long PLAN_BYTES = 56;
 
@@ -18,7 +17,7 @@ public final class HitMerge {
   private final RequestMeter meter = RequestMeter.current();
   private final List<Query> queries = new ArrayList<>();
 
-  /** A merge for the queries of some batches, charged to the current request. */
+  /** A merge that numbers the queries through all batches, and charges the current request. */
   public HitMerge(List<QueryBatch> batches) {
     for (QueryBatch batch : batches) {
       for (int i = 0; i < batch.size(); i++) {
@@ -27,7 +26,7 @@ public final class HitMerge {
     }
   }
 
-  /** Adds the hits of consecutive queries, which are counted through all batches. */
+  @Override
   public synchronized void add(int firstQuery, List<Hits> found) {
     long bytes = 0;
     for (int i = 0; i < found.size(); i++) {
@@ -36,14 +35,12 @@ public final class HitMerge {
     meter.take(bytes);
   }
 
-  /** The hits of each query, in a list that is the caller's. */
+  @Override
   public synchronized List<Hits> finish() {
     List<Hits> merged = new ArrayList<>(queries.size());
     for (Query query : queries) {
       query.plans.sort((one, other) -> Integer.compare(one.shard(), other.shard()));
-      merged.add(
-          new Hits(
-              query.top.list(), query.horizon, query.distances, query.plans, query.statistics));
+      merged.add(new Hits(query.top.list(), query.horizon, query.distances, query.plans));
     }
     return merged;
   }
@@ -53,7 +50,6 @@ public final class HitMerge {
     final List<ShardPlan> plans = new ArrayList<>();
     float horizon = Hits.COMPLETE;
     long distances;
-    TextStatistics statistics = TextStatistics.NONE;
 
     Query(int wanted) {
       this.top = new TopHits(wanted);
@@ -62,7 +58,6 @@ public final class HitMerge {
     long add(Hits hits) {
       horizon = Math.min(horizon, hits.horizon());
       distances += hits.distanceComputations();
-      statistics = statistics.plus(hits.statistics());
       long bytes = top.add(hits.nearest());
       for (ShardPlan plan : hits.plans()) {
         plans.add(plan);

@@ -1,6 +1,5 @@
 package io.vicinal.core.engine.search;
 
-import io.vicinal.core.text.TextStatistics;
 import java.util.List;
 
 /**
@@ -11,26 +10,11 @@ import java.util.List;
  *     quota} was full; {@link #COMPLETE} if none did
  * @param distanceComputations of all these shards
  * @param plans how each was searched, by their numbers
- * @param statistics of these shards, if the batch {@linkplain QueryBatch#isCounting counts}
  */
 public record Hits(
-    List<Hit> nearest,
-    float horizon,
-    long distanceComputations,
-    List<ShardPlan> plans,
-    TextStatistics statistics) {
+    List<Hit> nearest, float horizon, long distanceComputations, List<ShardPlan> plans) {
   /** The horizon where no shard held a hit back. */
   public static final float COMPLETE = Float.POSITIVE_INFINITY;
-
-  /** Those of a search. */
-  public Hits(List<Hit> nearest, float horizon, long distanceComputations, List<ShardPlan> plans) {
-    this(nearest, horizon, distanceComputations, plans, TextStatistics.NONE);
-  }
-
-  /** The answer to a batch that counts. */
-  public static Hits counted(TextStatistics statistics) {
-    return new Hits(List.of(), COMPLETE, 0, List.of(), statistics);
-  }
 
   /** Whether a shard may have held back one of the hits that are wanted. */
   public boolean fallsShortOf(int wanted) {

@@ -1,6 +1,7 @@
 package io.vicinal.core.engine.search;
 
 import io.vicinal.api.internal.request.RequestMeter;
+import io.vicinal.core.text.TextStatistics;
 import io.vicinal.core.vector.SharedWork;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,14 +46,14 @@ public record LocalSearch(Map<Integer, ShardSearcher> shards, Executor pool, int
 
   @Override
   public List<Hits> nearest(List<QueryBatch> wanted) {
-    List<QueryBatch> batches = TextScoring.prepare(wanted, this);
+    List<QueryBatch> batches = TextScoring.prepare(wanted, this::termStatistics);
     HitMerge merge = new HitMerge(batches);
     addTo(merge, batches);
     return merge.finish();
   }
 
   /** Searches, and adds the hits to a merge of these batches. */
-  public void addTo(HitMerge merge, List<QueryBatch> batches) {
+  public void addTo(ResultMerge<Hits> merge, List<QueryBatch> batches) {
     List<Task> tasks = new ArrayList<>();
     long cost = 0;
     int firstQuery = 0;
@@ -66,7 +67,7 @@ public record LocalSearch(Map<Integer, ShardSearcher> shards, Executor pool, int
       firstQuery += batch.size();
     }
     RequestMeter meter = RequestMeter.current();
-    int threads = (int) Math.min(mostThreads, cost / LEAST_WORK);
+    int threads = threadsFor(cost);
     if (threads <= 1) {
       tasks.forEach(task -> run(task, merge, meter));
       return;
@@ -74,6 +75,38 @@ public record LocalSearch(Map<Integer, ShardSearcher> shards, Executor pool, int
     List<Task> slices = slices(tasks, (cost + threads - 1) / threads);
     new SharedWork("a search", pool, Math.min(threads, slices.size()))
         .each(0, slices.size(), i -> run(slices.get(i), merge, meter));
+  }
+
+  /** The statistics of each text, summed over these shards. */
+  public List<TextStatistics> termStatistics(List<FieldMatch> texts) {
+    StatisticsMerge merge = new StatisticsMerge(texts.size());
+    RequestMeter request = RequestMeter.current();
+    List<Runnable> tasks = new ArrayList<>();
+    long cost = 0;
+    for (int i = 0; i < texts.size(); i++) {
+      int query = i;
+      for (ShardSearcher shard : shards.values()) {
+        tasks.add(() -> merge.add(query, List.of(count(shard, texts.get(query), request))));
+        cost += shard.statisticsCost(texts.get(query));
+      }
+    }
+    int threads = Math.min(threadsFor(cost), tasks.size());
+    if (threads <= 1) {
+      tasks.forEach(Runnable::run);
+    } else {
+      new SharedWork("a search", pool, threads).each(0, tasks.size(), i -> tasks.get(i).run());
+    }
+    return merge.finish();
+  }
+
+  private static TextStatistics count(ShardSearcher shard, FieldMatch text, RequestMeter request) {
+    try (RequestMeter meter = request.part()) {
+      return meter.call(() -> shard.termStatistics(text));
+    }
+  }
+
+  private int threadsFor(long cost) {
+    return (int) Math.min(mostThreads, cost / LEAST_WORK);
   }
 
   /** Divides no more than it must: the queries of a task share scans and the processor's cache. */
@@ -91,7 +124,7 @@ public record LocalSearch(Map<Integer, ShardSearcher> shards, Executor pool, int
   }
 
   /** What a shard finds is charged until it is merged. */
-  private static void run(Task task, HitMerge merge, RequestMeter request) {
+  private static void run(Task task, ResultMerge<Hits> merge, RequestMeter request) {
     try (RequestMeter meter = request.part()) {
       List<Hits> found = new ArrayList<>(meter.call(() -> task.shard().nearest(task.batch())));
       found.replaceAll(hits -> hits.ofShard(task.number()));

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param request the options, which fit the schema; its own query does not count
  * @param queries dense vectors, or one sparse vector or text
- * @param wanted hits of each query, from all shards together; 0 if it is {@link #counting}
+ * @param wanted hits of each query, from all shards together
  * @param open the groups that hits may be in; all if null
  * @param shards the numbers of the shards to ask; all if empty
  * @param share of the work that each of them does
@@ -103,14 +103,9 @@ public record QueryBatch(
     return queries.get(0) instanceof MatchQuery;
   }
 
-  /** The batch that asks all shards for the statistics of this one's text, and for no hits. */
-  QueryBatch counting() {
-    return of(SearchRequest.nearest(request.vectorField(), queries.get(0), 1), queries, 0, null);
-  }
-
-  /** Whether it is such a batch. */
-  public boolean isCounting() {
-    return wanted == 0;
+  /** The query of a batch that {@link #isText}. */
+  FieldMatch match() {
+    return new FieldMatch(request.vectorField(), (MatchQuery) queries.get(0));
   }
 
   /** The same with the statistics of its text. */

@@ -2,6 +2,7 @@ package io.vicinal.core.engine.search;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.text.TextStatistics;
 import java.util.List;
 
 /**
@@ -19,6 +20,12 @@ public interface ShardSearcher extends AutoCloseable {
 
   /** Roughly how many distances one query of a batch takes. */
   long cost(QueryBatch batch);
+
+  /** Counts the terms of a text in the live rows, on the calling thread. */
+  TextStatistics termStatistics(FieldMatch match);
+
+  /** Roughly how many distances take as long as {@link #termStatistics}. */
+  long statisticsCost(FieldMatch match);
 
   /** The version of the records that it sees, which grows with every change of an open engine. */
   long version();

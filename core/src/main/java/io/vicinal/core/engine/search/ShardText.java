@@ -1,7 +1,6 @@
 package io.vicinal.core.engine.search;
 
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.api.MatchQuery;
 import io.vicinal.api.TextField;
 import io.vicinal.api.internal.rules.AnalyzerSupport;
 import io.vicinal.core.engine.view.SegmentView;
@@ -19,10 +18,10 @@ final class ShardText {
   private final QueryTerms terms;
   private final MemoryBudget budget;
 
-  ShardText(QueryBatch batch, CollectionSchema schema, MemoryBudget budget) {
-    this.field = schema.textField(batch.request().vectorField());
+  ShardText(FieldMatch match, CollectionSchema schema, MemoryBudget budget) {
+    this.field = schema.textField(match.field());
     AnalyzerSupport.require(field.name(), field.analyzer());
-    this.terms = QueryTerms.of((MatchQuery) batch.queries().get(0), field);
+    this.terms = QueryTerms.of(match.query(), field);
     this.budget = budget;
   }
 

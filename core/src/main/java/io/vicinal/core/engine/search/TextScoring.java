@@ -1,8 +1,10 @@
 package io.vicinal.core.engine.search;
 
+import io.vicinal.core.text.TextStatistics;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Gives the batches of text queries the statistics of the whole collection, which every shard then
@@ -12,24 +14,24 @@ public final class TextScoring {
   private TextScoring() {}
 
   /** The batches, with the statistics that they lacked. */
-  public static List<QueryBatch> prepare(List<QueryBatch> batches, HitSource shards) {
-    List<QueryBatch> counts = new ArrayList<>(0);
+  public static List<QueryBatch> prepare(
+      List<QueryBatch> batches, Function<List<FieldMatch>, List<TextStatistics>> termStatistics) {
+    List<FieldMatch> texts = new ArrayList<>(0);
     for (QueryBatch batch : batches) {
       if (lacksStatistics(batch)) {
-        counts.add(batch.counting());
+        texts.add(batch.match());
       }
     }
-    if (counts.isEmpty()) {
+    if (texts.isEmpty()) {
       return batches;
     }
-    Iterator<Hits> counted = shards.nearest(counts).iterator();
+    Iterator<TextStatistics> counted = termStatistics.apply(texts).iterator();
     List<QueryBatch> prepared = new ArrayList<>(batches);
-    prepared.replaceAll(
-        batch -> lacksStatistics(batch) ? batch.scoredBy(counted.next().statistics()) : batch);
+    prepared.replaceAll(batch -> lacksStatistics(batch) ? batch.scoredBy(counted.next()) : batch);
     return prepared;
   }
 
   private static boolean lacksStatistics(QueryBatch batch) {
-    return batch.isText() && !batch.isCounting() && batch.statistics() == null;
+    return batch.isText() && batch.statistics() == null;
   }
 }

@@ -1,6 +1,6 @@
 package io.vicinal.cluster.search.remote;
 
-import io.vicinal.core.engine.search.HitMerge;
+import io.vicinal.core.engine.search.ResultMerge;
 import io.vicinal.core.transaction.ReadOvertakenException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** What one node found in some shards. It stays bytes until the thread of the call merges it. */
-public final class PeerHits {
+/** Holds one node's results for some shards, as bytes until the call's thread merges them. */
+public final class PeerResults<R> {
   private final List<RemoteTarget> shards;
-  private final Consumer<HitMerge> decoding;
+  private final Consumer<ResultMerge<R>> decoding;
 
-  PeerHits(List<RemoteTarget> shards, Consumer<HitMerge> decoding) {
+  PeerResults(List<RemoteTarget> shards, Consumer<ResultMerge<R>> decoding) {
     this.shards = shards;
     this.decoding = decoding;
   }
@@ -25,11 +25,11 @@ public final class PeerHits {
    *
    * @throws ReadOvertakenException if a shard was read at another commit number than was asked for
    */
-  public static void addAll(List<PeerHits> answers, HitMerge merge) {
-    List<PeerHits> widestFirst = new ArrayList<>(answers);
+  public static <R> void addAll(List<PeerResults<R>> answers, ResultMerge<R> merge) {
+    List<PeerResults<R>> widestFirst = new ArrayList<>(answers);
     widestFirst.sort(Comparator.comparingInt(answer -> -answer.shards.size()));
     Set<RemoteTarget> merged = new HashSet<>();
-    for (PeerHits answer : widestFirst) {
+    for (PeerResults<R> answer : widestFirst) {
       if (merged.addAll(answer.shards)) {
         answer.decoding.accept(merge);
       }
