@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import javax.lang.model.element.Modifier;
 
@@ -53,6 +55,8 @@ final class TidyRules {
 
   private static final Pattern BANNED_NAME = Pattern.compile(".*(Utils?|Helpers?|Managers?|Impl)");
   private static final Pattern GETTER = Pattern.compile("get[A-Z].*");
+  private static final Pattern PACKAGE =
+      Pattern.compile("(?m)^(?:package|import(?: static)?) ([a-z0-9.]+)(?:;|\\.[A-Z])");
   // In two parts, so that this file passes.
   private static final Pattern UNFINISHED =
       Pattern.compile("\\b(TO" + "DO|FIX" + "ME|X" + "XX)\\b|/wo" + "rk/");
@@ -168,6 +172,27 @@ final class TidyRules {
       }
     }
     return offenders;
+  }
+
+  /** Lists the packages that remain when those outside every circle of imports are peeled off. */
+  static List<String> circularImports(List<SourceFile> files) {
+    Map<String, Set<String>> imports = new TreeMap<>();
+    for (SourceFile file : files) {
+      List<String> named =
+          PACKAGE.matcher(file.text()).results().map(each -> each.group(1)).toList();
+      imports.computeIfAbsent(named.get(0), own -> new TreeSet<>()).addAll(named);
+    }
+    imports.forEach((own, others) -> others.remove(own));
+    int before;
+    do {
+      before = imports.size();
+      imports.values().forEach(others -> others.retainAll(imports.keySet()));
+      imports.values().removeIf(Set::isEmpty);
+      imports.keySet().retainAll(imports.values().stream().flatMap(Set::stream).toList());
+    } while (imports.size() < before);
+    return imports.entrySet().stream()
+        .map(each -> each.getKey() + " imports " + each.getValue())
+        .toList();
   }
 
   /** Files that nothing else names, but for those that are started. */

@@ -10,6 +10,17 @@ import org.junit.jupiter.api.Test;
 /** Each rule bites. */
 class TidyRulesTest {
   @Test
+  void findsACircleOfImports() {
+    SourceFile first = Sources.parse("A.java", false, "package a;\nimport b.B;\nclass A {}");
+    SourceFile second = Sources.parse("B.java", false, "package b;\nimport c.C;\nclass B {}");
+    SourceFile third = Sources.parse("C.java", false, "package c;\nimport a.A;\nclass C {}");
+
+    assertThat(TidyRules.circularImports(List.of(first, second))).isEmpty();
+    assertThat(TidyRules.circularImports(List.of(first, second, third)))
+        .containsExactly("a imports [b]", "b imports [c]", "c imports [a]");
+  }
+
+  @Test
   void seesLongLinesMethodsAndFiles() {
     SourceFile file =
         file(

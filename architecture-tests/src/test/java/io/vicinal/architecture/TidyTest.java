@@ -53,6 +53,17 @@ class TidyTest {
     each(TidyRules::manyParameters);
   }
 
+  /** An import that only a comment needs leaves no trace in the classes that PackagesTest reads. */
+  @Test
+  void importsNoPackagesInACircleInCoreAndCluster() {
+    assertThat(
+            TidyRules.circularImports(
+                FILES.stream()
+                    .filter(file -> file.path().matches("(core|cluster)/src/main/.*"))
+                    .toList()))
+        .isEmpty();
+  }
+
   @Test
   void namesDuties() {
     each(TidyRules::bannedNames);

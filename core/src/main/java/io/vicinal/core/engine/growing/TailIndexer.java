@@ -1,7 +1,6 @@
 package io.vicinal.core.engine.growing;
 
 import io.vicinal.core.engine.Lifetime;
-import io.vicinal.core.engine.snapshot.Checkpoints;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.memory.Reservation;
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * <p>So no thread waits for a task that has not begun. Thread safe. Lock order: the monitor of
- * {@link Checkpoints}, then an index's lock; no run holds the state's monitor.
+ * {@code Checkpoints}, then an index's lock; no run holds the state's monitor.
  */
 public final class TailIndexer {
   private static final Logger logger = LoggerFactory.getLogger(TailIndexer.class);
