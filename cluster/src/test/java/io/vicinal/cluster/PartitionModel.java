@@ -41,7 +41,7 @@ import io.vicinal.core.backup.Compression;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.io.FaultyDirectory;
-import io.vicinal.core.segment.Keys;
+import io.vicinal.core.key.Keys;
 import io.vicinal.testkit.ExactCollection;
 import io.vicinal.testkit.ExactDatabase;
 import io.vicinal.testkit.FilterGenerator;

@@ -10,7 +10,7 @@ import io.vicinal.api.PartOwner;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.WriterClaim;
 import io.vicinal.client.RemoteCollection;
-import io.vicinal.core.segment.Keys;
+import io.vicinal.core.key.Keys;
 import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.sync.CollectionSync;
 import io.vicinal.spark.sync.LakeTable;

@@ -13,7 +13,7 @@ import io.vicinal.cluster.search.ShardedScan;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.collection.ShardReader;
-import io.vicinal.core.segment.ShardKeys;
+import io.vicinal.core.key.ShardKeys;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

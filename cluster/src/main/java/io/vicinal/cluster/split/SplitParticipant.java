@@ -22,7 +22,7 @@ import io.vicinal.core.catalog.ShardLayout;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
-import io.vicinal.core.segment.SegmentSchema;
+import io.vicinal.core.segment.SegmentCopies;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -194,7 +194,7 @@ public final class SplitParticipant implements AutoCloseable {
       StorageDirectory child, SchemaHistory present, SchemaVersion reverted) {
     for (String segment : child.subdirectories()) {
       List<String> used =
-          SegmentSchema.surplusColumns(child.subdirectory(segment), present, reverted);
+          SegmentCopies.surplusColumns(child.subdirectory(segment), present, reverted);
       if (!used.isEmpty()) {
         throw new VicinalException(
             ErrorCode.CONDITION_FAILED,

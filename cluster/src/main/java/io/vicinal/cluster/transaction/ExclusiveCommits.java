@@ -14,7 +14,7 @@ import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.engine.BatchScan;
-import io.vicinal.core.segment.Keys;
+import io.vicinal.core.key.Keys;
 import io.vicinal.core.transaction.Conflict;
 import io.vicinal.core.transaction.PendingCommit;
 import io.vicinal.core.transaction.Step;

@@ -6,8 +6,8 @@ import io.vicinal.cluster.peer.Feature;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.manifest.ChecksummedJson;
 import io.vicinal.core.manifest.ManifestStore;
+import io.vicinal.core.rows.SegmentSchema;
 import io.vicinal.core.segment.SegmentCopies;
-import io.vicinal.core.segment.SegmentSchema;
 import java.util.stream.Stream;
 
 /** Which nodes can read restored files, the only ones that no entry of this cluster has caused. */

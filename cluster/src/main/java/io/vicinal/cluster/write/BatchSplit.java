@@ -1,10 +1,10 @@
 package io.vicinal.cluster.write;
 
 import io.vicinal.api.CollectionSpec;
-import io.vicinal.core.segment.ChunkBuilder;
-import io.vicinal.core.segment.KeyShards;
-import io.vicinal.core.segment.RowChunk;
-import io.vicinal.core.segment.ShardKeys;
+import io.vicinal.core.key.KeyShards;
+import io.vicinal.core.key.ShardKeys;
+import io.vicinal.core.rows.ChunkBuilder;
+import io.vicinal.core.rows.RowChunk;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntToLongFunction;

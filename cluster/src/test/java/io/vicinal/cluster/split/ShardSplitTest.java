@@ -44,7 +44,7 @@ import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.FaultyDirectory.Operation;
 import io.vicinal.core.io.FaultyDirectory.Unsynced;
-import io.vicinal.core.segment.Keys;
+import io.vicinal.core.key.Keys;
 import io.vicinal.core.transaction.StagedBatchHeader;
 import io.vicinal.core.transaction.Step;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package io.vicinal.core.bulk;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.io.FileSystemDirectory;
-import io.vicinal.core.segment.RowChunk;
+import io.vicinal.core.rows.RowChunk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import io.vicinal.core.attribute.IndexedField;
 import io.vicinal.core.attribute.IndexedField.Kind;
 import io.vicinal.core.attribute.KeyRanges;
 import io.vicinal.core.filter.Clause.Lookup;
-import io.vicinal.core.segment.RowChunk;
+import io.vicinal.core.rows.RowChunk;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

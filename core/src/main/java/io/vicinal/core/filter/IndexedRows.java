@@ -3,7 +3,7 @@ package io.vicinal.core.filter;
 import io.vicinal.api.TextField;
 import io.vicinal.core.attribute.AttributeIndexes;
 import io.vicinal.core.memory.MemoryBudget;
-import io.vicinal.core.segment.Rows;
+import io.vicinal.core.rows.Rows;
 import io.vicinal.core.segment.Segment;
 import io.vicinal.core.segment.StringColumn;
 import io.vicinal.core.text.TextIndex;

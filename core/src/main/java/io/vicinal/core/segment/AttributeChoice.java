@@ -5,6 +5,8 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.core.attribute.AttributeColumns;
 import io.vicinal.core.attribute.IndexedField;
+import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.Rows;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

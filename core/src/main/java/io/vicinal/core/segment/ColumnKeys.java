@@ -5,6 +5,8 @@ import io.vicinal.core.attribute.IndexedField;
 import io.vicinal.core.attribute.KeyRanges;
 import io.vicinal.core.attribute.RowKeys;
 import io.vicinal.core.attribute.ValueKeys;
+import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.Rows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,6 +1,8 @@
 package io.vicinal.core.segment;
 
 import io.vicinal.api.IdType;
+import io.vicinal.core.key.Keys;
+import io.vicinal.core.rows.Rows;
 import java.util.function.IntPredicate;
 
 /**

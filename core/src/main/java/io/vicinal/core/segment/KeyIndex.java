@@ -11,6 +11,7 @@ import io.vicinal.core.io.FileKind;
 import io.vicinal.core.io.FormatVersions;
 import io.vicinal.core.io.RandomInput;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.key.Keys;
 import java.util.Arrays;
 import java.util.UUID;
 import java.util.function.Consumer;

@@ -6,6 +6,8 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.attribute.AttributeIndexes;
 import io.vicinal.core.index.VectorIndex;
+import io.vicinal.core.rows.Rows;
+import io.vicinal.core.rows.VectorOrdinals;
 import io.vicinal.core.sparse.SparseIndex;
 import io.vicinal.core.text.TextIndexes;
 import java.util.Optional;

@@ -1,14 +1,19 @@
 package io.vicinal.core.segment;
 
+import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.api.internal.schema.SchemaMapping;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.rows.RowsFile;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies and compares copies of sealed segments, without knowing their schema. A descriptor has
- * the segment's UUID and the checksums of all its files, so equal descriptors mean equal segments.
+ * Verifies and compares copies of sealed segments, without opening them. A descriptor has the
+ * segment's UUID and the checksums of all its files, so equal descriptors mean equal segments.
  * Thread safe.
  */
 public final class SegmentCopies {
@@ -51,5 +56,19 @@ public final class SegmentCopies {
       logger.info("{} is incomplete or damaged: {}", segment.location(), e.getMessage());
       return false;
     }
+  }
+
+  /** The columns of the current schema that a segment stores and another version lacks. */
+  public static List<String> surplusColumns(
+      StorageDirectory segment, SchemaHistory schemas, SchemaVersion other) {
+    SchemaVersion current = schemas.current();
+    SchemaMapping stored =
+        new SchemaMapping(schemas.version(SegmentDescriptor.read(segment).schemaId()), current);
+    SchemaMapping kept = new SchemaMapping(other, current);
+    List<String> inFile = RowsFile.columns(segment);
+    return current.schema().layout().order().stream()
+        .filter(name -> kept.sourceName(List.of(name)).isEmpty())
+        .filter(name -> stored.sourceName(List.of(name)).filter(inFile::contains).isPresent())
+        .toList();
   }
 }

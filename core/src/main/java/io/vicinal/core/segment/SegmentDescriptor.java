@@ -10,6 +10,7 @@ import io.vicinal.core.io.FormatVersions;
 import io.vicinal.core.io.ReadableFile;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.io.StoredJson;
+import io.vicinal.core.rows.RowsFile;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;

@@ -10,6 +10,8 @@ import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.memory.BlockCache;
 import io.vicinal.core.memory.DecryptedRows;
 import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.rows.Rows;
+import io.vicinal.core.rows.RowsFile;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -110,7 +112,8 @@ final class SegmentInputs implements AutoCloseable {
       List<Integer> batchRows =
           descriptor.layout().map(SegmentDescriptor.Layout::batchRows).orElse(List.of());
       return Rows.stored(
-          RowsFile.open(directory, file(RowsFile.FILE), batchRows, schema, allocator, room), this);
+          RowsFile.open(directory, file(RowsFile.FILE), batchRows, schema, allocator, room),
+          this::close);
     } catch (RuntimeException | Error e) {
       close();
       throw e;

@@ -1,5 +1,8 @@
 package io.vicinal.core.segment;
 
+import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.Rows;
+import io.vicinal.core.rows.SegmentSchema;
 import org.apache.arrow.vector.BigIntVector;
 
 /**

@@ -2,6 +2,8 @@ package io.vicinal.core.segment;
 
 import io.vicinal.api.SparseField;
 import io.vicinal.arrow.SparseLists;
+import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.Rows;
 import io.vicinal.core.sparse.SparseEntries;
 import io.vicinal.core.sparse.SparseRows;
 import org.apache.arrow.vector.FieldVector;

@@ -3,6 +3,8 @@ package io.vicinal.core.segment;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.vicinal.api.TextAnalyzer;
+import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.Rows;
 import io.vicinal.core.text.TextColumn;
 import org.apache.arrow.vector.VarCharVector;
 

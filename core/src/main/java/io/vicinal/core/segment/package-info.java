@@ -1,8 +1,6 @@
 /**
- * Rows of a collection as Arrow columns, in memory and in the files of sealed segments.
- *
- * <p>A segment is a sequence of rows, numbered from 0, in chunks that never change; beside them lie
- * the rows by key and one graph for each vector field.
+ * Writes, opens and verifies segments. A segment combines rows with the indexes of their keys,
+ * vectors, texts and attributes.
  */
 @NullMarked
 package io.vicinal.core.segment;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * row): copying 100, scaling by the factor 75, adding up the squares anew 725, the distance 65.
  *
  * <p>The memory that is read is not Java's: whoever searches must be a user of the rows ({@link
- * io.vicinal.core.segment.Rows#retain}) from before the first row is read until after the last.
+ * io.vicinal.core.rows.Rows#retain}) from before the first row is read until after the last.
  *
  * <p>Immutable and thread-safe, if the source is.
  */

@@ -24,7 +24,7 @@ import io.vicinal.core.attribute.KeyRanges;
 import io.vicinal.core.filter.FilterPlanner.Plan;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
-import io.vicinal.core.segment.Rows;
+import io.vicinal.core.rows.Rows;
 import io.vicinal.core.segment.SegmentFixture;
 import io.vicinal.core.segment.StringColumn;
 import io.vicinal.core.text.TextColumn;

@@ -18,7 +18,7 @@ import io.vicinal.api.filter.FilterBinding;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.core.engine.collection.EngineFixture;
-import io.vicinal.core.segment.Rows;
+import io.vicinal.core.rows.Rows;
 import io.vicinal.core.segment.SegmentFixture;
 import java.util.ArrayList;
 import java.util.BitSet;

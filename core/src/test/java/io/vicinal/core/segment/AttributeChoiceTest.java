@@ -13,6 +13,7 @@ import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.core.attribute.IndexedField;
+import io.vicinal.core.rows.Rows;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;

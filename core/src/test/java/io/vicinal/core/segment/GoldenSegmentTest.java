@@ -15,6 +15,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.rows.Rows;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;

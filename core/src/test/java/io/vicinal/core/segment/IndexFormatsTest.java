@@ -25,6 +25,7 @@ import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.IndexFormat;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.index.VectorIndexFormat;
+import io.vicinal.core.rows.Rows;
 import io.vicinal.core.sparse.SealedPostings;
 import io.vicinal.core.sparse.SparseRows;
 import io.vicinal.core.text.QueryTerms;

@@ -11,6 +11,7 @@ import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.FileHeader;
 import io.vicinal.core.io.FileKind;
+import io.vicinal.core.key.Keys;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

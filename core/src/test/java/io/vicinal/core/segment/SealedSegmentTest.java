@@ -16,6 +16,7 @@ import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.rows.Rows;
 import io.vicinal.core.vector.IndexResult;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.vicinal.spark.sync;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
-import io.vicinal.core.segment.Keys;
+import io.vicinal.core.key.Keys;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;

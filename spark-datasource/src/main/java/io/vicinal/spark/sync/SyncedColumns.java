@@ -1,7 +1,7 @@
 package io.vicinal.spark.sync;
 
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.core.segment.Keys;
+import io.vicinal.core.key.Keys;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.table.definition.ColumnProperties;
 import io.vicinal.spark.table.definition.SyncedFields;

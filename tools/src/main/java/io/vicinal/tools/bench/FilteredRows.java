@@ -1,7 +1,7 @@
 package io.vicinal.tools.bench;
 
 import io.vicinal.core.filter.RowFilter;
-import io.vicinal.core.segment.Rows;
+import io.vicinal.core.rows.Rows;
 import java.util.BitSet;
 import org.apache.arrow.memory.BufferAllocator;
 

@@ -16,7 +16,7 @@ import io.vicinal.api.filter.FilterParser;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.TableInference;
 import io.vicinal.core.filter.RowFilter;
-import io.vicinal.core.segment.Rows;
+import io.vicinal.core.rows.Rows;
 import io.vicinal.tools.parquet.ParquetSource;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.ColumnValues;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.write.ChangeColumn;
-import io.vicinal.core.segment.Keys;
+import io.vicinal.core.key.Keys;
 import java.time.temporal.ChronoField;
 import java.util.IdentityHashMap;
 import java.util.List;

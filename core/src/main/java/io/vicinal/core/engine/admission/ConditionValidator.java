@@ -8,7 +8,7 @@ import io.vicinal.api.internal.rules.MergeRules;
 import io.vicinal.api.internal.rules.TombstoneRules;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.write.ChangeColumn;
-import io.vicinal.core.segment.Keys;
+import io.vicinal.core.key.Keys;
 import java.util.List;
 import org.apache.arrow.vector.VectorSchemaRoot;
 

@@ -10,7 +10,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.PlaceholderProperty;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.write.ChangeColumn;
-import io.vicinal.core.segment.Keys;
+import io.vicinal.core.key.Keys;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

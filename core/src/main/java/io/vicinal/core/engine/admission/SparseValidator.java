@@ -7,7 +7,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.SparseLists;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.write.ChangeColumn;
-import io.vicinal.core.segment.Keys;
+import io.vicinal.core.key.Keys;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
 /**

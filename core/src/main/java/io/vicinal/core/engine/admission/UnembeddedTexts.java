@@ -6,7 +6,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.write.ChangeColumn;
-import io.vicinal.core.segment.Keys;
+import io.vicinal.core.key.Keys;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;

@@ -25,7 +25,7 @@ import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.filter.RowFilter;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.memory.MemoryBudget;
-import io.vicinal.core.segment.Rows;
+import io.vicinal.core.rows.Rows;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.SegmentFiles;
 import io.vicinal.core.transaction.TransactionState;

@@ -1,7 +1,7 @@
 package io.vicinal.core.engine.memory;
 
 import io.vicinal.arrow.ArrowMemory;
-import io.vicinal.core.segment.ReferenceCount;
+import io.vicinal.core.rows.ReferenceCount;
 import org.apache.arrow.memory.AllocationListener;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;

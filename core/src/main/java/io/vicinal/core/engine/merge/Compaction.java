@@ -1,7 +1,7 @@
 package io.vicinal.core.engine.merge;
 
 import io.vicinal.core.engine.view.SegmentView;
-import io.vicinal.core.segment.Rows;
+import io.vicinal.core.rows.Rows;
 import io.vicinal.core.segment.SealedSegment;
 import java.util.ArrayList;
 import java.util.Comparator;

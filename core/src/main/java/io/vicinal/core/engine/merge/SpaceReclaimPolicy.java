@@ -3,7 +3,7 @@ package io.vicinal.core.engine.merge;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.log.LogPosition;
-import io.vicinal.core.segment.RowChunk;
+import io.vicinal.core.rows.RowChunk;
 import io.vicinal.core.segment.SealedSegment;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

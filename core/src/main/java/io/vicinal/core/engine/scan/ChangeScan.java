@@ -6,7 +6,7 @@ import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.ChunkLimits;
 import io.vicinal.core.engine.scan.ViewDifference.Change;
 import io.vicinal.core.engine.view.EngineView;
-import io.vicinal.core.segment.ChunkBuilder;
+import io.vicinal.core.rows.ChunkBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

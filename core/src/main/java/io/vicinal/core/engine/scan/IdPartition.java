@@ -1,9 +1,9 @@
 package io.vicinal.core.engine.scan;
 
-import io.vicinal.core.segment.KeyShards;
-import io.vicinal.core.segment.Keys;
-import io.vicinal.core.segment.RowChunk;
-import io.vicinal.core.segment.RowVerifier;
+import io.vicinal.core.key.KeyShards;
+import io.vicinal.core.key.Keys;
+import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowVerifier;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;

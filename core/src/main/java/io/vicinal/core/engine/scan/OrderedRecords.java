@@ -3,7 +3,7 @@ package io.vicinal.core.engine.scan;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.core.engine.view.EngineView;
-import io.vicinal.core.segment.RowVerifier;
+import io.vicinal.core.rows.RowVerifier;
 
 /**
  * Returns the records of an ordered scan. Keeps its view until it is closed. For one thread at a

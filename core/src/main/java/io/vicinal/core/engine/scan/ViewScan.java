@@ -3,8 +3,8 @@ package io.vicinal.core.engine.scan;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.ChunkLimits;
-import io.vicinal.core.segment.ChunkBuilder;
-import io.vicinal.core.segment.RowChunk;
+import io.vicinal.core.rows.ChunkBuilder;
+import io.vicinal.core.rows.RowChunk;
 import java.util.BitSet;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.FieldVector;
@@ -76,7 +76,7 @@ public final class ViewScan implements BatchScan {
 
   /**
    * Not so a vector field that is nullable or of float16: see {@link
-   * io.vicinal.core.segment.SegmentSchema}.
+   * io.vicinal.core.rows.SegmentSchema}.
    */
   private boolean isStoredAsReturned(RowChunk chunk) {
     return root.getFieldVectors().stream()

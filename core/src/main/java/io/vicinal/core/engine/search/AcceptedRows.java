@@ -4,7 +4,7 @@ import io.vicinal.api.internal.schema.SchemaRef;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.filter.FilterPlanner;
 import io.vicinal.core.filter.FilterPlanner.Plan;
-import io.vicinal.core.segment.RowSet;
+import io.vicinal.core.rows.RowSet;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.Segment;
 import java.util.IdentityHashMap;

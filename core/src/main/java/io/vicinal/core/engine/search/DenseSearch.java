@@ -6,7 +6,7 @@ import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchQuery;
 import io.vicinal.core.index.StagedSearch;
 import io.vicinal.core.index.VectorIndex;
-import io.vicinal.core.segment.VectorOrdinals;
+import io.vicinal.core.rows.VectorOrdinals;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.MarkedRows;
 import io.vicinal.core.vector.SearchPlan;

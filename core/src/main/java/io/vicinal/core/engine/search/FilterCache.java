@@ -6,7 +6,7 @@ import io.vicinal.core.index.FilterMatches;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.memory.Reservation;
-import io.vicinal.core.segment.RowSet;
+import io.vicinal.core.rows.RowSet;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;

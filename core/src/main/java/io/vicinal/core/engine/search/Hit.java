@@ -2,7 +2,7 @@ package io.vicinal.core.engine.search;
 
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.core.segment.RowChunk;
+import io.vicinal.core.rows.RowChunk;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import io.vicinal.api.SearchExplanation.Way;
 import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SparseVector;
 import io.vicinal.core.distance.RowOrder;
-import io.vicinal.core.segment.VectorOrdinals;
+import io.vicinal.core.rows.VectorOrdinals;
 import io.vicinal.core.sparse.SparseIndex;
 import io.vicinal.core.sparse.SparseResult;
 import java.util.ArrayList;

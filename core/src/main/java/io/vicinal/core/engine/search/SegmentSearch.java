@@ -5,7 +5,7 @@ import io.vicinal.api.SearchQuery;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.index.IndexEffort;
-import io.vicinal.core.segment.VectorOrdinals;
+import io.vicinal.core.rows.VectorOrdinals;
 import io.vicinal.core.vector.MarkedRows;
 import java.util.List;
 import java.util.function.IntPredicate;

@@ -5,7 +5,7 @@ import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.Lifetime;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.log.LogPosition;
-import io.vicinal.core.segment.ReferenceCount;
+import io.vicinal.core.rows.ReferenceCount;
 import io.vicinal.core.transaction.TransactionState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

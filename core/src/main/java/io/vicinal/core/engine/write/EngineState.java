@@ -21,7 +21,7 @@ import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.manifest.PurgeState;
 import io.vicinal.core.manifest.Tombstones;
 import io.vicinal.core.memory.MemoryBudget;
-import io.vicinal.core.segment.ReferenceCount;
+import io.vicinal.core.rows.ReferenceCount;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.Segment;
 import io.vicinal.core.segment.SegmentMemory;

@@ -2,7 +2,7 @@ package io.vicinal.core.engine.write;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RecordId;
-import io.vicinal.core.segment.RowChunk;
+import io.vicinal.core.rows.RowChunk;
 import io.vicinal.core.transaction.Conflict;
 import java.util.Optional;
 import java.util.Set;

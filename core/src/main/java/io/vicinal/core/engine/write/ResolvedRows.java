@@ -1,8 +1,8 @@
 package io.vicinal.core.engine.write;
 
 import io.vicinal.core.engine.view.StoredRow;
-import io.vicinal.core.segment.ChunkBuilder;
-import io.vicinal.core.segment.RowChunk;
+import io.vicinal.core.rows.ChunkBuilder;
+import io.vicinal.core.rows.RowChunk;
 import java.util.function.Predicate;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;

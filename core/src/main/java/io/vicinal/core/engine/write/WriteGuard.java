@@ -11,7 +11,7 @@ import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.view.StoredRow;
 import io.vicinal.core.filter.FilterExtensions;
 import io.vicinal.core.filter.RowFilter;
-import io.vicinal.core.segment.RowChunk;
+import io.vicinal.core.rows.RowChunk;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.IntPredicate;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.api.internal.schema.SchemaRef;
 import io.vicinal.core.filter.RowFilter;
-import io.vicinal.core.segment.RowSet;
+import io.vicinal.core.rows.RowSet;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.vicinal.spark.write.job;
 
 import io.vicinal.api.RecordId;
-import io.vicinal.core.segment.Keys;
+import io.vicinal.core.key.Keys;
 import java.io.Serializable;
 import java.util.List;
 import java.util.stream.LongStream;

@@ -1,7 +1,7 @@
 package io.vicinal.spark.write.metrics;
 
 import io.vicinal.api.RecordId;
-import io.vicinal.core.segment.Keys;
+import io.vicinal.core.key.Keys;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.List;

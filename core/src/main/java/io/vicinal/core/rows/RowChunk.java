@@ -1,8 +1,9 @@
-package io.vicinal.core.segment;
+package io.vicinal.core.rows;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.RecordId;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.core.key.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

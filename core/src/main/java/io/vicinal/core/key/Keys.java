@@ -1,4 +1,4 @@
-package io.vicinal.core.segment;
+package io.vicinal.core.key;
 
 import io.vicinal.api.RecordId;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package io.vicinal.core.segment;
+package io.vicinal.core.rows;
 
 import io.vicinal.api.internal.schema.SchemaMapping;
 import io.vicinal.api.internal.schema.SchemaRef;
@@ -14,8 +14,8 @@ import org.apache.arrow.vector.types.pojo.Field;
  * @param target that version
  * @param columns those of {@link SegmentSchema}, in their order
  */
-record RowMapping(SchemaRef target, List<ColumnMapping> columns) {
-  static RowMapping of(SchemaMapping mapping) {
+public record RowMapping(SchemaRef target, List<ColumnMapping> columns) {
+  public static RowMapping of(SchemaMapping mapping) {
     ColumnMapping sequence =
         ColumnMapping.renamed(
             mapping.source().schema().systemColumn(SegmentSchema.SEQUENCE),
@@ -27,13 +27,13 @@ record RowMapping(SchemaRef target, List<ColumnMapping> columns) {
   }
 
   /** Whether a column has the name, type and values that the segment stores. */
-  boolean isUnchanged(String column) {
+  public boolean isUnchanged(String column) {
     return columns.stream()
         .anyMatch(each -> each.isUnchanged() && each.field().getName().equals(column));
   }
 
   /** The name under which the segment stores a column, unless it lacks it or it was widened. */
-  Optional<String> unconverted(String column) {
+  public Optional<String> unconverted(String column) {
     for (ColumnMapping each : columns) {
       if (each.field().getName().equals(column)) {
         return each.readsValues() ? Optional.empty() : each.source();

@@ -1,7 +1,8 @@
-package io.vicinal.core.segment;
+package io.vicinal.core.rows;
 
 import io.vicinal.api.RecordId;
 import io.vicinal.api.internal.schema.SchemaRef;
+import io.vicinal.core.key.Keys;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +55,7 @@ public final class Rows {
   }
 
   /** The same rows in another version of the schema. A user of either is a user of both. */
-  Rows as(RowMapping mapping) {
+  public Rows as(RowMapping mapping) {
     return source.projections.computeIfAbsent(mapping.target(), ref -> new Rows(source, mapping));
   }
 
@@ -72,7 +73,7 @@ public final class Rows {
    * Runs something after the last user has gone, in the order of these calls, while the rows can
    * still be read.
    */
-  void beforeFreed(Runnable dependent) {
+  public void beforeFreed(Runnable dependent) {
     source.dependents.add(dependent);
   }
 
@@ -86,8 +87,8 @@ public final class Rows {
   /**
    * Rows that take over the caller's use of these chunks, and the files that they are read from.
    */
-  static Rows stored(List<RowChunk> chunks, SegmentInputs files) {
-    return new Rows(chunks, files::close);
+  public static Rows stored(List<RowChunk> chunks, Runnable closeFiles) {
+    return new Rows(chunks, closeFiles);
   }
 
   /** The number of rows. */
@@ -123,7 +124,7 @@ public final class Rows {
   }
 
   /** The {@linkplain Keys key} of a row's id. */
-  long key(int row) {
+  public long key(int row) {
     int chunk = chunkOf(row);
     return chunks.get(chunk).isInMemory()
         ? Keys.of(chunks.get(chunk).ids(), row - starts[chunk])
@@ -157,7 +158,7 @@ public final class Rows {
   }
 
   /** Whether they can be read; who is no user learns only that they could just now. */
-  boolean isInUse() {
+  public boolean isInUse() {
     return !source.freed;
   }
 

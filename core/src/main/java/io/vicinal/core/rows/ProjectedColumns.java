@@ -1,4 +1,4 @@
-package io.vicinal.core.segment;
+package io.vicinal.core.rows;
 
 import io.vicinal.api.internal.schema.SchemaRef;
 import io.vicinal.arrow.ColumnMapping;

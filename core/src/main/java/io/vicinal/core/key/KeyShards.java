@@ -1,4 +1,4 @@
-package io.vicinal.core.segment;
+package io.vicinal.core.key;
 
 /**
  * Which records are on which shard. Fixed for ever: the files on disk depend on it.

@@ -1,4 +1,4 @@
-package io.vicinal.core.segment;
+package io.vicinal.core.rows;
 
 import io.vicinal.core.vector.MarkedRows;
 import java.util.Arrays;
@@ -22,7 +22,8 @@ public final class VectorOrdinals {
   public static final VectorOrdinals EMPTY = complete(0);
 
   /** Those of any number of rows without a vector. */
-  static final VectorOrdinals NONE = new VectorOrdinals(Integer.MAX_VALUE, 0, NO_ROWS, NO_SET);
+  public static final VectorOrdinals NONE =
+      new VectorOrdinals(Integer.MAX_VALUE, 0, NO_ROWS, NO_SET);
 
   private final int rowCount;
   private final int size;
@@ -123,7 +124,7 @@ public final class VectorOrdinals {
   }
 
   /** The memory that the mapping takes. */
-  long memoryBytes() {
+  public long memoryBytes() {
     return isComplete() ? 0 : (long) rows.length * Integer.BYTES + set.getLongSizeInBytes();
   }
 

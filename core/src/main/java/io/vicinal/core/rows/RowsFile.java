@@ -1,4 +1,4 @@
-package io.vicinal.core.segment;
+package io.vicinal.core.rows;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
@@ -36,8 +36,8 @@ import org.apache.arrow.vector.types.pojo.Schema;
  * <p>Each batch is mapped by itself, so that a file may be larger than a mapping ({@link
  * StoredBatch}).
  */
-final class RowsFile {
-  static final String FILE = "rows.arrow";
+public final class RowsFile {
+  public static final String FILE = "rows.arrow";
 
   private static final byte[] MAGIC = "ARROW1".getBytes(StandardCharsets.US_ASCII);
   private static final int TAIL = Integer.BYTES + MAGIC.length;
@@ -48,7 +48,7 @@ final class RowsFile {
   private RowsFile() {}
 
   /** Writes and syncs the file; its name is the caller's to sync. */
-  static FileChecksum write(
+  public static FileChecksum write(
       StorageDirectory directory,
       Schema schema,
       Iterable<RowChunk> chunks,
@@ -87,7 +87,7 @@ final class RowsFile {
    *     loaded at its first use
    * @throws DamagedFileException when it is not an Arrow file with these columns
    */
-  static List<RowChunk> open(
+  public static List<RowChunk> open(
       StorageDirectory directory,
       BlockFile file,
       List<Integer> batchRows,
@@ -149,7 +149,7 @@ final class RowsFile {
   }
 
   /** The names of the columns in the file. */
-  static List<String> columns(StorageDirectory directory) {
+  public static List<String> columns(StorageDirectory directory) {
     return fields(directory).stream().map(Field::getName).toList();
   }
 
@@ -172,7 +172,7 @@ final class RowsFile {
    * Refuses, before anything is mapped, more batches than that, or more bytes in them than the file
    * has.
    */
-  static void requireBounded(StorageDirectory directory, int mostBatches) {
+  public static void requireBounded(StorageDirectory directory, int mostBatches) {
     try (ReadableFile file = directory.open(FILE)) {
       List<ArrowBlock> blocks = footer(file).getRecordBatches();
       require(

@@ -1,4 +1,4 @@
-package io.vicinal.core.segment;
+package io.vicinal.core.rows;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

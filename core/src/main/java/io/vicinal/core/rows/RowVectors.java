@@ -1,4 +1,4 @@
-package io.vicinal.core.segment;
+package io.vicinal.core.rows;
 
 import io.vicinal.api.VectorField;
 import io.vicinal.core.index.DenseColumn;
@@ -35,7 +35,7 @@ public final class RowVectors implements VectorSource {
   }
 
   /** As above, where the factors that scale them to length 1 may be stored. */
-  RowVectors(Rows rows, VectorField field, Optional<IntToDoubleFunction> factors) {
+  public RowVectors(Rows rows, VectorField field, Optional<IntToDoubleFunction> factors) {
     this.field = field;
     this.rows = rows;
     this.factors = factors;
@@ -62,7 +62,7 @@ public final class RowVectors implements VectorSource {
   }
 
   /** These as an index reads them. */
-  DenseColumn column() {
+  public DenseColumn column() {
     return new DenseColumn(field, size(), this);
   }
 

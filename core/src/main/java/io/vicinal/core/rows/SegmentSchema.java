@@ -1,12 +1,9 @@
-package io.vicinal.core.segment;
+package io.vicinal.core.rows;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Precision;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
-import io.vicinal.api.internal.schema.SchemaHistory;
-import io.vicinal.api.internal.schema.SchemaMapping;
-import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.core.io.StorageDirectory;
 import java.util.ArrayList;
@@ -95,19 +92,5 @@ public final class SegmentSchema {
   /** Whether the segment in a directory was written before its version got all its columns. */
   public static boolean lacksColumns(StorageDirectory segment, CollectionSchema schema) {
     return RowsFile.columns(segment).size() < of(schema).getFields().size();
-  }
-
-  /** The columns of the current schema that a segment stores and another version lacks. */
-  public static List<String> surplusColumns(
-      StorageDirectory segment, SchemaHistory schemas, SchemaVersion other) {
-    SchemaVersion current = schemas.current();
-    SchemaMapping stored =
-        new SchemaMapping(schemas.version(SegmentDescriptor.read(segment).schemaId()), current);
-    SchemaMapping kept = new SchemaMapping(other, current);
-    List<String> inFile = RowsFile.columns(segment);
-    return current.schema().layout().order().stream()
-        .filter(name -> kept.sourceName(List.of(name)).isEmpty())
-        .filter(name -> stored.sourceName(List.of(name)).filter(inFile::contains).isPresent())
-        .toList();
   }
 }

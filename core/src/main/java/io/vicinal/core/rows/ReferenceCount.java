@@ -1,4 +1,4 @@
-package io.vicinal.core.segment;
+package io.vicinal.core.rows;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
