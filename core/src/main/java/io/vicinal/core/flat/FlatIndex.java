@@ -70,7 +70,7 @@ final class FlatIndex implements VectorIndex {
   }
 
   @Override
-  public OptionalInt width(IndexEffort effort, int k) {
+  public OptionalInt ef(IndexEffort effort, int k) {
     return OptionalInt.empty();
   }
 

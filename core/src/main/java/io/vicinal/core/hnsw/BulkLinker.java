@@ -63,8 +63,8 @@ final class BulkLinker {
   /** Longer lists of candidates take more memory than is promised, and are left to walks. */
   private static final int MOST_CANDIDATES = 512;
 
-  /** Pairs that cost as much as a walk, for each unit of its width. */
-  private static final int PAIRS_PER_WIDTH = 80;
+  /** Pairs that cost as much as a walk, for each unit of its ef. */
+  private static final int PAIRS_PER_EF = 80;
 
   /** Of its nearest neighbours a row's cells may miss this share, divided by efConstruction. */
   private static final double MISSED = 10;
@@ -267,7 +267,7 @@ final class BulkLinker {
       int k = Math.min(probes, Math.min(Partition.MOST_PROBES, centroids.count()));
       int[] probed = centroids.nearest(round, k, work, before);
       long usual = 2L * k * cells.trainedOn() / centroids.count();
-      int mostPairs = (int) Math.max(usual, (long) PAIRS_PER_WIDTH * parameters.efConstruction());
+      int mostPairs = (int) Math.max(usual, (long) PAIRS_PER_EF * parameters.efConstruction());
       CandidateScan scan = new CandidateScan(vectors, cells, end, round, probed, mostPairs);
       nearest.clear();
       scan.run(nearest, work, before);
@@ -304,14 +304,14 @@ final class BulkLinker {
       }
     }
 
-    void insert(int[] rows, int width) {
+    void insert(int[] rows, int ef) {
       work.each(
           0,
           rows.length,
           i -> {
             before.accept(rows[i]);
             Scratch scratch = scratches.borrow();
-            inserter.insert(rows[i], width, null, scratch);
+            inserter.insert(rows[i], ef, null, scratch);
             scratches.giveBack(scratch);
           });
     }

@@ -16,10 +16,10 @@ import java.util.function.IntPredicate;
  * the loads of the lists do not wait for the arithmetic.
  */
 final class GraphSearcher {
-  /** The most that a walk within a multiple keeps for a hard query, in widths. */
-  private static final int MOST_WIDTHS = 4;
+  /** The most that a walk within a multiple keeps for a hard query, as a multiple of ef. */
+  private static final int MOST_TIMES_EF = 4;
 
-  /** The least that it expands for an easy one, as a share of the width. */
+  /** The least that it expands for an easy one, as a share of the ef. */
   private static final int LEAST_SHARE = 4;
 
   /** The part of what a walk for neighbours keeps that it expands, and the least of it. */
@@ -77,10 +77,11 @@ final class GraphSearcher {
   }
 
   /**
-   * Finds nodes of the ground layer, about as many as a walk of width {@code ef}, but expands those
-   * that are not farther than {@code slack} times the rank of the k-th; see {@link RankProfile}.
+   * Finds nodes of the ground layer, about as many as a walk with that {@code ef}, but expands
+   * those that are not farther than {@code slack} times the rank of the k-th; see {@link
+   * RankProfile}.
    *
-   * @param slack infinite for a walk of that width
+   * @param slack infinite for a walk of that ef
    */
   void walkWithin(QueryRanks query, int start, int k, int ef, float slack, Scratch scratch) {
     limit(query, k, ef, slack, scratch.pool);
@@ -91,7 +92,7 @@ final class GraphSearcher {
     if (slack == Float.POSITIVE_INFINITY) {
       pool.reset(ef);
     } else {
-      pool.reset(Math.min(MOST_WIDTHS * ef, vectors.size()));
+      pool.reset(Math.min(MOST_TIMES_EF * ef, vectors.size()));
       pool.within(slack, query.origin(), k, Math.max(k, ef / LEAST_SHARE));
     }
   }

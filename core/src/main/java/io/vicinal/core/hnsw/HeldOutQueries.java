@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
  * <p>A row that is searched for is hidden: its own links, which lead to its neighbours, are not
  * there for a query. So are its <em>twins</em>, the rows that are much nearer to it than any other,
  * whose links would do as well; and of rows with one vector only the original counts. On images,
- * texts and clusters, recall was then a little below that of queries that were no rows, at every
- * width and k (docs/decisions/0009).
+ * texts and clusters, recall was then a little below that of queries that were no rows, at every ef
+ * and k (docs/decisions/0009).
  *
  * <p>Queries may be rows, too, as when duplicates are looked for. Their own row is found easily, as
  * a rule; not where most others are equally far, so that none leads there. So for one neighbour the
@@ -35,17 +35,17 @@ final class HeldOutQueries {
   /** How many rows are searched for at most. */
   private static final int MOST = 512;
 
-  /** The sum of the widths of the trials of one width, as far as that is not too few trials. */
-  private static final int WIDTHS = 16_384;
+  /** The number of trials times their ef, unless that would leave too few trials. */
+  private static final int EF_BUDGET = 16_384;
 
   private static final int LEAST = 48;
 
-  /** Neighbours that the trials of one width look for at least. */
+  /** Neighbours that the trials of one ef look for at least. */
   private static final int LEAST_NEIGHBORS = 512;
 
   private static final int ODD = 101;
 
-  /** Each width is that much of the one before. */
+  /** Each ef is that much of the one before. */
   private static final double STEP = 1.5;
 
   /** Wider searches are not tried, and none so many times wider than k. */
@@ -155,8 +155,8 @@ final class HeldOutQueries {
     }
     List<RecallCurve.Point> points = new ArrayList<>();
     int widest = Math.min(Math.min(WIDEST, WIDEST_OF_ONE * k), rows);
-    for (double width = k; width <= widest; width *= STEP) {
-      int ef = (int) Math.ceil(width);
+    for (double next = k; next <= widest; next *= STEP) {
+      int ef = (int) Math.ceil(next);
       int tried = count(k, ef, held);
       RecallCurve.Point point =
           kinds.stream()
@@ -171,10 +171,10 @@ final class HeldOutQueries {
     return new RecallCurve(k, points);
   }
 
-  /** How many trials a width has. */
-  private static int count(int k, int width, List<HeldOut> held) {
+  /** How many trials an ef has. */
+  private static int count(int k, int ef, List<HeldOut> held) {
     int least = Math.max(LEAST, LEAST_NEIGHBORS / k);
-    return Math.min(held.size(), Math.max(least, Math.min(MOST, WIDTHS / width)));
+    return Math.min(held.size(), Math.max(least, Math.min(MOST, EF_BUDGET / ef)));
   }
 
   private RecallCurve.Point point(int ef, List<Trial> trials, Scratch scratch) {

@@ -14,7 +14,7 @@ final class HnswFaults {
     return HnswVerifier.faults(index.graph(), index.size());
   }
 
-  /** How many rows of a kind a search cannot come to, whatever its width. */
+  /** How many rows of a kind a search cannot come to, whatever its ef. */
   static int unreachable(HnswIndex index, IntPredicate wanted) {
     return HnswVerifier.unreachable(index.graph(), index.size(), wanted);
   }

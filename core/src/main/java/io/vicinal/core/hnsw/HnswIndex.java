@@ -276,8 +276,8 @@ public final class HnswIndex implements VectorIndex {
   }
 
   /**
-   * Tries on some of the rows how much searches find at which width, so that later ones can be
-   * asked for a recall, and {@linkplain #profile how far neighbours are}. It computes about as many
+   * Tries on some of the rows how much searches find at which ef, so that later ones can be asked
+   * for a recall, and {@linkplain #profile how far neighbours are}. It computes about as many
    * distances as adding a thousand rows.
    *
    * @param rows the first so many rows are tried, as far as they are linked; others may be added
@@ -324,8 +324,8 @@ public final class HnswIndex implements VectorIndex {
   }
 
   @Override
-  public OptionalInt width(IndexEffort effort, int k) {
-    return effort.widen(calibrator.width(effort.asked(), k));
+  public OptionalInt ef(IndexEffort effort, int k) {
+    return effort.widen(calibrator.ef(effort.asked(), k));
   }
 
   /** Reads the quantized vectors of a stored index, which are of the field's scheme or better. */
@@ -338,7 +338,8 @@ public final class HnswIndex implements VectorIndex {
    * may not be the nearest.
    *
    * @param query a vector of this dimension; not changed
-   * @param ef width of the search; at least k is used, and on codes a little more than k
+   * @param ef the number of candidates to keep; at least k is used, and on codes a little more than
+   *     k
    * @param accept which rows count; all if null. Tested on a sample first, to choose the plan
    * @throws VicinalException {@link ErrorCode#INVALID_VECTOR} for a wrong dimension, or the zero
    *     vector under cosine
@@ -350,7 +351,7 @@ public final class HnswIndex implements VectorIndex {
   /** As above, where the caller knows about how many rows are accepted. */
   public IndexResult search(
       float[] query, int k, int ef, @Nullable IntPredicate accept, int estimatedAccepted) {
-    SearchPlan plan = search.plan(search.width(k, ef), accept, estimatedAccepted, false);
+    SearchPlan plan = search.plan(search.ef(k, ef), accept, estimatedAccepted, false);
     vectors.checkSearch(query, k);
     return search.by(plan, query, k, RowOrder.BY_ORDINAL, ef, accept, estimatedAccepted);
   }
@@ -400,12 +401,12 @@ public final class HnswIndex implements VectorIndex {
       @Nullable IntPredicate accept,
       int estimatedAccepted,
       float farthest) {
-    OptionalInt width = width(effort, k);
-    if (width.isEmpty()) {
+    OptionalInt calibrated = ef(effort, k);
+    if (calibrated.isEmpty()) {
       return exact.nearest(query, k, ties, accept);
     }
     vectors.checkSearch(query, k);
-    int ef = width.getAsInt();
+    int ef = calibrated.getAsInt();
     boolean tried = effort.asked() instanceof SearchEffort.RecallTarget;
     SearchPlan plan = search.plan(ef, accept, estimatedAccepted, tried);
     return search.by(plan, query, k, ties, ef, accept, estimatedAccepted);

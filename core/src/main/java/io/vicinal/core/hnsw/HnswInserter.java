@@ -62,22 +62,22 @@ final class HnswInserter {
     insert(node, parameters.efConstruction(), codes, scratch);
   }
 
-  /** As above, by a walk of that width on the ground. */
-  void insert(int node, int width, @Nullable QuantizedVectors codes, Scratch scratch) {
+  /** Inserts a node, and searches layer 0 for its neighbors with that ef. */
+  void insert(int node, int ef, @Nullable QuantizedVectors codes, Scratch scratch) {
     int level = graph.drawLevel(node);
     graph.allocate(node, level);
     if (level > HnswGraph.entryLevel(graph.entry())) {
-      insertAndPromote(node, level, width, codes, scratch);
+      insertAndPromote(node, level, ef, codes, scratch);
     } else {
-      connect(node, level, width, graph.entry(), codes, scratch);
+      connect(node, level, ef, graph.entry(), codes, scratch);
     }
     graph.countInserted();
   }
 
   /**
    * Inserts a node whose vector is stored, and near which another one is that is complete. On the
-   * ground its neighbours are searched from there, by a walk of half the usual width: it does not
-   * have to find the way.
+   * ground its neighbours are searched from there, by a walk of half the usual ef: it does not have
+   * to find the way.
    *
    * @param codes as for {@link #insert}
    */
@@ -87,9 +87,9 @@ final class HnswInserter {
       return;
     }
     graph.allocate(node, 0);
-    int width = Math.max(parameters.m(), parameters.efConstruction() / 2);
+    int ef = Math.max(parameters.m(), parameters.efConstruction() / 2);
     QueryRanks query = query(node, codes, scratch);
-    walk.walkForNeighbors(query, graph.original(near), 0, width, scratch);
+    walk.walkForNeighbors(query, graph.original(near), 0, ef, scratch);
     if (choose(node, 0, codes, scratch)) {
       linkBack(node, 0, scratch);
     }
@@ -104,11 +104,11 @@ final class HnswInserter {
   }
 
   private void insertAndPromote(
-      int node, int level, int width, @Nullable QuantizedVectors codes, Scratch scratch) {
+      int node, int level, int ef, @Nullable QuantizedVectors codes, Scratch scratch) {
     synchronized (promotion) {
       long entry = graph.entry();
       boolean original =
-          entry == HnswGraph.NO_ENTRY || connect(node, level, width, entry, codes, scratch);
+          entry == HnswGraph.NO_ENTRY || connect(node, level, ef, entry, codes, scratch);
       if (original && level > HnswGraph.entryLevel(entry)) {
         graph.enter(node, level);
       }
@@ -122,7 +122,7 @@ final class HnswInserter {
   private boolean connect(
       int node,
       int level,
-      int width,
+      int layer0Ef,
       long entry,
       @Nullable QuantizedVectors codes,
       Scratch scratch) {
@@ -130,7 +130,7 @@ final class HnswInserter {
     int top = Math.min(level, HnswGraph.entryLevel(entry));
     int nearest = walk.descend(query, entry, top, scratch);
     for (int layer = top; layer >= 0; layer--) {
-      int ef = layer == 0 ? width : parameters.efConstruction();
+      int ef = layer == 0 ? layer0Ef : parameters.efConstruction();
       walk.walkForNeighbors(query, nearest, layer, ef, scratch);
       if (!choose(node, layer, codes, scratch)) {
         return false;

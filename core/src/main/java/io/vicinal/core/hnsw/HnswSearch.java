@@ -67,16 +67,16 @@ final class HnswSearch {
   }
 
   /**
-   * How wide a walk for k neighbours is that is asked for a width: k at least, and on codes a
-   * little more, as estimates put some of the k nearest behind others.
+   * How wide a walk for k neighbours is that is asked for an ef: k at least, and on codes a little
+   * more, as estimates put some of the k nearest behind others.
    */
-  int width(int k, int ef) {
+  int ef(int k, int ef) {
     int spare = index.isQuantized() ? Math.min(MOST_SPARE, (k - 1) / EACH_SPARE + 1) : 0;
     return Math.max(ef, (int) Math.min(Integer.MAX_VALUE, (long) k + spare));
   }
 
   /**
-   * The cheapest plan of a search of that width, for the rows that are linked.
+   * The cheapest plan of a search of that ef, for the rows that are linked.
    *
    * @param accepted about how many rows are accepted, if there is a filter
    * @param tried whether the recall must be that of trials, which leave out no nodes
@@ -124,7 +124,7 @@ final class HnswSearch {
       beginTwoHops(filter, nodes, scratch);
     }
     CandidatePool nearest =
-        walkOriginals(Math.min(k, size), Math.min(width(k, ef), size), nodes, scratch);
+        walkOriginals(Math.min(k, size), Math.min(ef(k, ef), size), nodes, scratch);
     if (graph.hasCopies()) {
       nearest = withCopies(nearest, Math.min(k, size), any, scratch);
     }

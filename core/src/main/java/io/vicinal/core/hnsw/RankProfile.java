@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * How much farther the ef-th neighbour of a row is than its k-th, on average over an index.
  *
- * <p>A walk of width ef expands what is nearer than the ef-th of what it has found: much or little,
- * as the neighbourhood of the query is dense or not. A walk that expands what is within a constant
+ * <p>A graph search expands what is nearer than the ef-th of what it has found: much or little, as
+ * the neighbourhood of the query is dense or not. A walk that expands what is within a constant
  * multiple of the distance of the k-th instead costs as much on average, spends less on easy
  * queries and more on hard ones, and finds more (Al-Jazzazi and others, "Distance Adaptive Beam
  * Search for Provably Accurate Graph-Based Nearest Neighbor Search", arXiv 2505.15636). The profile
- * translates a width into that multiple. Immutable.
+ * translates an ef into that multiple. Immutable.
  */
 public final class RankProfile {
   /** The neighbours that are looked at, by their place; between them the line of logarithms. */
@@ -24,15 +24,15 @@ public final class RankProfile {
     1, 2, 3, 4, 6, 8, 12, 16, 24, 32, 48, 64, 96, 128, 192, 256, 384, 512
   };
 
-  /** Widths above it are not translated. */
+  /** A greater ef is not translated. */
   private static final int WIDEST = PLACES[PLACES.length - 1];
 
   /** Rows whose neighbours are looked at. */
   private static final int ROWS = 64;
 
   /**
-   * Of so few different ranks, as those of vectors of bits, many widths have the same multiple, and
-   * a little more makes a walk much longer.
+   * Of so few different ranks, as those of vectors of bits, many values of ef have the same
+   * multiple, and a little more makes a walk much longer.
    */
   private static final int LEAST_DIFFERENT = WIDEST / 4;
 
@@ -116,8 +116,8 @@ public final class RankProfile {
   }
 
   /**
-   * The multiple of the k-th rank within which a walk of that width expands; infinite where it is
-   * not known.
+   * The multiple of the k-th rank within which a walk of that ef expands; infinite where it is not
+   * known.
    */
   float slack(int k, int ef) {
     return k < ef && ef <= WIDEST && logarithms.length > 0

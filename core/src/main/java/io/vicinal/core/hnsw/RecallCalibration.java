@@ -39,9 +39,9 @@ public record RecallCalibration(int rows, RankProfile profile, List<RecallCurve>
     return profile.slack(k, ef);
   }
 
-  /** See {@link RecallCurves#width}. */
-  OptionalInt width(int k, double target) {
-    return new RecallCurves(recall).width(k, target);
+  /** See {@link RecallCurves#ef}. */
+  OptionalInt ef(int k, double target) {
+    return new RecallCurves(recall).ef(k, target);
   }
 
   /** See {@link RecallCurves#recall(int, int)}. */

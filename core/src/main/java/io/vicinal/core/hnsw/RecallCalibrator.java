@@ -91,23 +91,24 @@ final class RecallCalibrator {
     return rows >= QuantizationChoice.LEAST_ROWS && rows / 3 * 2 >= learnt.rows();
   }
 
-  /** The width of a search for k neighbours; empty if none is known to do. */
-  OptionalInt width(SearchEffort effort, int k) {
+  /** The ef of a search for k neighbours; empty if none is known to do. */
+  OptionalInt ef(SearchEffort effort, int k) {
     OptionalInt asked =
         effort instanceof SearchEffort.RecallTarget target
-            ? width(target, k)
+            ? ef(target, k)
             : OptionalInt.of(((SearchEffort.Width) effort).ef());
-    return asked.isPresent()
-        ? OptionalInt.of(index.graphSearch().width(k, asked.getAsInt()))
-        : asked;
+    return asked.isPresent() ? OptionalInt.of(index.graphSearch().ef(k, asked.getAsInt())) : asked;
   }
 
-  /** One run of linking can outgrow the trials many times, and widths then find too little. */
-  private OptionalInt width(SearchEffort.RecallTarget target, int k) {
+  /**
+   * One run of linking can outgrow the trials many times, and the calibrated ef then finds too
+   * little.
+   */
+  private OptionalInt ef(SearchEffort.RecallTarget target, int k) {
     RecallCalibration known = learnt;
     return graph.size() / OUTGROWN > known.rows()
         ? OptionalInt.empty()
-        : width(known, vectors.metric().metric(), target, k);
+        : ef(known, vectors.metric().metric(), target, k);
   }
 
   /** The recall of searches that try so hard; 1 where they compare all rows. */
@@ -116,24 +117,24 @@ final class RecallCalibrator {
     if (known.recall().isEmpty()) {
       return OptionalDouble.empty();
     }
-    OptionalInt width = width(effort, k);
-    return width.isPresent() ? known.recall(k, width.getAsInt()) : OptionalDouble.of(1);
+    OptionalInt ef = ef(effort, k);
+    return ef.isPresent() ? known.recall(k, ef.getAsInt()) : OptionalDouble.of(1);
   }
 
   /** The same as far as a calibration alone can tell. */
   static OptionalDouble recall(RecallCalibration known, Metric metric, SearchEffort effort, int k) {
-    OptionalInt width =
+    OptionalInt ef =
         effort instanceof SearchEffort.RecallTarget target
-            ? width(known, metric, target, k)
+            ? ef(known, metric, target, k)
             : OptionalInt.of(Math.max(k, ((SearchEffort.Width) effort).ef()));
-    return width.isPresent() ? known.recall(k, width.getAsInt()) : OptionalDouble.of(1);
+    return ef.isPresent() ? known.recall(k, ef.getAsInt()) : OptionalDouble.of(1);
   }
 
   /** Trials must find more than the target, so that queries find that much. */
-  private static OptionalInt width(
+  private static OptionalInt ef(
       RecallCalibration known, Metric metric, SearchEffort.RecallTarget target, int k) {
     double missed = metric == Metric.DOT ? DOT_MISSED : MISSED;
-    return known.width(k, 1 - missed * (1 - target.recall()));
+    return known.ef(k, 1 - missed * (1 - target.recall()));
   }
 
   private int changes() {

@@ -97,7 +97,7 @@ final class Scratch {
     return query;
   }
 
-  /** The k nearest of what a walk of that width left in the pool, by the vector itself. */
+  /** The k nearest of what a walk of that ef left in the pool, by the vector itself. */
   CandidatePool rerank(QueryRanks vector, int k, int ef, QuantizedVectors codes) {
     distances += reranking.nearest(vector, k, ef, codes.compared(k), reranked);
     return reranked;

@@ -27,8 +27,8 @@ import java.util.OptionalInt;
  *   <li>A <b>graph walk</b> looks at about ef nodes and computes the distances to those of their
  *       neighbours that it has not seen: {@code ef · FRESH · d}. It keeps the ef nearest in order,
  *       which moves half of them for each that comes: {@code MOVED · ef²}, little below a thousand.
- *   <li>A <b>filtered walk</b> goes on until it has ef accepted nodes: it is a graph walk of width
- *       {@code ef / s}, and no more than the whole graph.
+ *   <li>A <b>filtered walk</b> goes on until it has ef accepted nodes: it is a graph walk that
+ *       keeps {@code ef / s}, and no more than the whole graph.
  *   <li>A <b>two-hop walk</b> looks at about ef accepted nodes, reads and tests the lists of their
  *       rejected neighbours, and computes distances to unseen accepted nodes only, at most d a
  *       node: {@code ef · (LIST · (1 − s) · d + FRESH · min(d, s · d²))}. Its graph is the accepted
@@ -78,7 +78,7 @@ final class SearchPlanner {
    *
    * @param rows rows of the index
    * @param accepted rows that are accepted, as far as is known; {@code rows} where no filter is
-   * @param ef width of the search
+   * @param ef the number of candidates to keep
    * @param maxM0 greatest degree of the ground layer
    * @param scan cost of a distance in a scan, by {@link #scan}
    */
@@ -166,11 +166,11 @@ final class SearchPlanner {
   static SearchForecast forecast(HnswIndex index, IndexEffort effort, int k, OptionalInt accepted) {
     QuantizedVectors codes = index.codes();
     Optional<CodeShape> shape = Optional.ofNullable(codes).map(each -> each.coder().shape());
-    OptionalInt width = index.width(effort, k);
-    if (width.isEmpty()) {
-      return new SearchForecast(Map.of(), width, OptionalDouble.empty(), shape);
+    OptionalInt calibrated = index.ef(effort, k);
+    if (calibrated.isEmpty()) {
+      return new SearchForecast(Map.of(), calibrated, OptionalDouble.empty(), shape);
     }
-    int ef = width.getAsInt();
+    int ef = calibrated.getAsInt();
     int linked = index.linked();
     int rows = Math.max(1, index.size());
     int matching = Math.min(accepted.orElse(rows), rows);

@@ -17,13 +17,13 @@ public record IndexEffort(SearchEffort asked, double widening) {
     return new IndexEffort(asked, 1);
   }
 
-  /** The width for real queries, given the calibrated one; empty for an exact search. */
+  /** The ef for real queries, given the calibrated one; empty for an exact search. */
   public OptionalInt widen(OptionalInt calibrated) {
     if (widening == 1 || calibrated.isEmpty()) {
       return calibrated;
     }
-    double width = Math.ceil(calibrated.getAsInt() * widening);
-    return width > SearchRequest.MAX_K ? OptionalInt.empty() : OptionalInt.of((int) width);
+    double ef = Math.ceil(calibrated.getAsInt() * widening);
+    return ef > SearchRequest.MAX_K ? OptionalInt.empty() : OptionalInt.of((int) ef);
   }
 
   /** The same widening of another effort. */

@@ -5,10 +5,10 @@ import java.util.OptionalDouble;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The recall of searches for k neighbours by their width, as trials found it. Immutable.
+ * The recall of searches for k neighbours by their ef, as trials found it. Immutable.
  *
  * @param k neighbours searched for
- * @param points by growing width
+ * @param points by growing ef
  */
 public record RecallCurve(int k, List<Point> points) {
   /** Standard errors that a mean is above, one-sided, in 95 of 100 samples. */
@@ -34,9 +34,9 @@ public record RecallCurve(int k, List<Point> points) {
   }
 
   /**
-   * The recall of one width.
+   * The recall of one ef.
    *
-   * @param ef the width
+   * @param ef the number of candidates that the searches kept
    * @param trials how many searches were tried
    * @param recall the mean over the trials
    * @param error the standard error of that mean
@@ -57,17 +57,17 @@ public record RecallCurve(int k, List<Point> points) {
     return point.recall() - most;
   }
 
-  /** The least width whose recall is safely at the target; empty if none that was tried is. */
-  public OptionalDouble width(double target) {
-    return width(target, this::safe);
+  /** The least ef whose recall is safely at the target; empty if none that was tried is. */
+  public OptionalDouble ef(double target) {
+    return ef(target, this::safe);
   }
 
-  /** The least width whose recall was that in the trials; empty if none was so wide. */
-  public OptionalDouble triedWidth(double recall) {
-    return width(recall, Point::recall);
+  /** The least ef whose recall was that in the trials; empty if none was so wide. */
+  public OptionalDouble triedEf(double recall) {
+    return ef(recall, Point::recall);
   }
 
-  private OptionalDouble width(double target, ToDoubleFunction<Point> found) {
+  private OptionalDouble ef(double target, ToDoubleFunction<Point> found) {
     for (int i = 0; i < points.size(); i++) {
       Point point = points.get(i);
       if (found.applyAsDouble(point) >= target) {
@@ -86,7 +86,7 @@ public record RecallCurve(int k, List<Point> points) {
     return below.ef() * Math.pow(above.ef() / (double) below.ef(), part);
   }
 
-  /** About the recall of a width; empty if no narrower one was tried. */
+  /** About the recall of an ef; empty if no narrower one was tried. */
   public OptionalDouble recall(int ef) {
     for (int i = 0; i < points.size(); i++) {
       Point point = points.get(i);

@@ -9,7 +9,7 @@ import java.util.OptionalInt;
 import java.util.function.Function;
 
 /**
- * Relates the width of an index's searches to their recall, for any k. Immutable.
+ * Relates the ef of an index's searches to their recall, for any k. Immutable.
  *
  * @param recall the measured curves, by growing k; empty if there were no trials
  */
@@ -35,11 +35,11 @@ public record RecallCurves(List<RecallCurve> recall) {
   }
 
   /**
-   * The width of a search for k neighbours that finds so much of them; empty if none is known to.
-   * Between two curves, the logarithm of the width is a line over that of k; beyond the last, the
-   * width grows with k.
+   * The ef of a search for k neighbours that finds so much of them; empty if none is known to.
+   * Between two curves, the logarithm of the ef is a line over that of k; beyond the last, the ef
+   * grows with k.
    */
-  public OptionalInt width(int k, double target) {
+  public OptionalInt ef(int k, double target) {
     int next = 0;
     while (next < recall.size() && recall.get(next).k() < k) {
       next++;
@@ -48,29 +48,29 @@ public record RecallCurves(List<RecallCurve> recall) {
       return next == 0 ? OptionalInt.empty() : beyond(recall.get(next - 1), k, target);
     }
     RecallCurve above = recall.get(next);
-    OptionalDouble most = above.width(target);
+    OptionalDouble most = above.ef(target);
     if (next == 0 || above.k() == k || most.isEmpty()) {
       return rounded(most, k);
     }
-    return rounded(between(recall.get(next - 1), above, k, curve -> curve.width(target)), k);
+    return rounded(between(recall.get(next - 1), above, k, curve -> curve.ef(target)), k);
   }
 
   private static OptionalInt beyond(RecallCurve last, int k, double target) {
-    OptionalDouble width = last.width(target);
-    return width.isEmpty()
+    OptionalDouble ef = last.ef(target);
+    return ef.isEmpty()
         ? OptionalInt.empty()
-        : rounded(OptionalDouble.of(width.getAsDouble() * k / last.k()), k);
+        : rounded(OptionalDouble.of(ef.getAsDouble() * k / last.k()), k);
   }
 
-  private static OptionalInt rounded(OptionalDouble width, int k) {
-    return width.isEmpty()
+  private static OptionalInt rounded(OptionalDouble ef, int k) {
+    return ef.isEmpty()
         ? OptionalInt.empty()
-        : OptionalInt.of((int) Math.max(k, Math.ceil(width.getAsDouble() - ROUNDING)));
+        : OptionalInt.of((int) Math.max(k, Math.ceil(ef.getAsDouble() - ROUNDING)));
   }
 
   /**
-   * About the recall of searches for k neighbours of that width; empty if there were no trials, or
-   * none so narrow. Where k was not tried, it is that for which {@link #width} comes to this width.
+   * About the recall of searches for k neighbours of that ef; empty if there were no trials, or
+   * none so narrow. Where k was not tried, it is that for which {@link #ef} comes to this ef.
    */
   public OptionalDouble recall(int k, int ef) {
     int next = 0;
@@ -90,19 +90,19 @@ public record RecallCurves(List<RecallCurve> recall) {
     double high = 1;
     for (int halving = 0; halving < HALVINGS; halving++) {
       double middle = (low + high) / 2;
-      OptionalDouble width = between(below, above, k, curve -> curve.triedWidth(middle));
-      boolean isReached = width.isPresent() && width.getAsDouble() <= ef;
+      OptionalDouble needed = between(below, above, k, curve -> curve.triedEf(middle));
+      boolean isReached = needed.isPresent() && needed.getAsDouble() <= ef;
       low = isReached ? middle : low;
       high = isReached ? high : middle;
     }
     return low == 0 ? OptionalDouble.empty() : OptionalDouble.of(low);
   }
 
-  /** The width for k neighbours, of those for fewer and for more: a line over the logarithms. */
+  /** The ef for k neighbours, of those for fewer and for more: a line over the logarithms. */
   private static OptionalDouble between(
-      RecallCurve below, RecallCurve above, int k, Function<RecallCurve, OptionalDouble> widths) {
-    OptionalDouble least = widths.apply(below);
-    OptionalDouble most = widths.apply(above);
+      RecallCurve below, RecallCurve above, int k, Function<RecallCurve, OptionalDouble> efOf) {
+    OptionalDouble least = efOf.apply(below);
+    OptionalDouble most = efOf.apply(above);
     if (least.isEmpty() || most.isEmpty()) {
       return OptionalDouble.empty();
     }

@@ -79,7 +79,7 @@ public interface VectorIndex {
   ExactSearch exact();
 
   /** The {@code ef} of a search for k neighbors; empty where all vectors are compared. */
-  OptionalInt width(IndexEffort effort, int k);
+  OptionalInt ef(IndexEffort effort, int k);
 
   /**
    * Says how {@link #search} would go, without searching.

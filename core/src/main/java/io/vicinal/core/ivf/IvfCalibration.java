@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.IntPredicate;
 
 /**
- * Measures the recall of each width, with rows of the index for queries. No search is run: a true
+ * Measures the recall of each ef, with rows of the index for queries. No search is run: a true
  * neighbor is found once the search scans more rows than the lists before its own have.
  */
 final class IvfCalibration {
@@ -69,15 +69,15 @@ final class IvfCalibration {
   private static RecallCurve curve(int k, List<int[]> trials, int rows) {
     List<RecallCurve.Point> points = new ArrayList<>();
     double mean = 0;
-    for (int width = k; mean < 1; width = (int) Math.ceil(width * STEP)) {
-      double scanned = IvfSearch.scannedRows(width, rows);
+    for (int ef = k; mean < 1; ef = (int) Math.ceil(ef * STEP)) {
+      double scanned = IvfSearch.scannedRows(ef, rows);
       SampleMean recall = new SampleMean();
       for (int[] trial : trials) {
         recall.add(
             Arrays.stream(trial, 0, k).filter(before -> before < scanned).count() / (double) k);
       }
       mean = recall.mean();
-      points.add(new RecallCurve.Point(width, trials.size(), mean, recall.standardError()));
+      points.add(new RecallCurve.Point(ef, trials.size(), mean, recall.standardError()));
     }
     return new RecallCurve(k, points);
   }

@@ -95,12 +95,12 @@ final class IvfIndex implements VectorIndex {
       @Nullable IntPredicate accept,
       int estimatedAccepted,
       float farthest) {
-    OptionalInt width = width(effort, k);
-    if (width.isEmpty()) {
+    OptionalInt ef = ef(effort, k);
+    if (ef.isEmpty()) {
       return exact.nearest(query, k, ties, accept);
     }
     IvfSearch search = newSearch(query, k, farthest);
-    search.begin(width.getAsInt(), accept, estimatedAccepted);
+    search.begin(ef.getAsInt(), accept, estimatedAccepted);
     return search.run(ties);
   }
 
@@ -111,12 +111,12 @@ final class IvfIndex implements VectorIndex {
       IndexEffort effort,
       @Nullable IntPredicate accept,
       int estimatedAccepted) {
-    OptionalInt width = width(effort, k);
-    if (width.isEmpty() || !file.isRemote()) {
+    OptionalInt ef = ef(effort, k);
+    if (ef.isEmpty() || !file.isRemote()) {
       return Optional.empty();
     }
     IvfSearch search = newSearch(query, k, Float.POSITIVE_INFINITY);
-    search.begin(width.getAsInt(), accept, estimatedAccepted);
+    search.begin(ef.getAsInt(), accept, estimatedAccepted);
     return Optional.of(search);
   }
 
@@ -131,18 +131,18 @@ final class IvfIndex implements VectorIndex {
   }
 
   @Override
-  public OptionalInt width(IndexEffort effort, int k) {
-    return effort.widen(width(curves, size(), effort.asked(), k));
+  public OptionalInt ef(IndexEffort effort, int k) {
+    return effort.widen(ef(curves, size(), effort.asked(), k));
   }
 
-  private static OptionalInt width(RecallCurves curves, int rows, SearchEffort effort, int k) {
+  private static OptionalInt ef(RecallCurves curves, int rows, SearchEffort effort, int k) {
     if (rows < LEAST_ROWS) {
       return OptionalInt.empty();
     }
     int ef =
         effort instanceof SearchEffort.RecallTarget target
-            ? width(curves, 1 - MISSED * (1 - target.recall()), k)
-            : width(curves, (SearchEffort.Width) effort, k);
+            ? ef(curves, 1 - MISSED * (1 - target.recall()), k)
+            : ef(curves, (SearchEffort.Width) effort, k);
     return OptionalInt.of(Math.max(k, Math.min(ef, SearchRequest.MAX_K)));
   }
 
@@ -150,38 +150,38 @@ final class IvfIndex implements VectorIndex {
    * An ef is widened on data whose neighbors lie in many lists, as those of texts do. The same ef
    * then finds about as much as in a graph, and a field that changes its index keeps its recall.
    */
-  private static int width(RecallCurves curves, SearchEffort.Width asked, int k) {
+  private static int ef(RecallCurves curves, SearchEffort.Width asked, int k) {
     int tried = Math.max(k, STATISTICS_K);
     double missed = MISSED_AT_EF_K * tried / Math.max(tried, asked.ef());
-    return Math.max(asked.ef(), curves.width(tried, 1 - Math.max(LEAST_MISSED, missed)).orElse(0));
+    return Math.max(asked.ef(), curves.ef(tried, 1 - Math.max(LEAST_MISSED, missed)).orElse(0));
   }
 
   /**
    * The trials of a small k have too few neighbors to vouch for a high recall, and those of a
    * larger one do for it. Where none does, all lists are scanned.
    */
-  private static int width(RecallCurves curves, double recall, int k) {
+  private static int ef(RecallCurves curves, double recall, int k) {
     return IntStream.concat(IntStream.of(k), curves.recall().stream().mapToInt(RecallCurve::k))
         .filter(tried -> tried >= k)
-        .flatMap(tried -> curves.width(tried, recall).stream())
+        .flatMap(tried -> curves.ef(tried, recall).stream())
         .findFirst()
         .orElse(SearchRequest.MAX_K);
   }
 
   @Override
   public SearchForecast forecast(IndexEffort effort, int k, OptionalInt accepted) {
-    OptionalInt width = width(effort, k);
-    if (width.isEmpty()) {
-      return new SearchForecast(Map.of(), width, OptionalDouble.empty(), Optional.empty());
+    OptionalInt ef = ef(effort, k);
+    if (ef.isEmpty()) {
+      return new SearchForecast(Map.of(), ef, OptionalDouble.empty(), Optional.empty());
     }
     int rows = accepted.orElse(size());
-    double codes = Math.min(rows, IvfSearch.scannedRows(width.getAsInt(), size(), rows));
+    double codes = Math.min(rows, IvfSearch.scannedRows(ef.getAsInt(), size(), rows));
     Map<SearchPlan, Double> costs =
         rows <= IvfSearch.FEW_ACCEPTED
             ? Map.of(SearchPlan.EXACT_SCAN, (double) rows)
             : Map.of(SearchPlan.LIST_SCAN, file.table().lists() + codes / CODES_PER_DISTANCE);
     CodeShape shape = CodeShape.ofSigns(file.space().bits());
-    return new SearchForecast(costs, width, curves.recall(k, width.getAsInt()), Optional.of(shape));
+    return new SearchForecast(costs, ef, curves.recall(k, ef.getAsInt()), Optional.of(shape));
   }
 
   @Override
@@ -207,9 +207,9 @@ final class IvfIndex implements VectorIndex {
   /** Those of an index with so many vectors, which need not be open. */
   static FieldStatistics statistics(
       IndexMemory memory, RecallCurves curves, int rows, SearchEffort effort) {
-    OptionalInt width = width(curves, rows, effort, STATISTICS_K);
+    OptionalInt ef = ef(curves, rows, effort, STATISTICS_K);
     OptionalDouble recall =
-        width.isEmpty() ? OptionalDouble.empty() : curves.recall(STATISTICS_K, width.getAsInt());
+        ef.isEmpty() ? OptionalDouble.empty() : curves.recall(STATISTICS_K, ef.getAsInt());
     return new FieldStatistics(memory, recall.isEmpty() ? 0 : rows, recall.orElse(0));
   }
 

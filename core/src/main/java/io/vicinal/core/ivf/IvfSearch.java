@@ -60,22 +60,22 @@ final class IvfSearch implements StagedSearch {
     vectors.prepare(query, prepared);
   }
 
-  /** The rows that a search of a width scans: 3 % of a million at the default of 64. */
-  static double scannedRows(int width, int rows) {
-    return width * Math.sqrt(rows) / 2;
+  /** The rows that a search of an ef scans: 3 % of a million at the default of 64. */
+  static double scannedRows(int ef, int rows) {
+    return ef * Math.sqrt(rows) / 2;
   }
 
   /** The accepted rows that it scans under a filter. They are fewer, and in more lists. */
-  static double scannedRows(int width, int rows, int accepted) {
-    return scannedRows(width, rows) * Math.sqrt(Math.sqrt(Math.max(1, accepted) / (double) rows));
+  static double scannedRows(int ef, int rows, int accepted) {
+    return scannedRows(ef, rows) * Math.sqrt(Math.sqrt(Math.max(1, accepted) / (double) rows));
   }
 
   /**
    * The most vectors that such a search reads. The limit bounds its reads where the bounds rule out
    * few rows.
    */
-  private static int mostRescored(int width, int k) {
-    return 4 * width + 8 * k + 64;
+  private static int mostRescored(int ef, int k) {
+    return 4 * ef + 8 * k + 64;
   }
 
   /**
@@ -83,13 +83,13 @@ final class IvfSearch implements StagedSearch {
    * last are at risk, so two lose far fewer than a normal tail holds. A wide search is after those
    * too.
    */
-  private static double deviations(int width) {
-    double doublings = Math.log(width / 256.0) / Math.log(2);
+  private static double deviations(int ef) {
+    double doublings = Math.log(ef / 256.0) / Math.log(2);
     return 2 + Math.max(0, Math.min(1, doublings / 4));
   }
 
-  /** Chooses the nearest lists, as many as the width says, or else all of a few accepted rows. */
-  void begin(int width, @Nullable IntPredicate accept, int estimatedAccepted) {
+  /** Chooses the nearest lists, as many as the ef says, or else all of a few accepted rows. */
+  void begin(int ef, @Nullable IntPredicate accept, int estimatedAccepted) {
     // A narrowed set may have many more rows than a sample of it says.
     if (accept instanceof MarkedRows marked
         && estimatedAccepted <= FEW_ACCEPTED
@@ -103,7 +103,7 @@ final class IvfSearch implements StagedSearch {
     }
     int rows = vectors.size();
     int accepted = accept == null ? rows : estimatedAccepted;
-    int candidates = Math.min(rows, mostRescored(width, k));
+    int candidates = Math.min(rows, mostRescored(ef, k));
     bytes =
         CANDIDATE_BYTES * candidates
             + LIST_BYTES * file.table().lists()
@@ -111,9 +111,9 @@ final class IvfSearch implements StagedSearch {
     meter.take(bytes);
     ListFilter filter = ListFilter.of(file, accept, accepted);
     bytes += filter.bytes();
-    RankEstimates estimates = new RankEstimates(file, prepared, deviations(width));
+    RankEstimates estimates = new RankEstimates(file, prepared, deviations(ef));
     ListScan scan = new ListScan(file, estimates, filter, k, candidates, limit);
-    probe = new ListProbe(file, estimates, scan, filter, width, accepted);
+    probe = new ListProbe(file, estimates, scan, filter, ef, accepted);
   }
 
   private Rescoring rescoring(long[] candidates) {

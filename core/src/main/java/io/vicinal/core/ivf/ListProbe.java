@@ -6,9 +6,9 @@ import java.util.Arrays;
 /**
  * Chooses the lists of one query, and scans them.
  *
- * <p>The width says how many rows that are. A filter moves the neighbors away from the query, and
- * so into lists that are farther. The search measures how far the last neighbor has moved, and goes
- * on to the centroids that are farther in proportion.
+ * <p>The ef says how many rows that are. A filter moves the neighbors away from the query, and so
+ * into lists that are farther. The search measures how far the last neighbor has moved, and goes on
+ * to the centroids that are farther in proportion.
  */
 final class ListProbe {
 
@@ -66,7 +66,7 @@ final class ListProbe {
       RankEstimates estimates,
       ListScan scan,
       ListFilter filter,
-      int width,
+      int ef,
       int accepted) {
     int lists = file.table().lists();
     int rows = file.table().rows();
@@ -75,8 +75,8 @@ final class ListProbe {
     this.scan = scan;
     this.filter = filter;
     this.order = new ProbeOrder(estimates.listRanks(), lists);
-    this.usual = IvfSearch.scannedRows(width, rows);
-    this.least = IvfSearch.scannedRows(width, rows, accepted);
+    this.usual = IvfSearch.scannedRows(ef, rows);
+    this.least = IvfSearch.scannedRows(ef, rows, accepted);
     this.sampled = filter.acceptsAll() ? 0 : listsOf(usual / SAMPLED_PART);
     this.chosen = new int[Math.min(lists, file.isRemote() ? MOST_FETCHED : MOST_LOADED)];
     choose(least, Float.POSITIVE_INFINITY);

@@ -95,13 +95,13 @@ class RecallCalibrationTest {
   void takeWiderSearchesForMore() {
     HnswIndex index = HnswIndexTest.indexOf(PARAMETERS, Metric.EUCLIDEAN, source.next(4000));
     index.calibrate(index.size(), () -> {});
-    int narrow = index.width(IndexEffort.of(new RecallTarget(0.8)), K).orElseThrow();
-    int wide = index.width(IndexEffort.of(new RecallTarget(0.97)), K).orElseThrow();
+    int narrow = index.ef(IndexEffort.of(new RecallTarget(0.8)), K).orElseThrow();
+    int wide = index.ef(IndexEffort.of(new RecallTarget(0.97)), K).orElseThrow();
     assertThat(narrow).isLessThan(wide);
     assertThat(wide).isLessThan(index.size());
-    assertThat(index.width(IndexEffort.of(new RecallTarget(0.8)), 3 * K).orElseThrow())
+    assertThat(index.ef(IndexEffort.of(new RecallTarget(0.8)), 3 * K).orElseThrow())
         .isGreaterThan(narrow);
-    assertThat(index.width(IndexEffort.of(new SearchEffort.Width(17)), K)).hasValue(17);
+    assertThat(index.ef(IndexEffort.of(new SearchEffort.Width(17)), K)).hasValue(17);
   }
 
   @Test
@@ -178,7 +178,7 @@ class RecallCalibrationTest {
     writer.join();
     assertThat(index.size()).isEqualTo(rows.length);
     assertThat(index.calibration().rows()).isEqualTo(first);
-    assertThat(index.calibration().width(K, 0.9)).isPresent();
+    assertThat(index.calibration().ef(K, 0.9)).isPresent();
     assertThat(index.isCalibrationDue(first)).isFalse();
     assertThat(index.isCalibrationDue(2 * first)).isTrue();
   }
@@ -194,10 +194,10 @@ class RecallCalibrationTest {
   @Test
   void areNotSureOfWhatTheyNeverSawMissing() {
     RecallCurve few = new RecallCurve(1, List.of(new RecallCurve.Point(9, 48, 1, 0)));
-    assertThat(few.width(0.9)).isPresent();
-    assertThat(few.width(0.95)).isEmpty();
+    assertThat(few.ef(0.9)).isPresent();
+    assertThat(few.ef(0.95)).isEmpty();
     RecallCurve many = new RecallCurve(100, List.of(new RecallCurve.Point(150, 48, 1, 0)));
-    assertThat(many.width(0.999)).isPresent();
+    assertThat(many.ef(0.999)).isPresent();
   }
 
   @Test
@@ -206,7 +206,7 @@ class RecallCalibrationTest {
     assertThat(index.isCalibrationDue(index.size())).isFalse();
     index.calibrate(index.size(), () -> {});
     assertThat(index.calibration().recall()).isEmpty();
-    assertThat(index.width(IndexEffort.of(new RecallTarget(0.6)), 3)).isEmpty();
+    assertThat(index.ef(IndexEffort.of(new RecallTarget(0.6)), 3)).isEmpty();
   }
 
   @Test
@@ -250,13 +250,13 @@ class RecallCalibrationTest {
             List.of(
                 curve(1, point(1, 0.5, 0), point(4, 0.9, 0)),
                 curve(100, point(100, 0.7, 0), point(400, 0.9, 0))));
-    assertThat(trials.width(1, 0.4999)).hasValue(1);
-    assertThat(trials.width(1, 0.6999)).hasValue(2);
-    assertThat(trials.width(1, 0.95)).isEmpty();
-    assertThat(trials.width(100, 0.7999)).hasValue(200);
-    assertThat(trials.width(10, 0.8).orElseThrow()).isBetween(15, 30);
-    assertThat(trials.width(10, 0.95)).isEmpty();
-    assertThat(trials.width(1000, 0.7999).orElseThrow()).isBetween(1990, 2000);
+    assertThat(trials.ef(1, 0.4999)).hasValue(1);
+    assertThat(trials.ef(1, 0.6999)).hasValue(2);
+    assertThat(trials.ef(1, 0.95)).isEmpty();
+    assertThat(trials.ef(100, 0.7999)).hasValue(200);
+    assertThat(trials.ef(10, 0.8).orElseThrow()).isBetween(15, 30);
+    assertThat(trials.ef(10, 0.95)).isEmpty();
+    assertThat(trials.ef(1000, 0.7999).orElseThrow()).isBetween(1990, 2000);
     assertThat(trials.recall(1, 2).orElseThrow()).isCloseTo(0.7, within(1e-9));
     assertThat(trials.recall(1, 50)).hasValue(0.9);
     assertThat(trials.recall(100, 50)).isEmpty();

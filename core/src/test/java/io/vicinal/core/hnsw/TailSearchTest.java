@@ -219,11 +219,11 @@ class TailSearchTest {
     index.calibrate(rows.length, () -> {});
     assertThat(index.calibration().rows()).isEqualTo(2000);
     assertThat(index.isCalibrationDue(rows.length)).isFalse();
-    assertThat(index.width(IndexEffort.of(target), K)).isPresent();
+    assertThat(index.ef(IndexEffort.of(target), K)).isPresent();
 
     builder.link(rows.length, ALONE, row -> {});
     assertThat(index.isCalibrationDue(rows.length)).isTrue();
-    assertThat(index.width(IndexEffort.of(target), K)).isEmpty();
+    assertThat(index.ef(IndexEffort.of(target), K)).isEmpty();
   }
 
   private static HnswBuilder builder(float[][] rows, int linked, int size) {

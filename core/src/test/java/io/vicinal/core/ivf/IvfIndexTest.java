@@ -374,7 +374,7 @@ class IvfIndexTest {
 
     assertThat(recall(Metric.EUCLIDEAN, rows, gaussian(QUERIES), index, DEFAULT, null))
         .isGreaterThan(0.92);
-    assertThat(index.width(DEFAULT, K).orElseThrow()).isGreaterThan(64);
+    assertThat(index.ef(DEFAULT, K).orElseThrow()).isGreaterThan(64);
   }
 
   @Test

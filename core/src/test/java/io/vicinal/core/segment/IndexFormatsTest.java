@@ -82,7 +82,7 @@ class IndexFormatsTest {
       VectorIndex opened = format().open(column(values), written.input());
 
       assertThat(opened.isCalibrationDue(QUANTIZED)).isFalse();
-      assertThat(opened.width(effort, 10)).isPresent().isEqualTo(written.index.width(effort, 10));
+      assertThat(opened.ef(effort, 10)).isPresent().isEqualTo(written.index.ef(effort, 10));
     }
   }
 

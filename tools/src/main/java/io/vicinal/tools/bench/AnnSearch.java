@@ -43,7 +43,7 @@ final class AnnSearch {
 
   /** The width that the effort comes to; all rows where they are compared. */
   int width(SearchEffort effort) {
-    return index.width(IndexEffort.of(effort), k).orElse(index.size());
+    return index.ef(IndexEffort.of(effort), k).orElse(index.size());
   }
 
   /** Compares each query with every row that counts, by all processors. */

@@ -146,7 +146,7 @@ final class DenseSearch extends SegmentSearch {
   }
 
   private String describeEf(IndexResult found, Depth depth) {
-    OptionalInt ef = index.width(depth.effort(), depth.wanted());
+    OptionalInt ef = index.ef(depth.effort(), depth.wanted());
     return found.plan() == SearchPlan.EXACT_SCAN || ef.isEmpty() ? "" : ", ef " + ef.getAsInt();
   }
 

@@ -184,7 +184,7 @@ public final class EngineSearch implements ShardSearcher {
         (long)
             (DISTANCES_PER_EF
                 * batch.share().fraction()
-                * Math.max(batch.wanted(), width(request, schema)));
+                * Math.max(batch.wanted(), ef(request, schema)));
     for (SegmentView segment : view.segments()) {
       int rows = segment.rows().count();
       cost +=
@@ -202,7 +202,7 @@ public final class EngineSearch implements ShardSearcher {
   }
 
   /** How many rows a search of an index finds, be it that fewer are wanted. */
-  static int width(SearchRequest request, CollectionSchema schema) {
+  static int ef(SearchRequest request, CollectionSchema schema) {
     return effort(request, schema) instanceof SearchEffort.Width width
         ? width.ef()
         : request.selection().depth();

@@ -163,7 +163,7 @@ public final class NearestSearch {
       this.groups =
           selection.grouping().isPresent()
               ? new GroupSearch(
-                  selection, selection.grouping().get(), EngineSearch.width(request, schema))
+                  selection, selection.grouping().get(), EngineSearch.ef(request, schema))
               : null;
     }
 
