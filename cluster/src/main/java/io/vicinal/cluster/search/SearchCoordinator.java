@@ -18,8 +18,8 @@ import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.cluster.transaction.AtomicRead;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.engine.collection.ShardReader;
-import io.vicinal.core.engine.search.FusedSearch;
 import io.vicinal.core.engine.search.HitSource;
+import io.vicinal.core.engine.search.HybridSearch;
 import io.vicinal.core.engine.search.NearestSearch;
 import io.vicinal.core.transaction.CommitRange;
 import io.vicinal.core.transaction.ReadOvertakenException;
@@ -74,7 +74,7 @@ public record SearchCoordinator(
   public FusedResult searchFused(FusedRequest request) {
     return scatter(
         request.searches(),
-        source -> FusedSearch.run(request, spec.schema(), source),
+        source -> HybridSearch.run(request, spec.schema(), source),
         FusedResult::with);
   }
 

@@ -17,12 +17,12 @@ public final class BackupCheck {
       "make and verify another backup before you delete this one, whose other files may be sound";
 
   private final Examination examination;
-  private final DirectoryShelf shelf;
+  private final DirectoryRepository repository;
   private final FileCopy reader = new FileCopy(new Progress(), () -> {});
 
-  private BackupCheck(Examination examination, DirectoryShelf shelf) {
+  private BackupCheck(Examination examination, DirectoryRepository repository) {
     this.examination = examination;
-    this.shelf = shelf;
+    this.repository = repository;
   }
 
   /**
@@ -37,27 +37,27 @@ public final class BackupCheck {
         .read(
             directory.location() + "/" + file,
             "copy it from another directory of backups: it is the same in all",
-            () -> DirectoryShelf.inspect(directory))
-        .ifPresent(shelf -> new BackupCheck(examination, shelf).checkAll(directory));
+            () -> DirectoryRepository.inspect(directory))
+        .ifPresent(repository -> new BackupCheck(examination, repository).checkAll(directory));
   }
 
   private void checkAll(StorageDirectory directory) {
-    for (String name : ClusterShelf.names(shelf)) {
+    for (String name : ClusterShelf.names(repository)) {
       String file = ClusterShelf.file(name);
       examination.count(directory, file);
       examination.verify(
-          directory.location() + "/" + file, REMEDY, () -> ClusterShelf.read(name, shelf));
+          directory.location() + "/" + file, REMEDY, () -> ClusterShelf.read(name, repository));
     }
-    shelf.addresses().forEach(this::check);
+    repository.addresses().forEach(this::check);
   }
 
   private void check(SnapshotAddress address) {
     FindingCounts before = examination.findings();
-    StorageDirectory home = shelf.home(address);
+    StorageDirectory home = repository.home(address);
     examination.count(home, Backup.FILE);
     Optional<Backup> backup =
         examination.read(
-            home.location() + "/" + Backup.FILE, REMEDY, () -> shelf.read(address).orThrow());
+            home.location() + "/" + Backup.FILE, REMEDY, () -> repository.read(address).orThrow());
     backup.ifPresent(found -> found.files().forEach(file -> check(file, home)));
     long records = backup.map(found -> found.snapshot().records()).orElse(0L);
     examination.checked(

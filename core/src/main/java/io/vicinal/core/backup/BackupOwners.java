@@ -39,13 +39,14 @@ public final class BackupOwners {
   private static final Set<UUID> NOBODY = Set.of(new UUID(0, 0));
 
   private final ClusterShelf clusters;
-  private final BackupShelf shelf;
+  private final BackupRepository repository;
   private final StoreAccess access;
   private final Set<UUID> cluster;
 
-  BackupOwners(ClusterShelf clusters, BackupShelf shelf, StoreAccess access, Set<UUID> cluster) {
+  BackupOwners(
+      ClusterShelf clusters, BackupRepository repository, StoreAccess access, Set<UUID> cluster) {
     this.clusters = clusters;
-    this.shelf = shelf;
+    this.repository = repository;
     this.access = access;
     this.cluster = Set.copyOf(cluster);
   }
@@ -103,7 +104,7 @@ public final class BackupOwners {
       ObjectNode json = ObjectLayout.newDocument();
       ObjectNode backups = json.putObject("backups");
       owners.forEach((name, owner) -> StoreOwner.writeNodes(owner, backups.putObject(name)));
-      access.run(() -> shelf.writeDocument(FILE, json));
+      access.run(() -> repository.writeDocument(FILE, json));
     }
   }
 
@@ -111,13 +112,13 @@ public final class BackupOwners {
   private Map<String, Set<UUID>> read() {
     Map<String, Set<UUID>> owners = new TreeMap<>();
     clusters.begun().forEach(name -> owners.put(name, Set.of()));
-    for (SnapshotAddress address : access.call(shelf::addresses)) {
+    for (SnapshotAddress address : access.call(repository::addresses)) {
       if (!owners.containsKey(address.snapshot())) {
         owners.put(address.toString(), Set.of());
       }
     }
     try {
-      Optional<StoredJson> json = access.call(() -> shelf.readDocument(FILE));
+      Optional<StoredJson> json = access.call(() -> repository.readDocument(FILE));
       if (json.isPresent()) {
         json.get().requireVersion(ObjectLayout.VERSIONS);
         json.get()

@@ -44,7 +44,7 @@ public final class BackupStore implements AutoCloseable {
   /** The directory of the only shard of an embedded collection. */
   public static final String FIRST_SHARD = "shard-0";
 
-  private final BackupShelf shelf;
+  private final BackupRepository repository;
   private final StoreAccess access;
   private final Consumer<KeyEncryptionKey> keyRotation;
   private final Compression compression;
@@ -58,16 +58,16 @@ public final class BackupStore implements AutoCloseable {
   }
 
   private BackupStore(
-      BackupShelf shelf,
+      BackupRepository repository,
       StoreAccess access,
       Consumer<KeyEncryptionKey> keyRotation,
       Compression compression,
       Progress progress) {
-    this.shelf = shelf;
+    this.repository = repository;
     this.access = access;
     this.keyRotation = keyRotation;
     this.compression = compression;
-    this.marks = new DamageMarks(shelf);
+    this.marks = new DamageMarks(repository);
     this.copier = new FileCopy(progress, access::requireOpen);
   }
 
@@ -93,7 +93,7 @@ public final class BackupStore implements AutoCloseable {
     try {
       KeyRing keys = encryption.open(directory);
       return new BackupStore(
-          DirectoryShelf.open(keys.files()),
+          DirectoryRepository.open(keys.files()),
           new StoreAccess(directory.location(), Optional.of(lock)),
           keys::rotate,
           compression,
@@ -118,7 +118,7 @@ public final class BackupStore implements AutoCloseable {
       InstantSource clock) {
     EncryptedObjects objects = new EncryptedObjects(store, encryption);
     return new BackupStore(
-        new ObjectShelf(objects, executor, clock),
+        new ObjectRepository(objects, executor, clock),
         new StoreAccess(store.location(), Optional.empty()),
         objects::changeKey,
         compression,
@@ -127,7 +127,8 @@ public final class BackupStore implements AutoCloseable {
 
   /** A view of this store whose work can be watched and cancelled. Closing one closes both. */
   public BackupStore reportingTo(Progress progress) {
-    return new BackupStore(shelf.viewFor(progress), access, keyRotation, compression, progress);
+    return new BackupStore(
+        repository.viewFor(progress), access, keyRotation, compression, progress);
   }
 
   /** That of the work done through this view. */
@@ -163,7 +164,8 @@ public final class BackupStore implements AutoCloseable {
     return access.alone(
         address,
         () -> {
-          BackupShelf.Writer writer = access.call(() -> shelf.begin(address, compression, copier));
+          BackupRepository.Writer writer =
+              access.call(() -> repository.begin(address, compression, copier));
           try {
             List<BackupFile> files = new ArrayList<>();
             // The source reads the whole snapshot: who closes the store does not wait for that.
@@ -184,7 +186,7 @@ public final class BackupStore implements AutoCloseable {
         });
   }
 
-  private List<BackupFile> copy(StorageDirectory part, BackupShelf.Writer writer) {
+  private List<BackupFile> copy(StorageDirectory part, BackupRepository.Writer writer) {
     List<SourceFile> files = filesIn(part, List.of());
     files.forEach(file -> progress().addTotal(file.home().length(file.name())));
     return files.stream()
@@ -205,7 +207,7 @@ public final class BackupStore implements AutoCloseable {
     return files;
   }
 
-  private void abortAfter(RuntimeException cause, BackupShelf.Writer writer) {
+  private void abortAfter(RuntimeException cause, BackupRepository.Writer writer) {
     try {
       access.run(writer::abort);
     } catch (RuntimeException e) {
@@ -220,7 +222,7 @@ public final class BackupStore implements AutoCloseable {
   }
 
   private List<ShelvedBackup> list(Predicate<SnapshotAddress> wanted) {
-    return access.call(() -> shelf.list(wanted)).stream()
+    return access.call(() -> repository.list(wanted)).stream()
         .sorted(
             Comparator.comparing((ShelvedBackup each) -> each.address().collection())
                 .thenComparing(ShelvedBackup::createdAt))
@@ -235,7 +237,7 @@ public final class BackupStore implements AutoCloseable {
    *     what is wrong with it
    */
   public Backup find(SnapshotAddress address) {
-    Optional<ShelvedBackup> named = access.call(() -> shelf.find(address));
+    Optional<ShelvedBackup> named = access.call(() -> repository.find(address));
     if (named.isPresent()) {
       return named.get().orThrow();
     }
@@ -262,7 +264,8 @@ public final class BackupStore implements AutoCloseable {
             verifyEach(
                 backup.files(),
                 file ->
-                    shelf.read(backup.address(), file, OutputStream.nullOutputStream(), copier)));
+                    repository.read(
+                        backup.address(), file, OutputStream.nullOutputStream(), copier)));
   }
 
   /** Throws the first damage after the last item: later backups avoid all that is found. */
@@ -305,7 +308,7 @@ public final class BackupStore implements AutoCloseable {
         () -> {
           for (BackupFile file : backup.files()) {
             try (AppendableFile copy = file.home(target).create(file.name())) {
-              shelf.read(backup.address(), file, new FileSink(copy), copier);
+              repository.read(backup.address(), file, new FileSink(copy), copier);
               copy.sync();
             }
           }
@@ -342,8 +345,8 @@ public final class BackupStore implements AutoCloseable {
   }
 
   private void deleteWithMark(SnapshotAddress address) {
-    Optional<Backup> backup = shelf.find(address).flatMap(ShelvedBackup::readable);
-    shelf.delete(address);
+    Optional<Backup> backup = repository.find(address).flatMap(ShelvedBackup::readable);
+    repository.delete(address);
     backup.ifPresent(marks::clear);
   }
 
@@ -352,7 +355,7 @@ public final class BackupStore implements AutoCloseable {
    * that runs or has failed, or of a deleted one before its garbage is collected.
    */
   public List<String> unfinished(Predicate<String> collections) {
-    return access.call(() -> shelf.unfinished(collections));
+    return access.call(() -> repository.unfinished(collections));
   }
 
   /** The backups whose last verification or restore found damage. */
@@ -366,7 +369,7 @@ public final class BackupStore implements AutoCloseable {
    * @param cluster the identities of its data directories
    */
   public BackupOwners owners(Set<UUID> cluster) {
-    return new BackupOwners(clusters(), shelf, access, cluster);
+    return new BackupOwners(clusters(), repository, access, cluster);
   }
 
   /**
@@ -378,17 +381,18 @@ public final class BackupStore implements AutoCloseable {
    */
   public void collectGarbage(Set<String> collections) {
     progress().begin("deleting unused chunks");
-    access.run(() -> shelf.collectGarbage(collections, copier));
+    access.run(() -> repository.collectGarbage(collections, copier));
   }
 
   /** The backups of whole clusters, which consist of those above. */
   public ClusterShelf clusters() {
-    return new ClusterShelf(this, shelf, access);
+    return new ClusterShelf(this, repository, access);
   }
 
   /** Reads which replicas of a collection were backed up last. */
   public ReplicaHints replicaHints(String collection) {
-    return ReplicaHints.read(access.isShared() ? Optional.of(shelf) : Optional.empty(), collection);
+    return ReplicaHints.read(
+        access.isShared() ? Optional.of(repository) : Optional.empty(), collection);
   }
 
   /** Whether its directory is still there, and not another in its place: a disk can be removed. */
@@ -419,13 +423,13 @@ public final class BackupStore implements AutoCloseable {
   }
 
   private void require(SnapshotAddress address) {
-    if (shelf.find(address).isEmpty()) {
+    if (repository.find(address).isEmpty()) {
       throw new VicinalException(
           ErrorCode.UNKNOWN_SNAPSHOT,
           "no backup '"
               + address
               + "'; those of the collection are "
-              + shelf.addresses().stream()
+              + repository.addresses().stream()
                   .filter(each -> each.collection().equals(address.collection()))
                   .toList());
     }

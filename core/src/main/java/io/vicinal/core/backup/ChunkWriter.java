@@ -18,7 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** Uploads the chunks of one backup that its {@link ChunkPool} lacks. For one thread. */
-final class ChunkWriter implements BackupShelf.Writer {
+final class ChunkWriter implements BackupRepository.Writer {
   private final ChunkPool pool;
   private final EncryptedObjects objects;
   private final Compression compression;

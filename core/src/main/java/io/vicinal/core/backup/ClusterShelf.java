@@ -28,7 +28,7 @@ public final class ClusterShelf {
   private static final String SUFFIX = ".json";
 
   private final BackupStore store;
-  private final BackupShelf shelf;
+  private final BackupRepository repository;
   private final StoreAccess access;
 
   /**
@@ -39,23 +39,23 @@ public final class ClusterShelf {
    */
   public record Listing(List<ClusterBackup> whole, Map<String, VicinalException> unreadable) {}
 
-  ClusterShelf(BackupStore store, BackupShelf shelf, StoreAccess access) {
+  ClusterShelf(BackupStore store, BackupRepository repository, StoreAccess access) {
     this.store = store;
-    this.shelf = shelf;
+    this.repository = repository;
     this.access = access;
   }
 
   /** Their names, sorted, with those that cannot be read. */
   public List<String> names() {
-    return access.call(() -> names(shelf));
+    return access.call(() -> names(repository));
   }
 
-  static List<String> names(BackupShelf shelf) {
-    return names(shelf, COMPLETE);
+  static List<String> names(BackupRepository repository) {
+    return names(repository, COMPLETE);
   }
 
-  private static List<String> names(BackupShelf shelf, String prefix) {
-    return shelf.documents().stream()
+  private static List<String> names(BackupRepository repository, String prefix) {
+    return repository.documents().stream()
         .filter(file -> file.startsWith(prefix) && file.endsWith(SUFFIX))
         .map(file -> file.substring(prefix.length(), file.length() - SUFFIX.length()))
         .toList();
@@ -68,12 +68,12 @@ public final class ClusterShelf {
   /** Reads the documents of all. */
   public Listing list() {
     List<String> names = names();
-    Map<SnapshotAddress, ShelvedBackup> parts = access.call(() -> parts(shelf, names));
+    Map<SnapshotAddress, ShelvedBackup> parts = access.call(() -> parts(repository, names));
     List<ClusterBackup> whole = new ArrayList<>();
     Map<String, VicinalException> unreadable = new TreeMap<>();
     for (String name : names) {
       try {
-        access.call(() -> read(name, shelf, parts)).ifPresent(whole::add);
+        access.call(() -> read(name, repository, parts)).ifPresent(whole::add);
       } catch (VicinalException e) {
         if (e.code() == ErrorCode.UNAVAILABLE) {
           throw e;
@@ -110,12 +110,13 @@ public final class ClusterShelf {
 
   /** Notes what one is going to consist of, so that its remains can be told from other backups. */
   public void begin(ClusterBackup backup) {
-    access.run(() -> shelf.writeDocument(UNFINISHED + backup.name() + SUFFIX, backup.toJson()));
+    access.run(
+        () -> repository.writeDocument(UNFINISHED + backup.name() + SUFFIX, backup.toJson()));
   }
 
   /** The names of those that were begun and not {@linkplain #end ended}: running or interrupted. */
   public List<String> unfinished() {
-    return access.call(() -> names(shelf, UNFINISHED));
+    return access.call(() -> names(repository, UNFINISHED));
   }
 
   /** The names of all that may have parts: the {@link #unfinished} ones and the complete ones. */
@@ -129,20 +130,20 @@ public final class ClusterShelf {
   /** What {@link #begin} was given, until {@link #end}. */
   public Optional<ClusterBackup> findUnfinished(String name) {
     return access
-        .call(() -> shelf.readDocument(UNFINISHED + name + SUFFIX))
+        .call(() -> repository.readDocument(UNFINISHED + name + SUFFIX))
         .map(json -> ClusterBackup.ofJson(name, json));
   }
 
   /** Forgets that one was begun, and deletes its parts unless it was {@linkplain #add added}. */
   public void end(ClusterBackup backup) {
     if (!names().contains(backup.name())) {
-      access.call(() -> parts(shelf, List.of(backup.name()))).values().stream()
+      access.call(() -> parts(repository, List.of(backup.name()))).values().stream()
           .filter(
               part ->
                   part.createdAt().equals(backup.collections().get(part.address().collection())))
           .forEach(part -> store.delete(part.address()));
     }
-    access.run(() -> shelf.deleteDocument(UNFINISHED + backup.name() + SUFFIX));
+    access.run(() -> repository.deleteDocument(UNFINISHED + backup.name() + SUFFIX));
   }
 
   /**
@@ -156,8 +157,8 @@ public final class ClusterShelf {
       requireNone(backup.name());
       access.run(
           () -> {
-            requireWhole(backup, shelf, parts(shelf, List.of(backup.name())));
-            shelf.writeDocument(file(backup.name()), backup.toJson());
+            requireWhole(backup, repository, parts(repository, List.of(backup.name())));
+            repository.writeDocument(file(backup.name()), backup.toJson());
           });
     }
   }
@@ -168,37 +169,41 @@ public final class ClusterShelf {
    * @throws VicinalException {@link ErrorCode#UNKNOWN_SNAPSHOT} or {@link ErrorCode#DAMAGED_FILE}
    */
   public ClusterBackup find(String name) {
-    return DamageRemedy.advising(DamageRemedy.BACKUP, () -> access.call(() -> read(name, shelf)))
+    return DamageRemedy.advising(
+            DamageRemedy.BACKUP, () -> access.call(() -> read(name, repository)))
         .orElseThrow(() -> unknown(name));
   }
 
-  static Optional<ClusterBackup> read(String name, BackupShelf shelf) {
-    return read(name, shelf, parts(shelf, List.of(name)));
+  static Optional<ClusterBackup> read(String name, BackupRepository repository) {
+    return read(name, repository, parts(repository, List.of(name)));
   }
 
   private static Optional<ClusterBackup> read(
-      String name, BackupShelf shelf, Map<SnapshotAddress, ShelvedBackup> parts) {
+      String name, BackupRepository repository, Map<SnapshotAddress, ShelvedBackup> parts) {
     Optional<ClusterBackup> backup =
-        shelf.readDocument(file(name)).map(json -> ClusterBackup.ofJson(name, json));
-    backup.ifPresent(found -> requireWhole(found, shelf, parts));
+        repository.readDocument(file(name)).map(json -> ClusterBackup.ofJson(name, json));
+    backup.ifPresent(found -> requireWhole(found, repository, parts));
     return backup;
   }
 
-  private static Map<SnapshotAddress, ShelvedBackup> parts(BackupShelf shelf, List<String> names) {
-    return shelf.list(address -> names.contains(address.snapshot())).stream()
+  private static Map<SnapshotAddress, ShelvedBackup> parts(
+      BackupRepository repository, List<String> names) {
+    return repository.list(address -> names.contains(address.snapshot())).stream()
         .collect(Collectors.toMap(ShelvedBackup::address, part -> part));
   }
 
   private static void requireWhole(
-      ClusterBackup backup, BackupShelf shelf, Map<SnapshotAddress, ShelvedBackup> parts) {
+      ClusterBackup backup,
+      BackupRepository repository,
+      Map<SnapshotAddress, ShelvedBackup> parts) {
     for (SnapshotAddress part : backup.parts()) {
       Instant expected = backup.collections().get(part.collection());
       // It may have been completed after the listing.
       Optional<ShelvedBackup> found =
-          Optional.ofNullable(parts.get(part)).or(() -> shelf.find(part));
+          Optional.ofNullable(parts.get(part)).or(() -> repository.find(part));
       if (found.isEmpty() || !found.get().orThrow().snapshot().createdAt().equals(expected)) {
         throw new DamagedFileException(
-            shelf.location() + "/" + file(backup.name()),
+            repository.location() + "/" + file(backup.name()),
             0,
             "backup '" + part + "' of " + expected,
             found.isPresent() ? "another one" : "none");
@@ -225,9 +230,9 @@ public final class ClusterShelf {
         // Not on a disk, which may be full.
         markUnfinished(name);
       }
-      access.run(() -> shelf.deleteDocument(file(name)));
+      access.run(() -> repository.deleteDocument(file(name)));
       named(name).forEach(store::delete);
-      access.run(() -> shelf.deleteDocument(UNFINISHED + name + SUFFIX));
+      access.run(() -> repository.deleteDocument(UNFINISHED + name + SUFFIX));
     }
   }
 
@@ -236,7 +241,9 @@ public final class ClusterShelf {
    */
   private void markUnfinished(String name) {
     try {
-      shelf.readDocument(file(name)).ifPresent(json -> begin(ClusterBackup.ofJson(name, json)));
+      repository
+          .readDocument(file(name))
+          .ifPresent(json -> begin(ClusterBackup.ofJson(name, json)));
     } catch (DamagedFileException | UnsupportedFormatException e) {
       logger.info("cluster backup '{}' is deleted unread: {}", name, e.getMessage());
     }
@@ -259,7 +266,7 @@ public final class ClusterShelf {
   }
 
   private List<SnapshotAddress> named(String name) {
-    return access.call(shelf::addresses).stream()
+    return access.call(repository::addresses).stream()
         .filter(each -> each.snapshot().equals(name))
         .toList();
   }

@@ -13,12 +13,12 @@ import org.slf4j.LoggerFactory;
  * Marks the backups in which a verification or a restore has found damage, so that retention does
  * not count them. A mark is a document whose name says all. Thread safe.
  */
-record DamageMarks(BackupShelf shelf) {
+record DamageMarks(BackupRepository repository) {
   private static final Logger logger = LoggerFactory.getLogger(DamageMarks.class);
 
   /** Those of some backups that are marked. */
   List<SnapshotAddress> among(List<ShelvedBackup> backups) {
-    Set<String> documents = Set.copyOf(shelf.documents());
+    Set<String> documents = Set.copyOf(repository.documents());
     return backups.stream()
         .flatMap(each -> each.readable().stream())
         .filter(backup -> documents.contains(name(backup)))
@@ -30,7 +30,7 @@ record DamageMarks(BackupShelf shelf) {
     attempt(
         backup,
         () ->
-            shelf.writeDocument(
+            repository.writeDocument(
                 name(backup),
                 ObjectLayout.newDocument().put("backup", backup.address().toString())));
   }
@@ -39,8 +39,8 @@ record DamageMarks(BackupShelf shelf) {
     attempt(
         backup,
         () -> {
-          if (shelf.documents().contains(name(backup))) {
-            shelf.deleteDocument(name(backup));
+          if (repository.documents().contains(name(backup))) {
+            repository.deleteDocument(name(backup));
           }
         });
   }

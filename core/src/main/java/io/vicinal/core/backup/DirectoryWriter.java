@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Writes a backup into a directory, with links to the files of others. For one thread. */
-final class DirectoryWriter implements BackupShelf.Writer {
+final class DirectoryWriter implements BackupRepository.Writer {
   private static final Logger logger = LoggerFactory.getLogger(DirectoryWriter.class);
 
   private final FileCopy copier;

@@ -17,20 +17,20 @@ import org.slf4j.LoggerFactory;
 public final class ReplicaHints {
   private static final Logger logger = LoggerFactory.getLogger(ReplicaHints.class);
 
-  private final Optional<BackupShelf> shelf;
+  private final Optional<BackupRepository> repository;
   private final String document;
   private final Map<String, String> nodesByShard = new TreeMap<>();
 
-  private ReplicaHints(Optional<BackupShelf> shelf, String document) {
-    this.shelf = shelf;
+  private ReplicaHints(Optional<BackupRepository> repository, String document) {
+    this.repository = repository;
     this.document = document;
   }
 
-  /** Without a shelf no hints are kept: a store that one node uses needs none. */
-  static ReplicaHints read(Optional<BackupShelf> shelf, String collection) {
-    ReplicaHints hints = new ReplicaHints(shelf, "replicas-" + collection + ".json");
+  /** Without a repository no hints are kept: a store that one node uses needs none. */
+  static ReplicaHints read(Optional<BackupRepository> repository, String collection) {
+    ReplicaHints hints = new ReplicaHints(repository, "replicas-" + collection + ".json");
     try {
-      shelf
+      repository
           .flatMap(shared -> shared.readDocument(hints.document))
           .ifPresent(json -> hints.nodesByShard.putAll(json.object("nodes").texts()));
     } catch (DamagedFileException e) {
@@ -50,7 +50,7 @@ public final class ReplicaHints {
       shards.forEach(shard -> nodesByShard.put(shard.toString(), node));
       ObjectNode json = ObjectLayout.newDocument();
       nodesByShard.forEach(json.putObject("nodes")::put);
-      shelf.ifPresent(shared -> shared.writeDocument(document, json));
+      repository.ifPresent(shared -> shared.writeDocument(document, json));
     }
   }
 }

@@ -26,8 +26,9 @@ final class StorePrivacy {
   }
 
   private static boolean isShared(FileSystemDirectory root) {
-    if (root.subdirectories().contains(DirectoryShelf.COLLECTIONS)) {
-      Set<PosixFilePermission> mode = root.subdirectory(DirectoryShelf.COLLECTIONS).permissions();
+    if (root.subdirectories().contains(DirectoryRepository.COLLECTIONS)) {
+      Set<PosixFilePermission> mode =
+          root.subdirectory(DirectoryRepository.COLLECTIONS).permissions();
       return mode.contains(GROUP_EXECUTE) || mode.contains(OTHERS_EXECUTE);
     }
     Set<PosixFilePermission> mode = root.permissions();

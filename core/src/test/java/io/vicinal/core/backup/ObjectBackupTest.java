@@ -54,7 +54,7 @@ class ObjectBackupTest {
           "c",
           new CollectionSchema(
               IdType.INT64, List.of(VectorField.of("v", 1, Metric.DOT)), List.of()));
-  private static final Instant MUCH_LATER = Instant.EPOCH.plus(ObjectShelf.ABANDONED_AFTER);
+  private static final Instant MUCH_LATER = Instant.EPOCH.plus(ObjectRepository.ABANDONED_AFTER);
 
   private final SplittableRandom random = Seed.ofRun().random();
   private final MemoryObjectStore bucket = new MemoryObjectStore();

@@ -17,10 +17,10 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.catalog.FederationEntry;
 import io.vicinal.core.engine.FutureValue;
-import io.vicinal.core.engine.search.FusedSearch;
 import io.vicinal.core.engine.search.Highlighting;
 import io.vicinal.core.engine.search.Hit;
 import io.vicinal.core.engine.search.Hits;
+import io.vicinal.core.engine.search.HybridSearch;
 import io.vicinal.core.engine.search.NearestSearch;
 import io.vicinal.core.engine.search.QueryBatch;
 import io.vicinal.core.engine.search.RecordHit;
@@ -124,7 +124,7 @@ record MemberAnswers(
 
   /** The result of a request whose branches were the queries. */
   FusedResult fused(FusedRequest request) {
-    return FusedSearch.run(
+    return HybridSearch.run(
             request,
             schema,
             branches ->

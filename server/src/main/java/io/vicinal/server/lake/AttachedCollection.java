@@ -38,7 +38,7 @@ import io.vicinal.api.internal.search.QueryEmbedder;
 import io.vicinal.core.directory.Edition;
 import io.vicinal.core.engine.collection.CollectionReader;
 import io.vicinal.core.engine.collection.DirectoryVersion;
-import io.vicinal.core.engine.search.FusedSearch;
+import io.vicinal.core.engine.search.HybridSearch;
 import io.vicinal.core.engine.search.LocalSearch;
 import io.vicinal.core.engine.search.NearestSearch;
 import io.vicinal.core.engine.search.ShardSearcher;
@@ -149,7 +149,7 @@ record AttachedCollection(
   public FusedResult searchFused(FusedRequest request) {
     FusedRequest resolved = request.resolve(this);
     FusedResult result =
-        read(version -> search(version, shard -> FusedSearch.run(resolved, schema(), shard)));
+        read(version -> search(version, shard -> HybridSearch.run(resolved, schema(), shard)));
     return options.isPresent() ? result.with(report()) : result;
   }
 

@@ -44,7 +44,7 @@ import io.vicinal.core.engine.scan.ViewScan;
 import io.vicinal.core.engine.search.AcceptedRows;
 import io.vicinal.core.engine.search.EngineSearch;
 import io.vicinal.core.engine.search.FilterCache;
-import io.vicinal.core.engine.search.FusedSearch;
+import io.vicinal.core.engine.search.HybridSearch;
 import io.vicinal.core.engine.search.LocalSearch;
 import io.vicinal.core.engine.search.NearestSearch;
 import io.vicinal.core.engine.search.SearchObserver;
@@ -197,7 +197,7 @@ public final class CollectionReader implements ShardReader {
    */
   public FusedResult searchFused(FusedRequest request) {
     try (ShardSearcher shard = openSearcher()) {
-      return FusedSearch.run(request, schema, LocalSearch.onCaller(List.of(shard)));
+      return HybridSearch.run(request, schema, LocalSearch.onCaller(List.of(shard)));
     }
   }
 

@@ -13,8 +13,8 @@ import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.scan.RowSelection;
 import io.vicinal.core.engine.scan.ViewScan;
 import io.vicinal.core.engine.search.FilterCache;
-import io.vicinal.core.engine.search.FusedSearch;
 import io.vicinal.core.engine.search.HitSource;
+import io.vicinal.core.engine.search.HybridSearch;
 import io.vicinal.core.engine.search.LocalSearch;
 import io.vicinal.core.engine.search.NearestSearch;
 import io.vicinal.core.engine.search.RecallMonitor;
@@ -97,7 +97,7 @@ public final class SegmentReader implements AutoCloseable {
   /** As {@link #searchAll}, for a hybrid search. */
   public static FusedResult searchFused(
       List<SegmentReader> segments, CollectionSchema schema, FusedRequest request) {
-    return search(segments, schema, shards -> FusedSearch.run(request, schema, shards));
+    return search(segments, schema, shards -> HybridSearch.run(request, schema, shards));
   }
 
   private static <T> T search(

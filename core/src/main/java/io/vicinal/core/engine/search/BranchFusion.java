@@ -14,7 +14,7 @@ import java.util.Map;
  */
 final class BranchFusion {
   private final FusedRequest request;
-  private final Map<RecordId, FusedHit> fused = new HashMap<>();
+  private final Map<RecordId, HybridHit> fused = new HashMap<>();
 
   BranchFusion(FusedRequest request) {
     this.request = request;
@@ -27,14 +27,14 @@ final class BranchFusion {
       Hit hit = hits.get(i);
       BranchRank place = new BranchRank(i + 1, hit.distance());
       fused
-          .computeIfAbsent(hit.id(), id -> new FusedHit(hit, request.branches().size()))
+          .computeIfAbsent(hit.id(), id -> new HybridHit(hit, request.branches().size()))
           .add(branch, place, weight * part(place, hits));
     }
   }
 
   /** All rows that were found, the best first. */
-  List<FusedHit> best() {
-    return fused.values().stream().sorted(FusedHit.BEST).toList();
+  List<HybridHit> best() {
+    return fused.values().stream().sorted(HybridHit.BEST).toList();
   }
 
   private double part(BranchRank place, List<Hit> hits) {

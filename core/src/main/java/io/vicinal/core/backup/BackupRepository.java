@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * The layout of a {@link BackupStore} on its medium. A backup exists exactly while its document
  * does. Thread safe, as long as no two threads work on the same backup.
  */
-sealed interface BackupShelf permits DirectoryShelf, ObjectShelf {
+sealed interface BackupRepository permits DirectoryRepository, ObjectRepository {
   /** Writes one backup. For one thread. */
   interface Writer {
     /** Copies a file, except for what the store has already. */
@@ -33,8 +33,8 @@ sealed interface BackupShelf permits DirectoryShelf, ObjectShelf {
     void abort();
   }
 
-  /** The same shelf for one piece of work, which may be cancelled. */
-  default BackupShelf viewFor(Progress progress) {
+  /** The same repository for one piece of work, which may be cancelled. */
+  default BackupRepository viewFor(Progress progress) {
     return this;
   }
 

@@ -10,17 +10,17 @@ import java.util.List;
 import java.util.Optional;
 
 /** Holds a row that one or more branches of a hybrid search found. For one thread. */
-final class FusedHit {
+final class HybridHit {
   /** Ties go to the smaller id. */
-  static final Comparator<FusedHit> BEST =
-      Comparator.comparingDouble(FusedHit::score).reversed().thenComparing(FusedHit::id);
+  static final Comparator<HybridHit> BEST =
+      Comparator.comparingDouble(HybridHit::score).reversed().thenComparing(HybridHit::id);
 
   private final Hit row;
   private final List<Optional<BranchRank>> branches;
   private double score;
 
   /** A row that no branch of so many has scored. */
-  FusedHit(Hit row, int branches) {
+  HybridHit(Hit row, int branches) {
     this.row = row;
     this.branches = new ArrayList<>(Collections.nCopies(branches, Optional.empty()));
   }

@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
  * Backups in an object store, which all nodes of a cluster use at once. Each is a document that
  * names chunks in the {@link ChunkPool} of its collection.
  */
-final class ObjectShelf implements BackupShelf {
-  private static final Logger logger = LoggerFactory.getLogger(ObjectShelf.class);
+final class ObjectRepository implements BackupRepository {
+  private static final Logger logger = LoggerFactory.getLogger(ObjectRepository.class);
 
   /** After this long without a new chunk, an upload is neither running nor about to be resumed. */
   static final Duration ABANDONED_AFTER = Duration.ofDays(1);
@@ -54,11 +54,11 @@ final class ObjectShelf implements BackupShelf {
   /** The chunks of the backups that were deleted since the last garbage collection. */
   private final Set<String> released = ConcurrentHashMap.newKeySet();
 
-  ObjectShelf(EncryptedObjects objects, Executor executor, InstantSource clock) {
+  ObjectRepository(EncryptedObjects objects, Executor executor, InstantSource clock) {
     this(objects, executor, clock, new ConcurrentHashMap<>(), ConcurrentHashMap.newKeySet());
   }
 
-  private ObjectShelf(
+  private ObjectRepository(
       EncryptedObjects objects,
       Executor executor,
       InstantSource clock,
@@ -73,8 +73,8 @@ final class ObjectShelf implements BackupShelf {
   }
 
   @Override
-  public BackupShelf viewFor(Progress progress) {
-    return new ObjectShelf(
+  public BackupRepository viewFor(Progress progress) {
+    return new ObjectRepository(
         objects.through(new CancellableStore(store, executor, progress)),
         executor,
         clock,

@@ -20,20 +20,22 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /** Backups in {@code collections/COLLECTION/SNAPSHOT/}, which share files by hard links. */
-final class DirectoryShelf implements BackupShelf {
+final class DirectoryRepository implements BackupRepository {
   static final String COLLECTIONS = "collections";
   private static final FormatVersions VERSIONS = FormatVersions.only(1);
 
   private final StorageDirectory root;
   private final StorageDirectory collections;
 
-  private DirectoryShelf(StorageDirectory root) {
+  private DirectoryRepository(StorageDirectory root) {
     this.root = root;
     this.collections = root.subdirectory(COLLECTIONS);
   }
 
-  /** Opens the shelf of a directory that nobody else uses, and deletes what was not finished. */
-  static DirectoryShelf open(StorageDirectory directory) {
+  /**
+   * Opens the repository of a directory that nobody else uses, and deletes what was not finished.
+   */
+  static DirectoryRepository open(StorageDirectory directory) {
     String file = DataDirectory.BACKUPS_FILE;
     directory.deleteTemporaryFiles();
     if (directory.exists(file)) {
@@ -42,9 +44,9 @@ final class DirectoryShelf implements BackupShelf {
       ChecksummedJson.write(
           directory, file, ChecksummedJson.create().put("formatVersion", VERSIONS.newest()));
     }
-    DirectoryShelf shelf = new DirectoryShelf(directory);
-    shelf.deleteUnfinished();
-    return shelf;
+    DirectoryRepository repository = new DirectoryRepository(directory);
+    repository.deleteUnfinished();
+    return repository;
   }
 
   private static void requireKnown(StorageDirectory directory) {
@@ -53,10 +55,10 @@ final class DirectoryShelf implements BackupShelf {
         .requireVersion(VERSIONS);
   }
 
-  /** The shelf of a directory that is open for reading. */
-  static DirectoryShelf inspect(StorageDirectory directory) {
+  /** The repository of a directory that is open for reading. */
+  static DirectoryRepository inspect(StorageDirectory directory) {
     requireKnown(directory);
-    return new DirectoryShelf(directory);
+    return new DirectoryRepository(directory);
   }
 
   private void deleteUnfinished() {

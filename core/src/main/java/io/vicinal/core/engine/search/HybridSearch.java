@@ -15,8 +15,8 @@ import java.util.List;
  * before branches are fused: ranks and distances are those of the whole collection. Only the
  * records that are returned are read.
  */
-public final class FusedSearch {
-  private FusedSearch() {}
+public final class HybridSearch {
+  private HybridSearch() {}
 
   /**
    * Searches all branches in one call of the shards.
