@@ -3,21 +3,27 @@ package io.vicinal.cluster.search.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.HnswParameters;
 import io.vicinal.api.IdType;
+import io.vicinal.api.MatchQuery;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Projection;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.ScalarType;
 import io.vicinal.api.SearchExplanation;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
+import io.vicinal.api.TextAnalyzer;
+import io.vicinal.api.TextField;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.cluster.Layouts;
@@ -88,11 +94,15 @@ class RemoteSearchTest {
           new CollectionSpec(
               "points",
               new CollectionSchema(
-                  IdType.INT64,
-                  List.of(new VectorField("v", 2, Metric.EUCLIDEAN, HnswParameters.of(8, 16, 64))),
-                  Points.SCHEMA.attributes()),
+                      IdType.INT64,
+                      List.of(
+                          new VectorField("v", 2, Metric.EUCLIDEAN, HnswParameters.of(8, 16, 64))),
+                      Points.SCHEMA.attributes())
+                  .withAttributes(List.of(new Attribute("body", ScalarType.STRING)))
+                  .withTextField(TextField.of("body", TextAnalyzer.ENGLISH)),
               SHARDS));
   private final List<String> asked = new ArrayList<>();
+  private final List<ByteBuffer> bodies = new ArrayList<>();
   private final Set<String> down = new HashSet<>();
   private boolean upgraded;
   private boolean hedgesAtOnce;
@@ -103,7 +113,13 @@ class RemoteSearchTest {
   void fill() {
     points.upsert(LongStream.range(0, ROWS).mapToObj(id -> Points.point(id, id / 7)).toList());
     points.upsert(crowd().mapToObj(Points::point).toList());
+    points.upsert(LongStream.range(ROWS - 40, ROWS).mapToObj(RemoteSearchTest::note).toList());
     points.flush();
+  }
+
+  private static VectorRecord note(long id) {
+    String body = "cat ".repeat((int) (id % 3)) + "dog ".repeat((int) (id % 5));
+    return Points.point(id).withAttributes(Map.of("n", id / 7, "body", body));
   }
 
   private static LongStream crowd() {
@@ -115,6 +131,7 @@ class RemoteSearchTest {
   @BeforeEach
   void heal() {
     asked.clear();
+    bodies.clear();
     down.clear();
     upgraded = true;
     hedgesAtOnce = false;
@@ -131,6 +148,37 @@ class RemoteSearchTest {
   void asksEachPeerOnceFor256Queries() {
     assertFindsAsOneNode(batch(NEAR, 256));
     assertThat(asked).containsExactly("b SEARCH", "f SEARCH");
+  }
+
+  @Test
+  void scoresTextsByTheStatisticsOfAllShardsHoweverTheyAreAsked() {
+    List<SearchRequest> requests = List.of(match("cat"), NEAR, match("cat dog"));
+    assertFindsAsOneNode(requests);
+    assertThat(asked).containsExactly("b SEARCH", "f SEARCH", "b SEARCH", "f SEARCH");
+
+    for (ReadOptions options :
+        List.of(
+            ReadOptions.DEFAULT.allowingPartial(),
+            ReadOptions.DEFAULT.withShardTimeout(Duration.ofMinutes(1)))) {
+      assertThat(search(requests, options))
+          .map(SearchResult::neighbors)
+          .noneMatch(List::isEmpty)
+          .isEqualTo(requests.stream().map(each -> points.search(each).neighbors()).toList());
+    }
+    hedgesAtOnce = true;
+    assertFindsAsOneNode(requests);
+  }
+
+  @Test
+  void asksForTermStatisticsInTheFormThatReleasedNodesKnow() {
+    assertFindsAsOneNode(List.of(match("cat")));
+    PeerSearch.Batch text =
+        ShardMessage.decode(bodies.get(0)).as(PeerSearch.class).batches().get(0);
+    assertThat(text).isEqualTo(new PeerSearch.Batch(text.search(), 1, 0, null, null, 1, null));
+  }
+
+  private static SearchRequest match(String text) {
+    return SearchRequest.nearest("body", MatchQuery.of(text), 10);
   }
 
   @Test
@@ -324,6 +372,7 @@ class RemoteSearchTest {
     public CompletableFuture<ByteBuffer> ask(String node, ByteBuffer bytes) {
       PeerRequest request = PeerRequest.decode(bytes);
       asked.add(node + " " + request.kind());
+      bodies.add(request.body().duplicate());
       if (node.equals("d")) {
         delayed.forEach(Runnable::run);
       }
