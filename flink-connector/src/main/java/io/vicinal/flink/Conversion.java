@@ -44,7 +44,11 @@ final class Conversion<IN> {
       DocumentBuffer documents,
       UnavailableValue placeholder) {
     this.placeholder = placeholder;
-    this.refused = PlaceholderProperty.in(schema).filter(text -> !placeholder.isValueIn(text)).map(UnavailableValue::new).orElse(null);
+    this.refused =
+        PlaceholderProperty.in(schema)
+            .filter(text -> !placeholder.isValueIn(text))
+            .map(UnavailableValue::new)
+            .orElse(null);
     this.converter = converter;
     this.ofDocuments = converter.writesDocuments(schema);
     this.direct =

@@ -185,11 +185,12 @@ final class ChunkRecords {
     Set<String> removed = new HashSet<>(patch.removed());
     removed.remove(chunking.vector());
     VectorRecord changes = patch.changes();
-    VectorRecord patched = new VectorRecord(
-        id,
-        merged(record.vectors(), changes.vectors(), removed),
-        merged(record.sparseVectors(), changes.sparseVectors(), removed),
-        merged(record.attributes(), changes.attributes(), removed));
+    VectorRecord patched =
+        new VectorRecord(
+            id,
+            merged(record.vectors(), changes.vectors(), removed),
+            merged(record.sparseVectors(), changes.sparseVectors(), removed),
+            merged(record.attributes(), changes.attributes(), removed));
     // A stored value may be older than the property, and would make the node refuse the batch.
     PlaceholderProperty.check(schema, patched);
     return patched;
