@@ -2,9 +2,12 @@ package io.vicinal.client;
 
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteErrors.Effect;
+import java.util.Arrays;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
 import org.apache.arrow.flight.FlightClient.ClientStreamListener;
 import org.apache.arrow.flight.FlightStream;
+import org.apache.arrow.util.AutoCloseables;
 
 /**
  * A call that receives batches. Every wait for the node ends when the call is silent for too long,
@@ -14,6 +17,9 @@ final class ReadCall implements AutoCloseable {
   private final Connection connection;
   private final FlightStream stream;
   private final SilenceWatch.Stream silence;
+
+  /** Whether the stream has ended, but would wait for its end for ever. */
+  private boolean endIsLost;
 
   ReadCall(Connection connection, FlightStream stream) {
     this.connection = connection;
@@ -38,6 +44,7 @@ final class ReadCall implements AutoCloseable {
     try {
       return wait.get();
     } catch (RuntimeException e) {
+      endIsLost |= losesTheEnd(e);
       throw error(e);
     } finally {
       silence.rest();
@@ -94,13 +101,37 @@ final class ReadCall implements AutoCloseable {
   /** Closes the stream; false if an interrupt came in between. */
   private boolean closed() throws Exception {
     try {
-      stream.close();
+      if (endIsLost) {
+        freeEndedStream();
+      } else {
+        stream.close();
+      }
       return true;
     } catch (RuntimeException e) {
       if (e.getCause() instanceof InterruptedException) {
+        endIsLost |= losesTheEnd(e);
         return false;
       }
       throw e;
     }
+  }
+
+  /**
+   * {@link FlightStream#next} takes the marker of the stream's end from a queue, and puts it back.
+   * An interrupt in between loses the marker, for which {@link FlightStream#close} then waits. In
+   * Arrow 19, only the place of the interrupt shows that this has happened.
+   */
+  private static boolean losesTheEnd(RuntimeException failure) {
+    return failure.getCause() instanceof InterruptedException interrupt
+        && Arrays.stream(interrupt.getStackTrace())
+            .anyMatch(
+                frame ->
+                    frame.getClassName().equals(LinkedBlockingQueue.class.getName())
+                        && frame.getMethodName().equals("put"));
+  }
+
+  /** No message follows the end, so only the last one holds memory. */
+  private void freeEndedStream() throws Exception {
+    AutoCloseables.close(stream.hasRoot() ? stream.getRoot() : null, stream.getLatestMetadata());
   }
 }
