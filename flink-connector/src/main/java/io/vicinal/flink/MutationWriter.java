@@ -334,7 +334,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
   }
 
   private void add(Mutation mutation) throws InterruptedException {
-    if (!patches && !WriteBatches.isPlain(mutation)) {
+    if (!patches && (!WriteBatches.isPlain(mutation) || keys.evidence().expectsRenewals())) {
       changeToBatchesForPatches();
     }
     long size = conversion.bytes(mutation);
@@ -362,8 +362,8 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
   }
 
   /**
-   * Once, at the first patch, merge, replacement or delete with a version: streams without any keep
-   * the batches that cost a node least.
+   * Runs once, at the latest before the first patch, merge, replacement or delete with a version.
+   * Other streams keep the batches that cost a node least.
    */
   private void changeToBatchesForPatches() throws InterruptedException {
     awaitAcknowledged();

@@ -33,9 +33,21 @@ final class CheckedOffsets {
     restored = true;
   }
 
-  /** Returns the partition of a message. The first call reads what earlier runs have stored. */
+  /** Notes a message, and returns its partition with what earlier runs have stored of it. */
   Partition of(Message message) {
-    return partitions.computeIfAbsent(new Name(message.topic(), message.partition()), this::open);
+    Partition partition =
+        partitions.computeIfAbsent(new Name(message.topic(), message.partition()), this::open);
+    partition.next = message.offset() + 1;
+    return partition;
+  }
+
+  boolean isInUse() {
+    return !partitions.isEmpty();
+  }
+
+  /** Whether a partition has updates left to repeat. */
+  boolean isReplaying() {
+    return partitions.values().stream().anyMatch(partition -> partition.next < partition.stored);
   }
 
   private Partition open(Name name) {
@@ -60,10 +72,11 @@ final class CheckedOffsets {
     partitions.values().forEach(partition -> partition.hasRefusal = false);
   }
 
-  /** Holds the offsets of one partition. Each is the offset behind the last checked update. */
+  /** Holds the offsets of one partition. Each offset is that behind a message. */
   final class Partition {
     private final String writer;
     private final long checkedEarlier;
+    private long next;
     private long checked;
     private long stored;
     private boolean hasRefusal;

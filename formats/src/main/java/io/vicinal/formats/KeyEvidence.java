@@ -164,8 +164,16 @@ public final class KeyEvidence {
 
   /** Notes that an at-least-once reader has made all its writes and dead letters durable. */
   public void checkpointed() {
-    committed();
+    // A replay remembers which records it has let expire, until it has repeated their renewals.
+    if (!checked.isReplaying()) {
+      committed();
+    }
     checked.checkpointed();
+  }
+
+  /** Whether a patch may come that renews a record, and must be sent in that record's batch. */
+  public boolean expectsRenewals() {
+    return checked.isInUse();
   }
 
   CheckedOffsets checked() {
@@ -283,7 +291,7 @@ public final class KeyEvidence {
     } catch (VicinalException e) {
       throw new VicinalException(
           e.category() == ErrorCategory.USER ? ErrorCode.INVALID_CONFIGURATION : e.code(),
-          "asking the collection about the topic's keys: " + e.getMessage(),
+          "Cannot compare a message with the collection: " + e.getMessage(),
           e);
     }
   }

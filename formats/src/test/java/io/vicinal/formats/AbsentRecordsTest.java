@@ -97,6 +97,7 @@ class AbsentRecordsTest {
 
     restarted.decoder.decode(at(1, insert(7, PAST)));
     restarted.evidence.beforeBatch();
+    restarted.evidence.checkpointed();
 
     assertRefused(restarted.decoder, update(FUTURE)).contains("has expired");
   }

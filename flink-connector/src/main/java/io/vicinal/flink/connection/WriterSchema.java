@@ -74,7 +74,8 @@ final class WriterSchema {
       if (!takesOver(next, selected) || next.nameReusedIn(current).isPresent()) {
         LOG.warn(
             "The job goes on writing {} in schema {}, with the columns {}. To use those of schema"
-                + " {}, change the table's columns or 'sink.schema-tag'",
+                + " {}, restore the job with another 'sink.schema-tag', or with other"
+                + " columns in its table",
             Printable.of(target.toString()),
             selected.schemaId(),
             Printable.of(selected.schema().layout().order().toString()),

@@ -36,6 +36,10 @@ public final class MessageTableFactory implements DynamicTableSinkFactory {
   private static final String FORMAT_PREFIX = "format.";
   private static final String PRODUCER_PREFIX = "properties.";
 
+  /** The decoder's errors name its options without the prefix that each of its hosts adds. */
+  private static final String PREFIX_HINT =
+      "Options of the message format take the prefix '" + FORMAT_PREFIX + "' in this table";
+
   private static final ConfigOption<String> FORMAT =
       ConfigOptions.key("format")
           .stringType()
@@ -92,7 +96,11 @@ public final class MessageTableFactory implements DynamicTableSinkFactory {
 
   private DynamicTableSink sink(Context context) {
     FactoryUtil.TableFactoryHelper helper = FactoryUtil.createTableFactoryHelper(this, context);
-    helper.validateExcept(FORMAT_PREFIX, PRODUCER_PREFIX);
+    try {
+      helper.validateExcept(FORMAT_PREFIX, PRODUCER_PREFIX);
+    } catch (ValidationException e) {
+      throw new ValidationException(PREFIX_HINT + ". " + e.getMessage(), e);
+    }
     ReadableConfig options = helper.getOptions();
     DependentOptions.OF_TRANSACTIONS.check(options);
     OF_DEAD_LETTERS.check(options);
@@ -128,7 +136,7 @@ public final class MessageTableFactory implements DynamicTableSinkFactory {
   private static InvalidRecordHandler<Message> invalidMessages(
       ReadableConfig options, Map<String, String> all) {
     return switch (options.get(VicinalTableOptions.INVALID_RECORDS)) {
-      case FAIL -> InvalidRecordHandler.fail();
+      case FAIL -> new Stop();
       case SKIP -> InvalidRecordHandler.skip();
       case DEAD_LETTER -> {
         String topic = VicinalTableOptions.required(options, DEAD_LETTER_TOPIC, "dead-letter");
@@ -147,6 +155,22 @@ public final class MessageTableFactory implements DynamicTableSinkFactory {
           }
         });
     return found;
+  }
+
+  /** Stops the job, and says how this table spells the remedies that the error names. */
+  private record Stop() implements InvalidRecordHandler<Message> {
+    @Override
+    public void handle(Message message, VicinalException error) {
+      throw new VicinalException(
+          error.code(),
+          "%s. %s. For dead letters, set '%s' to 'dead-letter', and '%s' to an existing topic"
+              .formatted(
+                  error.getMessage(),
+                  PREFIX_HINT,
+                  VicinalTableOptions.INVALID_RECORDS.key(),
+                  DEAD_LETTER_TOPIC.key()),
+          error);
+    }
   }
 
   private record MessageSink(VicinalSink<RowData> sink) implements DynamicTableSink {

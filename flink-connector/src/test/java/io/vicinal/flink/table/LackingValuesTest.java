@@ -221,8 +221,11 @@ final class LackingValuesTest {
     run(leases(topic, 0, 4, ""));
 
     assertThatThrownBy(() -> run(leases(topic, 2, 5, "")))
+        .hasStackTraceContaining("the prefix 'format.'")
         .rootCause()
         .hasMessageContainingAll("record lapsed", "REPLICA IDENTITY FULL", "to be 'warn'");
+    assertThatThrownBy(() -> run(leases(topic, 2, 6, ", 'absent-records' = 'warn'")))
+        .hasStackTraceContaining("the prefix 'format.'");
     run(leases(topic, 2, 6, ", 'format.absent-records' = 'warn'"));
 
     assertThat(node.records("leases")).containsOnlyKeys("lapsed");
