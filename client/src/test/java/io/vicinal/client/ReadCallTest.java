@@ -35,6 +35,7 @@ final class ReadCallTest {
 
   @Test
   @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  @SuppressWarnings("try") // The interrupt is cleared before the server and the client close.
   void closesAndFreesItsMemoryAfterAnInterruptAtTheEndOfTheStream() throws Exception {
     Location any = Location.forGrpcInsecure("127.0.0.1", 0);
     try (BufferAllocator sent = new RootAllocator();
