@@ -1,19 +1,25 @@
 package io.vicinal.client;
 
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteErrors.Effect;
 import java.util.Arrays;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
 import org.apache.arrow.flight.FlightClient.ClientStreamListener;
+import org.apache.arrow.flight.FlightRuntimeException;
 import org.apache.arrow.flight.FlightStream;
 import org.apache.arrow.util.AutoCloseables;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A call that receives batches. Every wait for the node ends when the call is silent for too long,
  * or when the thread is interrupted. For one thread at a time.
  */
 final class ReadCall implements AutoCloseable {
+  private static final Logger logger = LoggerFactory.getLogger(ReadCall.class);
+
   private final Connection connection;
   private final FlightStream stream;
   private final SilenceWatch.Stream silence;
@@ -40,6 +46,11 @@ final class ReadCall implements AutoCloseable {
    * @throws VicinalException what ended the call, or the wait
    */
   <T> T await(Supplier<T> wait) {
+    if (endIsLost) {
+      throw new VicinalException(
+          ErrorCode.UNAVAILABLE,
+          "Cannot read on, since an interrupt has ended the stream. Start the read again");
+    }
     silence.await();
     try {
       return wait.get();
@@ -132,6 +143,13 @@ final class ReadCall implements AutoCloseable {
 
   /** No message follows the end, so only the last one holds memory. */
   private void freeEndedStream() throws Exception {
-    AutoCloseables.close(stream.hasRoot() ? stream.getRoot() : null, stream.getLatestMetadata());
+    try {
+      AutoCloseables.close(stream.hasRoot() ? stream.getRoot() : null, stream.getLatestMetadata());
+    } catch (FlightRuntimeException e) {
+      if (e.getCause() instanceof InterruptedException) {
+        throw e;
+      }
+      logger.debug("the stream has failed before its schema, so it holds no batch", e);
+    }
   }
 }
