@@ -397,7 +397,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     if (stagingOwner.isPresent()) {
       keys.seal(staged, stagingOwner.get());
     } else {
-      keys.evidence().checkpointed();
+      stall.run(keys.evidence()::checkpointed);
     }
   }
 

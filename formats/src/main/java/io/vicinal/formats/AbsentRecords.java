@@ -69,10 +69,13 @@ final class AbsentRecords {
             && options.writeMode != WriteMode.PATCH
             && !choice.equals(Optional.of(AbsentRecord.IGNORE));
     this.expiry = expiryOf(schema);
-    this.tracksOffsets = evidence.isAtLeastOnce() && expiry.isPresent();
+    this.tracksOffsets = checks && evidence.isAtLeastOnce() && expiry.isPresent();
     this.evidence = evidence;
     this.ambiguities = ambiguities;
     this.clock = clock;
+    if (tracksOffsets) {
+      evidence.checked().use();
+    }
   }
 
   /** Takes note of a change, and refuses or warns of a patch that would find no record. */
@@ -80,7 +83,6 @@ final class AbsentRecords {
     if (!checks) {
       return;
     }
-    // A partition's first message marks a new job, which must precede any restore of it.
     Optional<CheckedOffsets.Partition> offsets = offsetsOf(origin);
     if (change instanceof Mutation.Upsert upsert) {
       evidence.pending().add(change.id(), origin, deadline(expiry, upsert.record()));
@@ -151,7 +153,7 @@ final class AbsentRecords {
         "an update of record %s lacks its unchanged values, and the record %s"
             .formatted(id, expiry.isPresent() ? "has expired or is absent" : "is absent");
     if (certain && refusable) {
-      offsetsOf(origin).ifPresent(CheckedOffsets.Partition::refused);
+      offsetsOf(origin).ifPresent(each -> each.refused(origin.offset()));
       throw Refusal.advising(
           "%s. %s. If the row was deleted since, Debezium has repeated this update, and nothing is"
               + " missing. To go on behind this message, set %s",

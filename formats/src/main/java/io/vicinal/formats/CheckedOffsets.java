@@ -14,7 +14,8 @@ import java.util.Map;
  * that offset before it sends any later change.
  *
  * <p>A refused update must be refused again after a restart, so the offset then stands still until
- * a checkpoint has made the dead letters durable.
+ * a checkpoint has made the dead letters durable. A refusal below the stored offset is kept as a
+ * fact.
  */
 final class CheckedOffsets {
   private static final String TRACKED = "a job has stored its checked offsets from its start";
@@ -23,6 +24,7 @@ final class CheckedOffsets {
 
   private final KeyEvidence evidence;
   private final Map<Name, Partition> partitions = new HashMap<>();
+  private boolean inUse;
   private boolean restored;
 
   CheckedOffsets(KeyEvidence evidence) {
@@ -36,30 +38,24 @@ final class CheckedOffsets {
   /** Notes a message, and returns its partition with what earlier runs have stored of it. */
   Partition of(Message message) {
     Partition partition =
-        partitions.computeIfAbsent(new Name(message.topic(), message.partition()), this::open);
+        partitions.computeIfAbsent(new Name(message.topic(), message.partition()), Partition::new);
     partition.next = message.offset() + 1;
     return partition;
   }
 
+  /** Notes that a decoder tracks its offsets here. */
+  void use() {
+    inUse = true;
+  }
+
   boolean isInUse() {
-    return !partitions.isEmpty();
+    return inUse;
   }
 
   /** Whether a partition has updates left to repeat. */
-  boolean isReplaying() {
-    return partitions.values().stream().anyMatch(partition -> partition.next < partition.stored);
-  }
-
-  private Partition open(Name name) {
-    if (!restored) {
-      evidence.establish(TRACKED);
-    }
-    String fact = "checked in partition " + name.partition() + " of " + name.topic();
-    String writer = KeyEvidence.stored(fact).name();
-    long stored = evidence.ask(collection -> collection.lastCommitted(writer));
-    // The checkpoint may be of a release that stored no offsets. Then any update may be repeated.
-    boolean unknown = stored == 0 && evidence.cachedCount(TRACKED) == 0;
-    return new Partition(writer, stored, unknown ? Long.MAX_VALUE : stored);
+  boolean isReplaying(String topic, int number) {
+    Partition partition = partitions.get(new Name(topic, number));
+    return partition != null && partition.next < partition.stored;
   }
 
   /** Stores the offsets that have advanced. */
@@ -67,29 +63,42 @@ final class CheckedOffsets {
     partitions.values().forEach(Partition::store);
   }
 
-  /** Notes that the dead letters of all refused updates are durable. */
+  /** Notes that the dead letters of all refused updates are durable, and marks a new job. */
   void checkpointed() {
+    if (inUse && !restored) {
+      evidence.establish(TRACKED);
+    }
     partitions.values().forEach(partition -> partition.hasRefusal = false);
   }
 
   /** Holds the offsets of one partition. Each offset is that behind a message. */
   final class Partition {
     private final String writer;
+    private final String refusal;
     private final long checkedEarlier;
     private long next;
     private long checked;
     private long stored;
     private boolean hasRefusal;
 
-    private Partition(String writer, long stored, long checkedEarlier) {
-      this.writer = writer;
-      this.stored = stored;
-      this.checkedEarlier = checkedEarlier;
+    private Partition(Name name) {
+      String place = " in partition " + name.partition() + " of " + name.topic();
+      String own = KeyEvidence.stored("checked" + place).name();
+      this.writer = own;
+      this.refusal = "a repeated update was refused" + place;
+      this.stored = evidence.ask(collection -> collection.lastCommitted(own));
+      // The checkpoint may be of a release that stored no offsets. Then any update may be repeated.
+      boolean unknown = restored && stored == 0 && evidence.cachedCount(TRACKED) == 0;
+      this.checkedEarlier = unknown ? Long.MAX_VALUE : stored;
     }
 
     /** Whether an earlier run may have passed the update at this offset. */
     boolean repeats(long offset) {
-      return offset < checkedEarlier;
+      return offset < checkedEarlier && !wasRefused(offset);
+    }
+
+    private boolean wasRefused(long offset) {
+      return offset >= 0 && evidence.cachedCount(refusal) == offset + 1;
     }
 
     void passed(long offset) {
@@ -98,7 +107,10 @@ final class CheckedOffsets {
       }
     }
 
-    void refused() {
+    void refused(long offset) {
+      if (!hasRefusal && offset >= 0 && offset < checkedEarlier) {
+        evidence.raise(refusal, offset + 1);
+      }
       hasRefusal = true;
     }
 

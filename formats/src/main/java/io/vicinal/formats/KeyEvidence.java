@@ -162,12 +162,13 @@ public final class KeyEvidence {
     pending.clear();
   }
 
-  /** Notes that an at-least-once reader has made all its writes and dead letters durable. */
+  /**
+   * Notes that an at-least-once reader has made all its writes and dead letters durable. The first
+   * call may mark the collection, and must precede the checkpoint.
+   */
   public void checkpointed() {
     // A replay remembers which records it has let expire, until it has repeated their renewals.
-    if (!checked.isReplaying()) {
-      committed();
-    }
+    pending.clearExcept(checked::isReplaying);
     checked.checkpointed();
   }
 

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiPredicate;
 
 /** Remembers the records that a reader has decoded, and that its collection may not show yet. */
 final class PendingRecords {
@@ -90,6 +91,12 @@ final class PendingRecords {
     if (writes.isEmpty()) {
       clear();
     }
+  }
+
+  /** Notes that the collection shows all writes, but remembers those of some partitions. */
+  void clearExcept(BiPredicate<String, Integer> kept) {
+    writes.values().removeIf(each -> !kept.test(each.topic(), each.partition()));
+    forgotten = OptionalLong.empty();
   }
 
   void clear() {

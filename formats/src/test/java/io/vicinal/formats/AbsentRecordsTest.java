@@ -100,6 +100,15 @@ class AbsentRecordsTest {
     restarted.evidence.checkpointed();
 
     assertRefused(restarted.decoder, update(FUTURE)).contains("has expired");
+    assertRefused(restarted.restored().decoder, update(FUTURE)).contains("has expired");
+  }
+
+  @Test
+  void refusesARenewalInANewJobThatWasRestoredBeforeItsFirstMessage() {
+    Reader idle = new Reader(EXPIRING).atLeastOnce();
+    idle.evidence.checkpointed();
+
+    assertRefused(idle.restored().decoder, update(FUTURE)).contains("record 7");
   }
 
   @Test
@@ -115,6 +124,7 @@ class AbsentRecordsTest {
   @Test
   void aRestartRepeatsADeadLetterUntilACheckpointHasMadeItDurable() {
     Reader reader = new Reader(EXPIRING).atLeastOnce();
+    reader.evidence.checkpointed();
     assertRefused(reader.decoder, update(FUTURE)).contains("record 7");
 
     reader.renewAnotherRecordAt(20);

@@ -163,12 +163,14 @@ public final class MessageTableFactory implements DynamicTableSinkFactory {
     public void handle(Message message, VicinalException error) {
       throw new VicinalException(
           error.code(),
-          "%s. %s. For dead letters, set '%s' to 'dead-letter', and '%s' to an existing topic"
+          ("%s. %s. For dead letters, set '%s' to 'dead-letter', and name an existing topic by"
+                  + " '%s' and '%s'")
               .formatted(
                   error.getMessage(),
                   PREFIX_HINT,
                   VicinalTableOptions.INVALID_RECORDS.key(),
-                  DEAD_LETTER_TOPIC.key()),
+                  DEAD_LETTER_TOPIC.key(),
+                  BOOTSTRAP_SERVERS.key()),
           error);
     }
   }
