@@ -63,7 +63,7 @@ public final class DatabaseStatus {
     return collections.unopened();
   }
 
-  /** Those of them that keep the node from being ready, which dropped ones do not. */
+  /** The collections that could not be opened, without the dropped ones. */
   public List<UnopenedCollection> unserved() {
     return unopened().stream().filter(each -> !each.entry().isDropped()).toList();
   }

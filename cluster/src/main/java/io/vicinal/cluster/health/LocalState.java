@@ -7,6 +7,7 @@ import io.vicinal.cluster.raft.LogStatus;
 import io.vicinal.cluster.raft.ReplicatedLogs;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.replica.ShardLocation;
+import io.vicinal.core.catalog.UnopenedCollection;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,7 +21,8 @@ import java.util.UUID;
  * @param canServe false if the node is no place to send clients, whatever the state of its shards
  * @param voters the members of the metadata log
  * @param leads whether the node leads any Raft log
- * @param unready the logs that do not work on this node, by their groups
+ * @param unready the logs that do not work on this node, by their groups. A collection that cannot
+ *     be opened counts as one failed log, under its UUID
  */
 record LocalState(
     boolean isDiskStalled,
@@ -57,9 +59,14 @@ record LocalState(
         unready.put(home.group(), new UnreadyLog(problem.isPresent(), false, home.others()));
       }
     }
+    for (UnopenedCollection closed : collections.unopened()) {
+      if (!closed.entry().isDropped()) {
+        unready.put(closed.entry().uuid(), new UnreadyLog(true, false, metadata.members()));
+      }
+    }
     return new LocalState(
         logs.isDiskStalled(),
-        takesClients && collections.unopened().stream().allMatch(each -> each.entry().isDropped()),
+        takesClients,
         metadata.members(),
         metadata.isLeader() || collections.shards().stream().anyMatch(LocalShard::isLeader),
         unready);

@@ -96,7 +96,7 @@ class HealthPolicyTest {
     run(2);
     a.failed = SHARD;
     b.isDiskStalled = true;
-    c.hasUnopened = true;
+    c.isStopping = true;
     assertThat(run(20)).containsExactly("b");
     assertThat(a.policy.soundNodes()).containsExactly("c");
   }
@@ -158,7 +158,7 @@ class HealthPolicyTest {
     final HealthPolicy policy;
     final Heartbeats heartbeats = new Heartbeats((other, request) -> ask(other));
     boolean isDiskStalled;
-    boolean hasUnopened;
+    boolean isStopping;
     boolean leads;
     Set<UUID> failed = Set.of();
     Set<UUID> waiting = Set.of();
@@ -189,7 +189,7 @@ class HealthPolicyTest {
       Map<UUID, LocalState.UnreadyLog> logs = new HashMap<>();
       failed.forEach(log -> logs.put(log, new LocalState.UnreadyLog(true, false, replicas)));
       waiting.forEach(log -> logs.put(log, new LocalState.UnreadyLog(false, false, replicas)));
-      return new LocalState(isDiskStalled, !hasUnopened, NAMES, leads, logs);
+      return new LocalState(isDiskStalled, !isStopping, NAMES, leads, logs);
     }
   }
 }

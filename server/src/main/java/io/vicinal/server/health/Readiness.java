@@ -47,7 +47,9 @@ public final class Readiness {
   }
 
   /**
-   * Has recovery count as incomplete for as long as there are collections that could not be opened.
+   * Gives the collections that could not be opened. They fail the strict checks. They fail the
+   * check of recovery only while the health of the logs holds them against this node, because all
+   * nodes may lack the same collection.
    *
    * @param collections their names
    */
@@ -78,7 +80,8 @@ public final class Readiness {
   /** The conditions, in the order in which they come true. */
   public synchronized List<Check> checks() {
     List<Check> checks = new ArrayList<>();
-    List<String> missing = unopened.get();
+    NodeHealth present = health == null ? UNOPENED : health.get();
+    List<String> missing = present.logs().isPresent() ? unopened.get() : List.of();
     checks.add(
         new Check(
             "recovery",
@@ -88,7 +91,6 @@ public final class Readiness {
                 : missing.size()
                     + " collections are damaged or could not be opened;"
                     + " the node's log says which"));
-    NodeHealth present = health == null ? UNOPENED : health.get();
     checks.add(check("disk", present.disk()));
     checks.add(check("peers", present.peers()));
     checks.add(check("logs", present.logs()));
@@ -113,7 +115,9 @@ public final class Readiness {
     List<Check> checks = checks();
     checks.add(
         new Check(
-            "replicas", caughtUp.getAsBoolean(), "a replica has no leader, or has not caught up"));
+            "replicas",
+            caughtUp.getAsBoolean() && unopened.get().isEmpty(),
+            "a replica is not open, has no leader, or has not caught up"));
     return checks;
   }
 

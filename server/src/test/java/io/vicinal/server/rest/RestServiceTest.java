@@ -98,6 +98,10 @@ class RestServiceTest {
     assertThat(get("/readyz?strict").body()).contains("not ready: a replica");
     readiness.requireStrictly(() -> true);
     assertThat(get("/readyz?strict").statusCode()).isEqualTo(200);
+    readiness.requireOpened(() -> List.of("closed-on-all-nodes"));
+    assertThat(get("/readyz").statusCode()).isEqualTo(200);
+    assertThat(get("/readyz?strict").statusCode()).isEqualTo(503);
+    readiness.requireOpened(List::of);
     logsReady.set(false);
     assertThat(get("/readyz?verbose").body())
         .contains("[+] recovery\n[+] disk\n[+] peers\n[-] logs: a Raft log has no leader");
