@@ -200,7 +200,7 @@ final class ShardRepair {
   private void postpone(ShardLocation home, String obstacle) {
     Retry last = retries.get(home.group());
     if (last == null || !last.obstacle().equals(obstacle)) {
-      logger.warn("{} is not repaired yet, and keeps its files: {}", home.name(), obstacle);
+      logger.warn("{} is not repaired yet: {}", home.name(), obstacle);
     }
     long pause =
         last == null

@@ -364,12 +364,12 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
     try {
       require(server.groupManagement(add(id, group.members())));
       division = server.getDivision(id);
+      adapter.opened(division.getRaftLog());
       if (isShared) {
         VoteFile.install(division, adapter::voteFailed);
         port.histories().opened(id, division);
       }
       adapter.beforeClose(new IdleWriter(division.getRaftLog())::wakeWhenClosed);
-      adapter.opened(division.getRaftLog());
       writerPolls = makeCheapWhileIdle(division, adapter);
     } catch (IOException | IllegalStateException e) {
       // Ratis does not close a log that it could not open.

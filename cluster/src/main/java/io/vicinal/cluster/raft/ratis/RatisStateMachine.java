@@ -70,6 +70,9 @@ final class RatisStateMachine extends BaseStateMachine {
   /** The first of the entries that a leader has replaced, while the disk still has the old ones. */
   private final AtomicLong truncating = new AtomicLong(Long.MAX_VALUE);
 
+  /** The last entry that the log had when it was opened, and that no leader has replaced since. */
+  private final AtomicLong lastRecovered = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
+
   private volatile @Nullable Throwable failure;
   private volatile @Nullable LogBeginning beginning;
   private volatile LogOwner owner = LogOwner.ANY;
@@ -173,6 +176,17 @@ final class RatisStateMachine extends BaseStateMachine {
   @Override
   public CompletableFuture<Void> truncate(long index) {
     truncating.accumulateAndGet(index, Math::min);
+    long last = lastRecovered.getAndAccumulate(index - 1, Math::min);
+    if (index <= last) {
+      // A copy of a volume can hold an acknowledged entry, but not yet the mark of its commit.
+      logger.warn(
+          "{} gave up its log entries {} to {}, which the leader does not have. If you have"
+              + " restored data directories from copies, repeat those writes. Otherwise they"
+              + " were never acknowledged",
+          name,
+          index,
+          last);
+    }
     return CompletableFuture.completedFuture(null);
   }
 
@@ -299,6 +313,7 @@ final class RatisStateMachine extends BaseStateMachine {
 
   /** Says that Ratis has opened the log. */
   void opened(RaftLog opened) {
+    lastRecovered.set(opened.getNextIndex() - 1);
     log = opened;
   }
 

@@ -4,6 +4,9 @@ import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.cluster.TestCluster;
 import io.vicinal.cluster.raft.ratis.FollowerAcknowledgementsIT.Replies;
@@ -12,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -22,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Members whose heartbeats go on while their logs make no progress. */
 class LogProgressIT extends ThreeReplicas {
@@ -48,8 +53,7 @@ class LogProgressIT extends ThreeReplicas {
     follower.start();
     follower.logs().delete(Replica.LOG);
     restartWithHungWriter(follower);
-    RaftLog log =
-        follower.logs().server().getDivision(RaftGroupId.valueOf(Replica.LOG)).getRaftLog();
+    RaftLog log = raftLog(follower);
     ManagedChannel channel =
         NettyChannelBuilder.forAddress(follower.member.host(), follower.member.port())
             .usePlaintext()
@@ -81,6 +85,38 @@ class LogProgressIT extends ThreeReplicas {
     } finally {
       channel.shutdownNow();
     }
+  }
+
+  @Test
+  void entriesFromBeforeAStartAreNamedWhenTheyAreCutOff() throws IOException {
+    stop();
+    Replica follower = replicas.get(0);
+    follower.start();
+    RaftLog log = raftLog(follower);
+    long first = log.getNextIndex();
+    LogEntryProto last = log.get(first - 1);
+    log.appendEntry(last.toBuilder().setIndex(first).build()).join();
+    log.appendEntry(last.toBuilder().setIndex(first + 1).build()).join();
+    follower.stop();
+    follower.start();
+
+    Logger logger = (Logger) LoggerFactory.getLogger(RatisStateMachine.class);
+    ListAppender<ILoggingEvent> events = new ListAppender<>();
+    events.start();
+    logger.addAppender(events);
+    try {
+      raftLog(follower).truncate(first).join();
+    } finally {
+      logger.detachAppender(events);
+    }
+
+    assertThat(events.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .anyMatch(line -> line.contains("gave up its log entries " + first + " to " + (first + 1)));
+  }
+
+  private static RaftLog raftLog(Replica replica) throws IOException {
+    return replica.logs().server().getDivision(RaftGroupId.valueOf(Replica.LOG)).getRaftLog();
   }
 
   /** A flush trims the log, also of a replica that a full disk has stopped. */
