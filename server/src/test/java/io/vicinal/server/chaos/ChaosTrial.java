@@ -60,6 +60,7 @@ final class ChaosTrial {
   private final Map<Fault.Kind, Long> outageMillis = new EnumMap<>(Fault.Kind.class);
   private final StringBuilder checked = new StringBuilder();
   private long slowestRate = Long.MAX_VALUE;
+  private long longestUnreadyNanos;
 
   /** A trial that says in lines what it does. */
   ChaosTrial(TrialPlan plan, long seed, PrintStream output) {
@@ -120,6 +121,8 @@ final class ChaosTrial {
     missed.forEach(plan.judgesTimes() ? problems::add : this::say);
     checked.append(", most ms without a write through the balancer " + outageMillis);
     checked.append(", " + missed.size() + " calls outlived their deadline");
+    long unready = TimeUnit.NANOSECONDS.toSeconds(longestUnreadyNanos);
+    checked.append(", at most " + unready + " s until all nodes were ready after a fault");
   }
 
   private void checkRemains(Cluster cluster, Clients clients)
@@ -255,6 +258,12 @@ final class ChaosTrial {
       requireWrites(others, "while nodes are back from " + name, cluster);
     }
     cluster.awaitListening();
+    if (plan.hosting() == Hosting.HOSTS) {
+      // The balancer sends nothing to a node that replays its logs, however long those are.
+      long listening = System.nanoTime();
+      cluster.awaitReady();
+      longestUnreadyNanos = Math.max(longestUnreadyNanos, System.nanoTime() - listening);
+    }
     requireWrites(cluster.living(), "after " + name, cluster);
     cluster.awaitReady();
   }
