@@ -306,9 +306,11 @@ def main() -> None:
     settings = parse(sys.argv[1:])
     environment.enter("ingest")
     environment.install("pyarrow")
-    # Builds the server where there is none, and says if it is older than its sources.
+    # Builds the server where there is none, and refuses one that is older than its sources.
     engines.Vicinal().prepare()
     os.environ["VICINAL__SEARCH__CACHE"] = "none"
+    # Both builds go without the node's own warm-up, whose searches would count as their work.
+    os.environ["VICINAL__SEARCH__WARM_UP"] = "0s"
     own = os.environ.get("VICINAL_JAVA_OPTS", "")
     os.environ["VICINAL_JAVA_OPTS"] = f"-Xmx{settings.heap}m {own}"
     rows, queries = data(settings)
