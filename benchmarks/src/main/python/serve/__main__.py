@@ -12,7 +12,7 @@ from ann.commandline import positive, say
 from ann.errors import Refused
 
 from cluster import processes
-from serve import calls, layouts, peers, report
+from serve import builds, calls, layouts, peers, report
 from serve.cases import RECALL, Case, Turn
 from serve.setting import LOAD, NODE_JAVA, WORK, vectors
 
@@ -38,15 +38,18 @@ def parser() -> commandline.Parser:
     add("--no-peers", action="store_true", help="leave Redis and pgvector out")
     add("--profile", action="store_true", help="record each search with Java Flight Recorder")
     add("--calls", action="store_true", help="only Python's search and a remote shard: calls.md")
-    add("--against", type=pathlib.Path, metavar="PATH", help="with --calls: another built checkout")
+    add("--against", type=pathlib.Path, metavar="PATH", help="compare with this built checkout")
     options.add_out(add, "serve.md goes")
     return made
 
 
+def start_client(data: pathlib.Path) -> processes.Client:
+    return processes.Client(os.environ["BENCH_JAVA"], [*LOAD, data], WORK / "client.log")
+
+
 def set_up(settings: argparse.Namespace, stack: contextlib.ExitStack) -> list[Case]:
-    os.environ.setdefault("VICINAL_JAVA_OPTS", NODE_JAVA)
     data = vectors(settings.rows)
-    client = processes.Client(os.environ["BENCH_JAVA"], [*LOAD, data], WORK / "client.log")
+    client = start_client(data)
     stack.callback(client.close)
     cases = [Case(layouts.INDEX, client, "index", 0, "none", others=[client.process.pid])]
     for start in () if settings.no_peers else (peers.redis, peers.postgres):
@@ -109,9 +112,8 @@ def write(lines: list[str], settings: argparse.Namespace) -> None:
 def measure_calls(settings: argparse.Namespace) -> None:
     environment.enter("serve")
     environment.install("pyarrow")
-    os.environ.setdefault("VICINAL_JAVA_OPTS", NODE_JAVA)
     data = vectors(settings.rows)
-    client = processes.Client(os.environ["BENCH_JAVA"], [*LOAD, data], WORK / "client.log")
+    client = start_client(data)
     with contextlib.closing(client):
         lines = calls.measure(client, data, WORK, settings)
     words = "The nodes' cost of one search from Python, and of one on another node."
@@ -119,13 +121,27 @@ def measure_calls(settings: argparse.Namespace) -> None:
     page.write(settings.out, "calls", words, lines, command)
 
 
+def compare_builds(settings: argparse.Namespace) -> None:
+    data = vectors(settings.rows)
+    client = start_client(data)
+    with contextlib.closing(client):
+        lines = builds.measure(client, WORK, settings)
+    words = f"Two builds on three nodes each: {settings.rows:,} SIFT vectors, k = 10, no cache."
+    command = commandline.command(parser(), settings, UNSAID)
+    page.write(settings.out, "builds", words, lines, command)
+
+
 def main() -> None:
     settings = parser().parse_args()
     other = settings.against
-    if other and not (settings.calls and (other / "bin" / "vicinal").is_file()):
-        raise Refused(f"--against {other}; expected a checkout with bin/vicinal, and --calls", 2)
+    if other and not (other / "bin" / "vicinal").is_file():
+        raise Refused(f"--against {other}; expected a checkout with bin/vicinal", 2)
+    os.environ.setdefault("VICINAL_JAVA_OPTS", NODE_JAVA)
     if settings.calls:
         measure_calls(settings)
+        return
+    if other:
+        compare_builds(settings)
         return
     with contextlib.ExitStack() as stack:
         cases = set_up(settings, stack)
