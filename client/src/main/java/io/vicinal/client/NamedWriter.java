@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +26,9 @@ public final class NamedWriter {
   /** All clients must agree on it, because shards compare their numbers. */
   private static final long STREAMS_PER_EPOCH = 1L << 20;
 
+  /** Bounds the requests of one reconnect, since each adds one entry to the log. */
+  private static final long MAX_LOST_EPOCHS = 10_000;
+
   private final WriterName name;
 
   /** Keeps former collections too, since a rollback or an alias can bring one back. */
@@ -36,34 +40,23 @@ public final class NamedWriter {
   }
 
   /**
-   * Opens the next stream, on any connection. Until this writer has an epoch of the collection,
-   * this is {@link RemoteCollection#openWriter(WriterName)}.
+   * Opens the next stream, on any connection. This needs the collection's first shard. Below format
+   * version 17 there are no epochs, and the stream fences only those on its own node.
    *
-   * @throws VicinalException if the node cannot say which collection has the name now
+   * @throws VicinalException if the request for an epoch fails, in which case this may be called
+   *     again; {@link ErrorCode#WRITER_REPLACED} if the log has gone back far behind this writer's
+   *     epoch
    */
   public BatchWriter open(RemoteCollection collection) {
-    return collection.openWriter(name, nextAttempt(collection));
+    return collection.openWriter(name, nextAttempt(collection.name(), collection::nextWriterEpoch));
   }
 
-  /** Empty without an epoch. */
-  synchronized Optional<WriteAttempt> nextAttempt(RemoteCollection collection) {
-    Optional<UUID> present = lastNumbers.isEmpty() ? Optional.empty() : collection.uuid();
-    return present
-        .filter(this::hasNumbersLeft)
-        .or(() -> askForEpoch(collection).flatMap(this::adopt))
-        .map(uuid -> nextAttemptIn(uuid, collection.name()));
-  }
-
-  private boolean hasNumbersLeft(UUID collection) {
-    Long last = lastNumbers.get(collection);
-    return last != null && (last + 1) % STREAMS_PER_EPOCH != 0;
-  }
-
-  private Optional<WriterEpoch> askForEpoch(RemoteCollection collection) {
+  /** For {@link RemoteCollection#openWriter(WriterName)}, which works without the first shard. */
+  static Optional<WriteAttempt> tryFirstAttempt(WriterName name, RemoteCollection collection) {
     try {
-      return collection.nextWriterEpoch();
+      return new NamedWriter(name).nextAttempt(collection.name(), collection::nextWriterEpoch);
     } catch (VicinalException e) {
-      // The stream may not need the first shard. It reports any error that concerns it too.
+      // The stream reports any error that concerns it too.
       LOG.warn(
           "Writer '{}' got no epoch of collection '{}', so this stream fences earlier ones only on"
               + " its own node. Open another stream to ask again. Cause: {}",
@@ -74,17 +67,48 @@ public final class NamedWriter {
     }
   }
 
-  /** Returns the collection's UUID, if the node has granted an epoch. */
+  /** Empty without an epoch. */
+  synchronized Optional<WriteAttempt> nextAttempt(
+      String collection, Supplier<Optional<WriterEpoch>> epochs) {
+    Optional<WriterEpoch> granted = epochs.get();
+    // A log that has lost entries must reach the held epoch again, or successors would get lower
+    // ones. Taking the lower epoch instead would reorder the writers: see decision 0071.
+    while (granted.isPresent() && mustCatchUp(granted.get(), collection)) {
+      granted = epochs.get();
+    }
+    return granted.flatMap(this::adopt).map(uuid -> nextAttemptIn(uuid, collection));
+  }
+
+  private boolean mustCatchUp(WriterEpoch granted, String collection) {
+    Long last = lastNumbers.get(granted.uuid());
+    Long epoch = granted.epoch();
+    if (last == null || epoch == null) {
+      return false;
+    }
+    long held = last / STREAMS_PER_EPOCH;
+    if (held - epoch > MAX_LOST_EPOCHS) {
+      throw new VicinalException(
+          ErrorCode.WRITER_REPLACED,
+          ("Cannot reconnect writer '%s': it has epoch %s, but the log of collection '%s' has gone"
+                  + " back to %s. Restart the task, or create a new NamedWriter")
+              .formatted(name, held, collection, epoch));
+    }
+    return epoch <= held;
+  }
+
+  private boolean hasNumbersLeft(UUID collection) {
+    Long last = lastNumbers.get(collection);
+    return last != null && (last + 1) % STREAMS_PER_EPOCH != 0;
+  }
+
+  /** Returns the collection's UUID, if this writer now has an epoch of it. */
   private Optional<UUID> adopt(WriterEpoch granted) {
     UUID uuid = granted.uuid();
     Long epoch = granted.epoch();
-    if (uuid == null || epoch == null) {
-      return Optional.empty();
-    }
-    if (!hasNumbersLeft(uuid)) {
+    if (uuid != null && epoch != null && !hasNumbersLeft(uuid)) {
       lastNumbers.put(uuid, Math.multiplyExact(epoch, STREAMS_PER_EPOCH));
     }
-    return Optional.of(uuid);
+    return Optional.ofNullable(uuid).filter(this::hasNumbersLeft);
   }
 
   private WriteAttempt nextAttemptIn(UUID uuid, String collection) {

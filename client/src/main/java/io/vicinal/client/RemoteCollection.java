@@ -655,7 +655,7 @@ public final class RemoteCollection implements VectorCollection {
 
   /** As {@link #openWriter(WriterName)}, for batches of one of {@link WriteBatches#schemas}. */
   public BatchWriter openWriter(WriterName writer, Schema columns) {
-    return openWriter(writer, columns, new NamedWriter(writer).nextAttempt(this));
+    return openWriter(writer, columns, NamedWriter.tryFirstAttempt(writer, this));
   }
 
   BatchWriter openWriter(WriterName writer, Optional<WriteAttempt> attempt) {

@@ -26,6 +26,7 @@ import io.vicinal.flink.connection.Target;
 import io.vicinal.flink.kafka.KafkaMessages;
 import io.vicinal.formats.Message;
 import io.vicinal.formats.MessageFormat;
+import io.vicinal.testkit.TestPorts;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -428,6 +429,14 @@ final class VicinalSinkTest {
 
     assertThat(KeyedChanges.versions(node)).isEqualTo(KeyedChanges.lastChanges(20, 100));
     assertThat(node.collection("points").schema().attributes()).endsWith(LATER);
+  }
+
+  @Test
+  void writesThoughNothingListensAtTheFirstAddress() throws Exception {
+    node.create(CollectionSpec.of("points", KeyedChanges.SCHEMA));
+    String uri = node.uri().replace("://", "://127.0.0.1:" + TestPorts.reserve() + ",");
+    KeyedChanges.job(20, 10, KeyedChanges.sink(uri, 10), n -> n).execute();
+    assertThat(KeyedChanges.versions(node)).isEqualTo(KeyedChanges.lastChanges(20, 10));
   }
 
   @Test

@@ -25,6 +25,7 @@ import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.NamedWriter;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
+import io.vicinal.client.RetryPolicy;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.node.ShardedOptions;
@@ -36,12 +37,15 @@ import io.vicinal.server.flight.FlightService;
 import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
 import io.vicinal.server.flight.scan.BatchSource;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.junit.jupiter.api.AfterEach;
@@ -62,6 +66,7 @@ class LateWriteTest {
   private final Queue<Runnable> onTheirWay = new ConcurrentLinkedQueue<>();
   private final NamedWriter sink = new NamedWriter(WriterName.alone("sink"));
   private volatile Optional<ErrorCode> epochFailure = Optional.empty();
+  private Path data;
   private ShardedDatabase database;
   private FlightService service;
   private RemoteDatabase client;
@@ -69,13 +74,18 @@ class LateWriteTest {
 
   @BeforeEach
   void start(@TempDir Path folder) {
-    database = ShardedDatabase.open(folder, ShardedOptions.DEFAULT);
+    data = folder;
+    serve(data);
     database.createCollection(CollectionSpec.of("points", SCHEMA));
+  }
+
+  private void serve(Path folder) {
+    database = ShardedDatabase.open(folder, ShardedOptions.DEFAULT);
     service =
         FlightService.start(
             new DelayingDatabase(), FlightOptions.loopback(0), database.allocator());
     client = RemoteDatabase.connect(ConnectionOptions.of(service.uri()));
-    successor = RemoteDatabase.connect(ConnectionOptions.of(service.uri()));
+    successor = RemoteDatabase.connect(ConnectionOptions.of(service.uri()).withRetry(RetryPolicy.NONE));
   }
 
   @AfterEach
@@ -115,11 +125,43 @@ class LateWriteTest {
     assertLateWriteLeaves(2);
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"UNAVAILABLE", "UNKNOWN_OUTCOME", "READ_ONLY"})
+  void aNamedWriterOpensNoStreamUntilTheFirstShardResponds(ErrorCode failure) {
+    giveUp(openAfter(failure));
+    writeAndClose(openAfter(failure), upsert(2));
+
+    assertLateWriteLeaves(2);
+  }
+
+  private BatchWriter openAfter(ErrorCode failure) {
+    RemoteCollection points = successor.collection("points");
+    epochFailure = Optional.of(failure);
+    assertRefused(failure, () -> sink.open(points).close());
+    epochFailure = Optional.empty();
+    return sink.open(points);
+  }
+
   @Test
-  void aReconnectFencesItsFormerStreamWithoutAnotherEpoch() {
+  void aWriterThatOutlivesARestoredVolumeDoesNotFenceItsSuccessor(@TempDir Path backup)
+      throws IOException {
+    stop();
+    try (Stream<Path> files = Files.walk(data)) {
+      for (Path file : files.skip(1).toList()) {
+        Files.copy(file, backup.resolve(data.relativize(file)));
+      }
+    }
+    serve(data);
+    for (int i = 0; i < 20; i++) {
+      database.collection("points").write(upsert(9));
+    }
+    writeAndClose(sink.open(client.collection("points")), upsert(9));
+    stop();
+    serve(backup);
+
+    writeAndClose(sink.open(client.collection("points")), upsert(9));
     giveUp(sink.open(client.collection("points")));
-    epochFailure = Optional.of(ErrorCode.UNAVAILABLE);
-    writeAndClose(sink.open(successor.collection("points")), upsert(2));
+    writeAndClose(successor.collection("points").openWriter("sink"), upsert(2));
 
     assertLateWriteLeaves(2);
   }

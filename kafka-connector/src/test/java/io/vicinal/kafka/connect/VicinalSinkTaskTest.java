@@ -13,6 +13,7 @@ import io.vicinal.formats.MessageFormat;
 import io.vicinal.kafka.Books;
 import io.vicinal.kafka.CapturedLog;
 import io.vicinal.kafka.Platform;
+import io.vicinal.testkit.TestPorts;
 import io.vicinal.testkit.UnreliableRegistry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -420,6 +421,15 @@ class VicinalSinkTaskTest {
     assertThat(defined)
         .extractingByKeys("vicinal.format.registry-password", "vicinal.format.registry-token")
         .allMatch(key -> key.type == ConfigDef.Type.PASSWORD);
+  }
+
+  @Test
+  void writesThoughNothingListensAtTheFirstAddress() {
+    String uri = books.platform().uri().replace("://", "://127.0.0.1:" + TestPorts.reserve() + ",");
+
+    claimed(new FakeWorker(books, Map.of("vicinal.uri", uri), 0)).reads("a", row("first")).puts();
+
+    assertThat(books.titles()).isEqualTo(Map.of("a", "first"));
   }
 
   private void assertRefused(String name, String value, String message) {
