@@ -7,6 +7,7 @@ resources:
   limits: {memory: 16Gi}
 storage:
   size: 200Gi
+defaultSplitSize: 16GiB
 spread:
   zones: required
   hosts: required
@@ -24,7 +25,6 @@ config:
     # After this time, a node without a leader refuses stored API keys, which may be revoked.
     leaderless-timeout: 30s
   cluster:
-    balance: {split-size: 16GiB}
     # Replaces lost replicas, also in a cluster that release 0.2.0 created.
     replacement: {mode: always}
   audit:

@@ -44,13 +44,17 @@ encryption:
   # Turns on encryption at rest, at the first install only.
   existingSecret: ""
 
+# The default of config.cluster.balance.split-size. A cluster that a chart before 0.4.0 installed
+# gets no default, because its clients may rely on their number of shards.
+# A split needs room for a second copy of the collection: raise this with storage.size.
+defaultSplitSize: 2GiB
+
 # Options of docs/reference/configuration.md, in sections.
 config:
   cluster:
     # Set balance to null for an image before 0.4.0, which does not know these options.
-    # A split needs room for a second copy of the collection: raise split-size with storage.size.
     # Transactions with conditions need a single shard. Without them, set split-min-shards to 1.
-    balance: {mode: auto, split-size: 2GiB, split-min-shards: 2}
+    balance: {mode: auto, split-min-shards: 2}
   log:
     format: ecs
   shutdown:

@@ -20,6 +20,22 @@ cluster:
 {{- end }}
 {{- end }}
 
+{{/*
+Not empty if defaultSplitSize applies: to a new cluster, and to one that has had it from the start.
+Clients before 0.4.0 refuse a changed number of shards, so no upgrade turns splits on.
+*/}}
+{{- define "vicinal.splitsByDefault" }}
+{{- $name := include "vicinal.name" . }}
+{{- $volume := lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" $name) }}
+{{- $marker := lookup "v1" "ConfigMap" .Release.Namespace (print $name "-splits") }}
+{{- $balance := dig "cluster" "balance" "" (.Values.config | default dict) }}
+{{- if and .Values.defaultSplitSize $balance (or $marker (and .Release.IsInstall (not $volume))) }}true{{ end }}
+{{- end }}
+
 {{- define "vicinal.config" -}}
-{{ merge (include "vicinal.ownConfig" . | fromYaml) (.Values.config | default dict) | toYaml }}
+{{- $config := merge (include "vicinal.ownConfig" . | fromYaml) (.Values.config | default dict | deepCopy) }}
+{{- if and (include "vicinal.splitsByDefault" .) (not (hasKey $config.cluster.balance "split-size")) }}
+  {{- $_ := set $config.cluster.balance "split-size" .Values.defaultSplitSize }}
+{{- end }}
+{{- toYaml $config }}
 {{- end }}

@@ -45,3 +45,12 @@ spec:
     matchLabels:
       {{- include "vicinal.nodeLabels" . | nindent 6 }}
 {{- end }}
+{{- if include "vicinal.splitsByDefault" . }}
+---
+# Tells later upgrades that this cluster has split its shards from the start. Kept with the volumes.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "vicinal.metadata" (list . "-splits") | nindent 2 }}
+  annotations: {helm.sh/resource-policy: keep}
+{{- end }}

@@ -66,6 +66,20 @@ def test_the_node_accepts_the_configuration(production: Objects, tmp_path: Path)
     assert "mode: auto\n    split-min-shards: 2\n    split-size: " in file.read_text()
 
 
+@pytest.mark.parametrize(("arguments", "sizes"), [
+    ([], ["2GiB"]),
+    (["--set=config.cluster.balance.split-size=none"], ["none"]),
+    (["--set=config.cluster.balance=null"], []),
+    (["--is-upgrade"], []),
+    (["--is-upgrade", "--set=config.cluster.balance.split-size=4GiB"], ["4GiB"]),
+])
+def test_only_a_new_cluster_splits_by_default(arguments: list[str], sizes: list[str]) -> None:
+    pod = render(OWN_TLS, *arguments)["StatefulSet"]["spec"]["template"]
+    config = pod["metadata"]["annotations"]["vicinal.io/config"]
+
+    assert re.findall("split-size: (.*)", config) == sizes
+
+
 def test_the_replacement_of_lost_replicas_can_be_configured() -> None:
     pod = render("--set=config.cluster.replacement.after=2h")["StatefulSet"]["spec"]["template"]
     cluster = yaml.safe_load(pod["metadata"]["annotations"]["vicinal.io/config"])["cluster"]

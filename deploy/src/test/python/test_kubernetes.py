@@ -59,6 +59,23 @@ def test_a_standalone_node_does_not_become_a_cluster(release: Release) -> None:
     assert_refused(release, "do not convert", nodes=3)
 
 
+def test_an_upgrade_turns_automatic_splits_neither_on_nor_off(release: Release) -> None:
+    def splits() -> bool:
+        found = release.api("GET", release.path_of("apps/v1", "statefulsets/vicinal"))
+        annotations = found["spec"]["template"]["metadata"]["annotations"]
+        return "split-size" in annotations["vicinal.io/config"]
+
+    release.install(nodes=1, updateStrategy="OnDelete")
+    release.upgrade()
+    assert splits()
+
+    # As if an earlier chart had installed it.
+    release.api("DELETE", f"{release.path}/configmaps/vicinal-splits")
+    release.upgrade()
+    assert not splits()
+    release.await_nodes(1)
+
+
 def test_helm_alone_forms_a_cluster_that_outlives_its_addresses(release: Release) -> None:
     install_defaults(release)
     first = release.await_nodes(3)
