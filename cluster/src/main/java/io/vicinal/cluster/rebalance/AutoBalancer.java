@@ -118,7 +118,7 @@ public final class AutoBalancer {
     for (CatalogEntry entry : due) {
       if (mayAct(rules)
           && maySplit(entry)
-          && splitter.splitIfDue(
+          && splitter.trySplit(
               entry, rules, room, () -> survey(rules).filter(now -> maySplit(entry)))) {
         return true;
       }

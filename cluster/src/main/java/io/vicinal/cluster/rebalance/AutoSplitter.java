@@ -36,17 +36,17 @@ public final class AutoSplitter {
   }
 
   /**
-   * Returns whether it has split the collection, and throws if the split fails.
+   * Splits a collection that is due. Returns false if that must wait, and throws if it fails.
    *
    * @param surveyAgain is called after the search for obstacles, which can take minutes. It returns
    *     the room by then, or nothing if the cluster's state no longer allows the split
    */
-  boolean splitIfDue(
+  boolean trySplit(
       CatalogEntry entry,
       BalancePolicy rules,
       DiskRoom room,
       Supplier<Optional<DiskRoom>> surveyAgain) {
-    if (!rules.isDueToSplit(entry, room) || attempts.isRunning(entry.uuid())) {
+    if (attempts.isRunning(entry.uuid())) {
       return false;
     }
     String name = entry.spec().name();

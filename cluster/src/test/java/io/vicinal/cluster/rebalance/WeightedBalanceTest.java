@@ -103,13 +103,13 @@ class WeightedBalanceTest {
         new AutoSplitter(
             layout -> obstacles.stream().findAny(), (name, shards) -> splits.add(shards));
 
-    assertThat(splitter.splitIfDue(entry, policy, room(entry, 1000, 9), later)).isFalse();
+    assertThat(splitter.trySplit(entry, policy, room(entry, 1000, 9), later)).isFalse();
     obstacles.clear();
     BalancePolicy sparing = new BalancePolicy(false, 8 * GIB, 2);
-    assertThat(splitter.splitIfDue(entry, sparing, room(entry, 1000, 9), later)).isFalse();
-    assertThat(splitter.splitIfDue(entry, policy, room(entry, 5, 9), later)).isFalse();
-    assertThat(splitter.splitIfDue(entry, policy, room(entry, 1000, 9), later)).isTrue();
-    assertThat(splitter.splitIfDue(entry, policy, room(entry, 1000, 9), later)).isFalse();
+    assertThat(splitter.trySplit(entry, sparing, room(entry, 1000, 9), later)).isFalse();
+    assertThat(splitter.trySplit(entry, policy, room(entry, 5, 9), later)).isFalse();
+    assertThat(splitter.trySplit(entry, policy, room(entry, 1000, 9), later)).isTrue();
+    assertThat(splitter.trySplit(entry, policy, room(entry, 1000, 9), later)).isFalse();
     assertThat(splits).containsExactly(2);
   }
 
@@ -124,10 +124,10 @@ class WeightedBalanceTest {
     AutoSplitter splitter =
         new AutoSplitter(layout -> Optional.empty(), (name, shards) -> splits.add(shards));
 
-    assertThat(splitter.splitIfDue(entry, policy, before, Optional::empty)).isFalse();
-    assertThat(splitter.splitIfDue(entry, policy, before, () -> Optional.of(full))).isFalse();
-    assertThat(splitter.splitIfDue(entry, policy, before, () -> Optional.of(shrunk))).isFalse();
-    assertThat(splitter.splitIfDue(entry, policy, before, () -> Optional.of(before))).isTrue();
+    assertThat(splitter.trySplit(entry, policy, before, Optional::empty)).isFalse();
+    assertThat(splitter.trySplit(entry, policy, before, () -> Optional.of(full))).isFalse();
+    assertThat(splitter.trySplit(entry, policy, before, () -> Optional.of(shrunk))).isFalse();
+    assertThat(splitter.trySplit(entry, policy, before, () -> Optional.of(before))).isTrue();
     assertThat(splits).containsExactly(2);
   }
 
