@@ -24,7 +24,9 @@ import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.cluster.upgrade.RestoredFormats;
 import io.vicinal.core.backup.Backup;
 import io.vicinal.core.backup.BackupStore;
+import io.vicinal.core.backup.Progress;
 import io.vicinal.core.catalog.CatalogEntry;
+import io.vicinal.core.engine.CloseReason;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.io.StorageDirectory;
 import java.nio.ByteBuffer;
@@ -76,11 +78,21 @@ public final class BackupRestore {
 
   /** See {@code ShardedDatabase.restoreCollection}. */
   public CollectionLayout restoreSnapshot(String snapshot, String name, RestoreOptions options) {
-    Existing existing = options.existing();
     SnapshotAddress address = SnapshotAddress.of(snapshot);
-    CollectionLayout source = lifecycle.find(address.collection());
+    return lifecycle
+        .find(address.collection())
+        .followUntilCancelled(
+            new Progress(), source -> restoreFrom(source, address, name, options));
+  }
+
+  /** A split ends this without an effect, and the new shards are restored from instead. */
+  private CollectionLayout restoreFrom(
+      CollectionLayout source, SnapshotAddress address, String name, RestoreOptions options) {
+    // Ends the wait for a split that cannot finish, because the catalog has no leader.
+    lifecycle.catchUp();
+    Existing existing = options.existing();
     Snapshot chosen = source.snapshots().choose(address);
-    Optional<CatalogEntry> replaced = replaced(name, existing);
+    Optional<CatalogEntry> unused = replaced(name, existing);
     room.requireForSnapshot(source, chosen, name);
     // The open collection may lag behind the catalog.
     CatalogEntry present = entry(source);
@@ -96,6 +108,8 @@ public final class BackupRestore {
           files -> replicas,
           files -> prepare(files, replicas, source, chosen, List.of()));
     }
+    // Frozen shards refuse this, as they would the last check after all files are prepared.
+    ShardAccess.awaitLatest(source.shards());
     // Snapshots that are made meanwhile would be gone with the collection, and so would be another
     // one that has its name by then.
     return source
@@ -105,7 +119,7 @@ public final class BackupRestore {
                 createWith(
                     spec,
                     schemas,
-                    () -> unchanged(source, replaced, snapshots),
+                    () -> unchanged(source, present, snapshots),
                     files -> replicas,
                     files -> prepare(files, replicas, source, chosen, snapshots)));
   }
@@ -122,19 +136,17 @@ public final class BackupRestore {
 
   /** What the catalog says of a collection, unless that has other shards by now. */
   private CatalogEntry entry(CollectionLayout source) {
+    String name = source.spec().name();
     return lifecycle
-        .entry(source.spec().name())
-        .filter(
-            entry ->
-                entry.firstUuid().equals(source.firstUuid())
-                    && entry.spec().shards() == source.shards().size())
+        .entry(name)
+        .filter(entry -> entry.uuid().equals(source.uuid()))
         .orElseThrow(
             () ->
-                new VicinalException(
-                    ErrorCode.UNAVAILABLE,
-                    "collection '"
-                        + source.spec().name()
-                        + "' was dropped, replaced or split just now"));
+                lifecycle.wasSplit(source.uuid())
+                    ? CloseReason.SPLIT.error("collection '" + name + "'")
+                    : new VicinalException(
+                        ErrorCode.UNAVAILABLE,
+                        "collection '" + name + "' was dropped or replaced just now"));
   }
 
   /** Has the first records of each shard ready, where the others are to get them. */
@@ -279,7 +291,10 @@ public final class BackupRestore {
   public Backup backUp(String snapshot, BackupStore backups) {
     SnapshotAddress address = SnapshotAddress.of(snapshot);
     CollectionLayout source = lifecycle.find(address.collection());
-    return backUp(source, source.snapshots().choose(address), backups);
+    Snapshot chosen =
+        source.followUntilCancelled(
+            backups.progress(), layout -> layout.snapshots().choose(address));
+    return backUp(source, chosen, backups);
   }
 
   /**
@@ -287,7 +302,8 @@ public final class BackupRestore {
    * split it is taken from the new shards.
    */
   Backup backUp(CollectionLayout source, Snapshot chosen, BackupStore backups) {
-    return source.follow(layout -> backUpLayout(layout, chosen, backups));
+    return source.followUntilCancelled(
+        backups.progress(), layout -> backUpLayout(layout, chosen, backups));
   }
 
   private Backup backUpLayout(CollectionLayout source, Snapshot chosen, BackupStore backups) {
@@ -315,13 +331,15 @@ public final class BackupRestore {
 
   /** Other nodes know nothing of the restoration before it is done. */
   private Optional<CatalogEntry> unchanged(
-      CollectionLayout source, Optional<CatalogEntry> before, List<Snapshot> snapshots) {
-    if (!lifecycle.entry(source.spec().name()).equals(before)) {
+      CollectionLayout source, CatalogEntry before, List<Snapshot> snapshots) {
+    CatalogEntry now = entry(source);
+    // A split or a move that has begun meanwhile changes nothing that the restoration would undo.
+    if (!now.spec().equals(before.spec()) || !now.schemas().equals(before.schemas())) {
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,
           "collection '"
-              + source.spec().name()
-              + "' was dropped or replaced while it was to be restored");
+              + before.spec().name()
+              + "' was altered or renamed while it was to be restored; try again");
     }
     if (!source.snapshots().latest().equals(snapshots)) {
       throw new VicinalException(
@@ -330,7 +348,7 @@ public final class BackupRestore {
               + source.spec().name()
               + "' were made or deleted while it was to be restored; try again");
     }
-    return before;
+    return Optional.of(now);
   }
 
   /** The collection in whose place one of that name comes, if there is one and it may. */

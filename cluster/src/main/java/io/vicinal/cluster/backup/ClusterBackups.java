@@ -11,6 +11,7 @@ import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.metadata.ApiKeys;
 import io.vicinal.cluster.metadata.ExternalCollections;
 import io.vicinal.cluster.metadata.MetadataLog;
+import io.vicinal.cluster.shard.Freeze;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.cluster.snapshot.ShardedSnapshots;
 import io.vicinal.core.access.ApiKey;
@@ -40,6 +41,9 @@ public final class ClusterBackups {
 
   /** How long the snapshots stay if this node dies while it copies them. */
   private static final Duration LONGEST_COPY = Duration.ofDays(7);
+
+  /** Each attempt waits for the pending splits, so only one that begins later can end it. */
+  private static final int ATTEMPTS = 5;
 
   private final CollectionLifecycle lifecycle;
   private final BackupRestore backupRestore;
@@ -78,6 +82,20 @@ public final class ClusterBackups {
    *     without those, if there are others
    */
   public ClusterBackup create(String name) {
+    for (int tries = 1; ; tries++) {
+      try {
+        return attempt(name);
+      } catch (VicinalException e) {
+        if (!Freeze.isCauseOf(e) || tries == ATTEMPTS) {
+          throw e;
+        }
+        logger.debug("cluster backup '{}' begins again, because a shard was frozen", name, e);
+      }
+    }
+  }
+
+  /** A split can refuse the snapshots. Once they are made, the new shards inherit them. */
+  private ClusterBackup attempt(String name) {
     Snapshot wanted =
         new Snapshot(name, clock.instant().truncatedTo(ChronoUnit.MILLIS), Optional.empty(), 0, 0);
     backupRestore.requireClusterBackups(name);
@@ -125,14 +143,26 @@ public final class ClusterBackups {
     }
   }
 
-  /** A split that ended between the catalog's copy and the snapshots would fail the backup. */
+  /** Waits before the catalog is copied, since any change of it from then on fails the backup. */
   private void awaitSplits() {
     lifecycle.catchUp();
     for (CatalogEntry entry : lifecycle.metadata().entries()) {
-      if (entry.splits().pending().isPresent()) {
-        lifecycle.find(entry.spec().name()).followWith(CollectionLayout::requireNoPendingSplit);
+      if (entry.splits().pending().isPresent() && !entry.isDropped()) {
+        awaitSplit(lifecycle.find(entry.spec().name()));
       }
     }
+  }
+
+  /** Fails if the catalog has no leader, without which no split ends. */
+  private void awaitSplit(CollectionLayout collection) {
+    boolean unused =
+        collection.followUntilCancelled(
+            store.progress(),
+            layout -> {
+              lifecycle.catchUp();
+              layout.requireNoPendingSplit();
+              return true;
+            });
   }
 
   private CollectionLayout readable(String name) {
@@ -222,7 +252,7 @@ public final class ClusterBackups {
     SortedMap<String, UUID> collections = new TreeMap<>();
     lifecycle.metadata().entries().stream()
         .filter(entry -> !StagedName.is(entry.spec().name()) && !entry.isDropped())
-        .forEach(entry -> collections.put(entry.spec().name(), entry.uuid()));
+        .forEach(entry -> collections.put(entry.spec().name(), entry.firstUuid()));
     return new Contents(
         collections,
         lifecycle.metadata().apiKeys(),

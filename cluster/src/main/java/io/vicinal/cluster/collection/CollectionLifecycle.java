@@ -178,7 +178,15 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
             ShardNodes.ofAll(replicas),
             schemas,
             present.flatMap(gone -> retention.of(gone.spec(), Optional.of(spec))));
-    requireCreated(spec, changeOf(present, () -> metadata.create(creation)));
+    MetadataResult result = changeOf(present, () -> metadata.create(creation));
+    if (result == MetadataResult.NAME_TAKEN && present.isPresent()) {
+      awaitLatest();
+      if (wasSplit(present.get().uuid())) {
+        // The collection to replace has another number now.
+        return enter(files, spec, schemas, replicas, place);
+      }
+    }
+    requireCreated(spec, result);
     return creation.retention().isPresent();
   }
 
@@ -295,6 +303,13 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
    */
   public CollectionLayout find(String name) {
     return opened(name).layout();
+  }
+
+  /** Whether a split has ended the layout with that UUID, by this node's catalog. */
+  public boolean wasSplit(UUID layout) {
+    return metadata.entries().stream()
+        .flatMap(entry -> entry.splits().former().stream())
+        .anyMatch(former -> former.uuid().equals(layout));
   }
 
   /** As {@link #find}, for a handle whose writes must reach what the name means at present. */

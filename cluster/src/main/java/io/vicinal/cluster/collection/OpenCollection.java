@@ -59,7 +59,7 @@ public final class OpenCollection {
   private final List<ObservedEntries> seen;
   private volatile CatalogEntry entry;
   private volatile Lifetime lifetime;
-  private boolean closed;
+  private volatile boolean closed;
 
   private record Replica(
       LocalShard shard, LogMaintenance log, TransactionMaintenance transactions) {}
@@ -108,7 +108,8 @@ public final class OpenCollection {
       LayoutEpoch<CollectionLayout> epoch =
           new LayoutEpoch<>(
               entry.splits(),
-              () -> lastEntry().splits().pending().isPresent(),
+              // The entry of a deleted collection keeps its pending split forever.
+              () -> !closed && lastEntry().splits().pending().isPresent(),
               this::requireServed,
               successor);
       this.layout = new CollectionLayout(this::lastEntry, accesses, commits, context, mode, epoch);

@@ -91,6 +91,25 @@ public final class OpenCollections {
     return found;
   }
 
+  /**
+   * The open collection whose layout has that UUID.
+   *
+   * @throws VicinalException {@link ErrorCode#UNAVAILABLE}, or what is wrong with it
+   */
+  public OpenCollection withLayout(UUID layout) {
+    return Stream.concat(
+            open.values().stream().map(OpenCollection::entry),
+            unopened.values().stream().map(UnopenedCollection::entry))
+        .filter(entry -> entry.uuid().equals(layout))
+        .findAny()
+        .flatMap(entry -> find(entry.spec().name()))
+        .filter(each -> each.entry().uuid().equals(layout))
+        .orElseThrow(
+            () ->
+                new VicinalException(
+                    ErrorCode.UNAVAILABLE, "the collection " + layout + " is not open here"));
+  }
+
   /** Those that are open. */
   public Collection<OpenCollection> all() {
     return open.values();

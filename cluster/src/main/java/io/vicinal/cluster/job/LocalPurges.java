@@ -40,12 +40,13 @@ public record LocalPurges(
   }
 
   State state(UUID collection) {
-    OpenCollection open = find(collection);
+    String name = nameOf(collection);
+    OpenCollection open = collections.withLayout(collection);
     if (!open.missing().isEmpty()
         || open.homes().stream().anyMatch(home -> new DamagedReplica(home).hasRemains())) {
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,
-          "a replica of '" + open.entry().spec().name() + "' is being copied here");
+          "a replica of '" + name + "' is being copied here");
     }
     boolean isDone = true;
     List<String> failures = new ArrayList<>();
@@ -66,7 +67,7 @@ public record LocalPurges(
         .anyMatch(home -> open.shard(home.shard()).isEmpty() && home.hasLeftFiles())) {
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,
-          "a replica of '" + open.entry().spec().name() + "' has moved, and is not deleted yet");
+          "a replica of '" + name + "' has moved, and is not deleted yet");
     }
     if (isDone) {
       // Its shards from before a split may be among them.
@@ -88,26 +89,11 @@ public record LocalPurges(
   }
 
   private VicinalException ended(UUID layout) {
-    boolean wasSplit =
-        lifecycle.metadata().entries().stream()
-            .flatMap(entry -> entry.splits().former().stream())
-            .anyMatch(former -> former.uuid().equals(layout));
-    return wasSplit
+    return lifecycle.wasSplit(layout)
         ? new VicinalException(
             ErrorCode.SHARD_FROZEN, "the collection was split during its purge; repeat it")
         : new VicinalException(
             ErrorCode.UNKNOWN_COLLECTION,
             "the collection was replaced or dropped during its purge; repeat it");
-  }
-
-  private OpenCollection find(UUID collection) {
-    String name = nameOf(collection);
-    return collections
-        .find(name)
-        .filter(open -> open.entry().uuid().equals(collection))
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.UNAVAILABLE, "collection '" + name + "' is not open here"));
   }
 }

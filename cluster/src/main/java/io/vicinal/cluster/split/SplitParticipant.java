@@ -111,7 +111,7 @@ public final class SplitParticipant implements AutoCloseable {
 
   /** Throws what would make a split of a layout into twice as many shards fail on this node. */
   void requireReadyToDouble(UUID layout) {
-    OpenCollection collection = find(layout);
+    OpenCollection collection = collections.withLayout(layout);
     for (LocalShard shard : collection.shards()) {
       if (shard.engine().transactions().parts().values().stream()
           .map(HeldBatch::header)
@@ -126,7 +126,7 @@ public final class SplitParticipant implements AutoCloseable {
 
   /** Reads the files of a layout before its split is pending, so that nothing waits for that. */
   void verifyAhead(UUID layout) {
-    for (LocalShard shard : find(layout).shards()) {
+    for (LocalShard shard : collections.withLayout(layout).shards()) {
       if (!wasVerified(shard, VERIFIED_FOR)) {
         shard.engine().verify();
         verifiedAt.put(shard.engine(), System.nanoTime());
@@ -139,20 +139,11 @@ public final class SplitParticipant implements AutoCloseable {
     return then != null && System.nanoTime() - then < within.toNanos();
   }
 
-  private OpenCollection find(UUID layout) {
-    return collections.all().stream()
-        .filter(each -> each.entry().uuid().equals(layout))
-        .findAny()
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.UNAVAILABLE, "the collection is not open on this node"));
-  }
-
   private void prepare(OpenCollection collection, ShardLayout target) {
     for (LocalShard shard : collection.shards()) {
       shard.snapshots().requireAll();
       // Before the freeze, so that no write waits for it. Other nodes may have verified for longer.
+      // Later damage is still found: the new shards link the files, and keep their checksums.
       if (!wasVerified(shard, VERIFIED_FOR.multipliedBy(2))) {
         shard.engine().verify();
       }

@@ -20,6 +20,7 @@ import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.SimulatedDatabase;
 import io.vicinal.cluster.TestCluster;
+import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.raft.SimulatedReplicatedLog;
 import io.vicinal.cluster.raft.SimulatedReplicatedLogs;
 import io.vicinal.cluster.raft.entry.StepEntries;
@@ -28,9 +29,11 @@ import io.vicinal.cluster.shard.LayoutEpoch;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.backup.Compression;
 import io.vicinal.core.backup.Progress;
+import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.FaultyDirectory.Unsynced;
+import io.vicinal.core.segment.SegmentFiles;
 import io.vicinal.core.transaction.ForeignRows;
 import io.vicinal.core.transaction.StagedBatchHeader;
 import java.nio.file.Path;
@@ -38,6 +41,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Loads, purges and backups that a split overtakes. */
+/** Loads, purges, backups and restores that a split overtakes. */
 class WorkDuringSplitTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
@@ -148,8 +152,7 @@ class WorkDuringSplitTest {
     Progress progress = new Progress();
     FutureTask<?> purge =
         new FutureTask<>(() -> database.admin().purges().purge("points", progress));
-    Thread caller = new Thread(purge);
-    caller.start();
+    Thread caller = start(purge);
     await().atMost(TestCluster.PATIENCE).until(() -> waitsForASplit(caller));
 
     progress.cancel();
@@ -157,6 +160,24 @@ class WorkDuringSplitTest {
     assertThatThrownBy(purge::get).hasCauseInstanceOf(CancellationException.class);
     log.release();
     split.join();
+  }
+
+  @Test
+  void nothingWaitsForTheSplitOfADeletedCollection() {
+    ShardedCollection points = database.createCollection(Points.spec(1));
+    SimulatedReplicatedLog log = holdLogOf(points, 0);
+    CompletableFuture<Void> split = splitInBackground();
+    await().atMost(TestCluster.PATIENCE).until(() -> log.waiting() == 1);
+    FutureTask<?> purge =
+        new FutureTask<>(() -> database.admin().purges().purge("points", new Progress()));
+    Thread caller = start(purge);
+    await().atMost(TestCluster.PATIENCE).until(() -> waitsForASplit(caller));
+
+    database.dropCollection("points");
+
+    await().atMost(TestCluster.PATIENCE).until(purge::isDone);
+    assertThatThrownBy(purge::get).hasMessageContaining("dropped");
+    assertThatThrownBy(split::join).hasMessageContaining("was not split");
   }
 
   @Test
@@ -172,8 +193,7 @@ class WorkDuringSplitTest {
         BackupStore.open(FaultyDirectory.create(), Compression.NONE, Encryption.NONE)) {
       FutureTask<?> backup =
           new FutureTask<>(() -> database.clusterBackups(store).create("monday"));
-      Thread caller = new Thread(backup);
-      caller.start();
+      Thread caller = start(backup);
       await().atMost(TestCluster.PATIENCE).until(() -> backup.isDone() || waitsForASplit(caller));
       log.release();
       backup.get();
@@ -183,6 +203,110 @@ class WorkDuringSplitTest {
           database.restoreBackup(store, "points@monday", "copy", RestoreOptions.of(Existing.KEPT)),
           Points.points(0, 40));
     }
+  }
+
+  @Test
+  void aClusterBackupBeginsAgainIfASplitComesBeforeItsSnapshots() throws Exception {
+    ShardedCollection points = database.createCollection(Points.spec(2));
+    points.upsert(Points.points(0, 40));
+
+    try (BackupStore store =
+        BackupStore.open(FaultyDirectory.create(), Compression.NONE, Encryption.NONE)) {
+      FutureTask<?> backup =
+          new FutureTask<>(() -> database.clusterBackups(store).create("monday"));
+      Layouts.of(points)
+          .snapshots()
+          .whileTheyStay(
+              none -> {
+                awaitIn(start(backup), "createTogether");
+                database.admin().split("points", 4);
+                return none;
+              });
+      backup.get();
+
+      ShardSplitTest.assertHas(
+          database.restoreBackup(store, "points@monday", "copy", RestoreOptions.of(Existing.KEPT)),
+          Points.points(0, 40));
+    }
+  }
+
+  @Test
+  void aRestoreThatASplitOvertakesBeginsAgainFromTheNewShards() throws Exception {
+    ShardedCollection points = database.createCollection(Points.spec(2));
+    points.upsert(Points.points(0, 40));
+    points.createSnapshot("monday", Optional.empty());
+    points.upsert(Points.points(40, 50));
+    FutureTask<ShardedCollection> restore =
+        new FutureTask<>(
+            () -> database.restoreCollection("points@monday", "points", Existing.REPLACED));
+
+    Layouts.of(points)
+        .snapshots()
+        .whileTheyStay(
+            all -> {
+              awaitIn(start(restore), "whileTheyStay");
+              database.admin().split("points", 4);
+              return all;
+            });
+
+    ShardSplitTest.assertHas(restore.get(), Points.points(0, 40));
+    assertThat(restore.get().spec().shards()).isEqualTo(4);
+    assertThat(restore.get().snapshots()).hasSize(1);
+  }
+
+  @Test
+  void aCollectionIsReplacedThoughItIsSplitAtTheLastMoment() {
+    database.createCollection(Points.spec(2));
+    CollectionLifecycle lifecycle = database.admin().purges().local().lifecycle();
+    CatalogEntry first = lifecycle.latest("points");
+    UUID files = UUID.randomUUID();
+
+    lifecycle.enter(
+        files,
+        first.spec(),
+        first.schemas(),
+        List.of(),
+        () -> {
+          Optional<CatalogEntry> replaced = lifecycle.entry("points");
+          database.admin().split("points", 4);
+          return replaced;
+        });
+
+    assertThat(lifecycle.latest("points").uuid()).isEqualTo(files);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {SegmentFiles.ROWS, "keys.idx"})
+  void damageAfterTheVerificationIsStillReported(String file) {
+    ShardedCollection points = database.createCollection(Points.spec(1));
+    points.upsert(Points.points(0, 40));
+    SimulatedReplicatedLog log = holdLogOf(points, 0);
+    CompletableFuture<Void> split = splitInBackground();
+    await().atMost(TestCluster.PATIENCE).until(() -> log.waiting() == 1);
+
+    FaultyDirectory segment =
+        disk.subdirectory("collection-1").subdirectory("shard-0").subdirectory("segment-1");
+    byte[] bytes = segment.bytes(file);
+    bytes[bytes.length / 2] ^= 1;
+    segment.overwrite(file, bytes);
+    log.release();
+
+    assertThatThrownBy(split::join).hasMessageContaining(file);
+  }
+
+  private static Thread start(Runnable task) {
+    Thread thread = new Thread(task);
+    thread.start();
+    return thread;
+  }
+
+  private static void awaitIn(Thread thread, String method) {
+    await()
+        .atMost(TestCluster.PATIENCE)
+        .until(
+            () ->
+                Arrays.stream(thread.getStackTrace())
+                    .anyMatch(frame -> frame.getMethodName().equals(method)));
   }
 
   private static boolean waitsForASplit(Thread thread) {
