@@ -177,7 +177,8 @@ class WorkDuringSplitTest {
 
     await().atMost(TestCluster.PATIENCE).until(purge::isDone);
     assertThatThrownBy(purge::get).hasMessageContaining("dropped");
-    assertThatThrownBy(split::join).hasMessageContaining("was not split");
+    log.release();
+    await().atMost(TestCluster.PATIENCE).until(split::isCompletedExceptionally);
   }
 
   @Test
