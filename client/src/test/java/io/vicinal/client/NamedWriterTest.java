@@ -48,7 +48,8 @@ class NamedWriterTest {
     assertThat(writer.nextAttempt("points", Optional::empty)).isEmpty();
     assertThat(writer.nextAttempt("points", () -> olderFormat)).isEmpty();
     WriteAttempt first = next(writer);
-    assertThat(writer.nextAttempt("points", () -> olderFormat).orElseThrow().fences(first)).isTrue();
+    assertThat(writer.nextAttempt("points", () -> olderFormat).orElseThrow().fences(first))
+        .isTrue();
   }
 
   private WriteAttempt next(NamedWriter of) {

@@ -85,7 +85,8 @@ class LateWriteTest {
         FlightService.start(
             new DelayingDatabase(), FlightOptions.loopback(0), database.allocator());
     client = RemoteDatabase.connect(ConnectionOptions.of(service.uri()));
-    successor = RemoteDatabase.connect(ConnectionOptions.of(service.uri()).withRetry(RetryPolicy.NONE));
+    successor =
+        RemoteDatabase.connect(ConnectionOptions.of(service.uri()).withRetry(RetryPolicy.NONE));
   }
 
   @AfterEach

@@ -45,8 +45,7 @@ public record LocalPurges(
     if (!open.missing().isEmpty()
         || open.homes().stream().anyMatch(home -> new DamagedReplica(home).hasRemains())) {
       throw new VicinalException(
-          ErrorCode.UNAVAILABLE,
-          "a replica of '" + name + "' is being copied here");
+          ErrorCode.UNAVAILABLE, "a replica of '" + name + "' is being copied here");
     }
     boolean isDone = true;
     List<String> failures = new ArrayList<>();
@@ -66,8 +65,7 @@ public record LocalPurges(
     if (open.homes().stream()
         .anyMatch(home -> open.shard(home.shard()).isEmpty() && home.hasLeftFiles())) {
       throw new VicinalException(
-          ErrorCode.UNAVAILABLE,
-          "a replica of '" + name + "' has moved, and is not deleted yet");
+          ErrorCode.UNAVAILABLE, "a replica of '" + name + "' has moved, and is not deleted yet");
     }
     if (isDone) {
       // Its shards from before a split may be among them.
