@@ -9,6 +9,9 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.RestoreOptions;
+import io.vicinal.cluster.assembly.NodeAssembly;
+import io.vicinal.cluster.membership.Membership;
+import io.vicinal.cluster.node.DatabaseThreads;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.raft.SimulatedReplicatedLogs;
 import io.vicinal.core.backup.BackupStore;
@@ -19,10 +22,12 @@ import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.SmallDisk;
 import io.vicinal.core.memory.MemoryBudget;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.apache.arrow.memory.RootAllocator;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +64,38 @@ class DiskShortageIT {
       points.upsert(Points.points(10, 20));
       assertThat(Points.all(points)).hasSize(19);
     }
+  }
+
+  @Test
+  void aStandaloneNodeRestartsOnItsFullDiskAndDropsACollection(@TempDir Path folder) {
+    SmallDisk disk = new SmallDisk(FileSystemDirectory.open(folder), SIZE);
+    try (ShardedDatabase database = openStandalone(folder, disk)) {
+      database.createCollection(Points.spec(1)).upsert(Points.points(0, 10));
+      fill(database, disk);
+    }
+    disk.leave(0);
+
+    try (ShardedDatabase database = openStandalone(folder, disk)) {
+      assertThat(Points.all(database.collection("points"))).hasSize(10);
+      assertThat(folder.resolve("collection-1")).exists();
+      database.dropCollection("points");
+      await()
+          .atMost(TestCluster.PATIENCE)
+          .until(() -> Files.notExists(folder.resolve("collection-1")));
+    }
+  }
+
+  private ShardedDatabase openStandalone(Path folder, SmallDisk disk) {
+    NodeAssembly assembly =
+        new NodeAssembly(options, Membership.ALONE, DatabaseThreads.start(options));
+    return new ShardedDatabase(
+        assembly.start(
+            disk,
+            new RootAllocator(),
+            node -> {
+              assertRoomForLogs(disk);
+              return assembly.startLogs(folder, node);
+            }));
   }
 
   @Test
@@ -102,7 +139,7 @@ class DiskShortageIT {
   }
 
   @Test
-  void aClusterTakesRecordsWhileAMajorityHasRoom(@TempDir Path folder) {
+  void aClusterTakesRecordsWhileAMajorityHasRoomAndDropsWhenNoneHas(@TempDir Path folder) {
     List<SmallDisk> disks =
         NODES.stream()
             .map(node -> new SmallDisk(FileSystemDirectory.open(folder.resolve(node)), SIZE))
@@ -152,7 +189,37 @@ class DiskShortageIT {
       last.leave(SIZE);
       NODES.forEach(cluster::awaitCaughtUp);
       assertThat(Points.all(full.collection("points"))).hasSize(18);
+
+      NODES.forEach(node -> fill(cluster.node(node), disks.get(NODES.indexOf(node))));
+      assertRestartsAndFollowsADrop(cluster, folder, disks.get(0));
     }
+  }
+
+  private static void assertRestartsAndFollowsADrop(
+      TestCluster cluster, Path folder, SmallDisk diskOfA) {
+    cluster.stop("a");
+    diskOfA.leave(0);
+    cluster.start("a");
+    assertRoomForLogs(diskOfA);
+    List<Path> replicas =
+        NODES.stream().map(node -> folder.resolve(node).resolve("collection-1")).toList();
+    assertThat(replicas).allMatch(Files::exists);
+
+    cluster.node("b").dropCollection("points");
+    await().atMost(TestCluster.PATIENCE).until(() -> replicas.stream().allMatch(Files::notExists));
+    assertThat(cluster.node("a").collectionNames()).isEmpty();
+  }
+
+  /** Fills the disk of a running node, which then releases the first file of its reserve. */
+  private static void fill(ShardedDatabase node, SmallDisk disk) {
+    awaitReserve(node);
+    disk.leave(0);
+    await().atMost(TestCluster.PATIENCE).until(() -> !disk.exists("reserve-running"));
+  }
+
+  /** Stands in for the check that the Raft logs make at a start, which sees only the real disk. */
+  private static void assertRoomForLogs(SmallDisk disk) {
+    assertThat(disk.freeBytes()).isGreaterThan(new DiskLevels(SIZE, 2).floor());
   }
 
   private static void awaitReserve(ShardedDatabase node) {
