@@ -112,6 +112,11 @@ class NodeIT {
 
     await().until(() -> node.get("/readyz").status() == 503);
     assertThat(node.get("/readyz").body()).isEqualTo("not ready: the node is stopping\n");
+    assertThat(node.get("/metrics").body())
+        .contains(
+            "vicinal_readiness_check_failing{check=\"running\"} 1.0",
+            "vicinal_readiness_check_failing{check=\"disk\"} 0.0",
+            "vicinal_readiness_check_failing{check=\"peers\"} 0.0");
     assertThat(node.get("/livez").status()).isEqualTo(200);
     assertThat(node.get("/v1/collections/points").status()).isEqualTo(200);
     stop.interrupt();
