@@ -45,8 +45,28 @@ final class ModelFolder {
     try {
       return new ModelFolder(folder).parts();
     } catch (IOException e) {
-      throw ModelParts.refused(folder.toString(), "cannot be read: " + e, e);
+      throw unreadable(folder, e);
     }
+  }
+
+  /** Counts only what is loaded: a folder often has the weights in other formats too. */
+  static long estimateMemory(Path folder) {
+    try {
+      ModelFolder model = new ModelFolder(folder);
+      Path transformer = model.modules().get(0).folder();
+      long bytes = Files.size(model.required(transformer.resolve(TOKENIZER)));
+      Path graph = model.graph(transformer);
+      for (Path file : model.weights(graph)) {
+        bytes += Files.size(file);
+      }
+      return bytes + Files.size(graph);
+    } catch (IOException e) {
+      throw unreadable(folder, e);
+    }
+  }
+
+  private static VicinalException unreadable(Path folder, IOException cause) {
+    return ModelParts.refused(folder.toString(), "cannot be read: " + cause, cause);
   }
 
   private ModelParts parts() throws IOException {

@@ -62,6 +62,20 @@ public final class SentenceEmbedder implements AutoCloseable {
     return new SentenceEmbedder(load(model, threads));
   }
 
+  /**
+   * Estimates the bytes of native memory that a folder's model holds while it is open, from the
+   * sizes of its graph, weights and tokenizer. Running calls take more. An endpoint counts as 0.
+   *
+   * @throws VicinalException {@code INVALID_CONFIGURATION} if one of those files cannot be read
+   */
+  public static long estimateMemory(Path folder) {
+    return isEndpoint(folder) ? 0 : ModelFolder.estimateMemory(folder);
+  }
+
+  private static boolean isEndpoint(Path folder) {
+    return Files.exists(folder.resolve(EndpointFile.NAME));
+  }
+
   private static Model load(String model, int threads) {
     if (model.equals(BUILT_IN)) {
       return OnnxModel.load(ModelParts.builtIn(), threads);
@@ -74,7 +88,7 @@ public final class SentenceEmbedder implements AutoCloseable {
           null);
     }
     Path folder = Path.of(model);
-    return Files.exists(folder.resolve(EndpointFile.NAME))
+    return isEndpoint(folder)
         ? EndpointModel.open(folder)
         : OnnxModel.load(ModelFolder.read(folder), threads);
   }

@@ -148,8 +148,11 @@ class ModelFolderTest {
       assertThat(ModelFolder.read(other).names().base()).as(weights).isNotEqualTo(before);
     }
     String name = ModelFolder.read(other).names().base();
+    long memory = SentenceEmbedder.estimateMemory(other);
     model.write("model.onnx_data", "unused");
     assertThat(ModelFolder.read(other).names().base()).isEqualTo(name);
+    model.write("weights.bin", "2 and more");
+    assertThat(SentenceEmbedder.estimateMemory(other)).isGreaterThan(memory);
     Files.delete(other.resolve("weights.bin"));
     assertRefused(other, "weights in 'weights.bin'");
   }

@@ -78,7 +78,7 @@ public final class Node implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
   private final NodeConfiguration configuration;
-  private final MemoryBudget budget = MemoryBudget.of(MemoryLimits.ofProcess());
+  private final MemoryBudget budget;
   private final Admission admission;
   private final Readiness readiness = new Readiness();
   private final RemoteClusters remotes;
@@ -103,6 +103,8 @@ public final class Node implements AutoCloseable {
 
   /** A node whose requests are charged to the budget that a function makes of its own. */
   Node(NodeConfiguration configuration, UnaryOperator<MemoryBudget> ofRequests) {
+    long modelBytes = configuration.engine().models().map(TextModels::estimateMemory).orElse(0L);
+    this.budget = MemoryBudget.of(MemoryLimits.ofProcess(modelBytes));
     this.admission = new Admission(ofRequests.apply(budget));
     this.configuration = configuration;
     this.warmUp = new WarmUp(configuration.engine().warmUp());

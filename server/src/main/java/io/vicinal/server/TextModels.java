@@ -55,11 +55,29 @@ final class TextModels implements QueryEmbedder, DocumentModels, AutoCloseable {
 
   /** Loads each folder of a directory, or throws {@link ErrorCode#INVALID_CONFIGURATION}. */
   synchronized void loadAll(Path directory) {
+    folders(directory).forEach(folder -> load(folder.toString()));
+  }
+
+  /** Estimates the bytes of native memory that {@link #loadAll} takes, or throws as that does. */
+  static long estimateMemory(Path directory) {
+    try {
+      long bytes = 0;
+      for (Path folder : folders(directory)) {
+        bytes += SentenceEmbedder.estimateMemory(folder);
+      }
+      return bytes;
+    } catch (NoClassDefFoundError e) {
+      throw withoutEmbedder(e);
+    }
+  }
+
+  private static List<Path> folders(Path directory) {
     try (Stream<Path> entries = Files.list(directory)) {
-      entries
+      return entries
           .filter(each -> Files.isDirectory(each) && !SystemFiles.matches(each))
           .sorted()
-          .forEach(folder -> load(folder.toAbsolutePath().toString()));
+          .map(Path::toAbsolutePath)
+          .toList();
     } catch (IOException e) {
       throw new VicinalException(
           ErrorCode.INVALID_CONFIGURATION,
@@ -210,11 +228,15 @@ final class TextModels implements QueryEmbedder, DocumentModels, AutoCloseable {
       loaded.add(embedder);
       return embedder;
     } catch (NoClassDefFoundError e) {
-      throw new VicinalException(
-          ErrorCode.INVALID_CONFIGURATION,
-          "this node cannot embed text; add vicinal-embedding to its class path, or pass a vector",
-          e);
+      throw withoutEmbedder(e);
     }
+  }
+
+  private static VicinalException withoutEmbedder(NoClassDefFoundError cause) {
+    return new VicinalException(
+        ErrorCode.INVALID_CONFIGURATION,
+        "this node cannot embed text; add vicinal-embedding to its class path, or pass a vector",
+        cause);
   }
 
   @Override

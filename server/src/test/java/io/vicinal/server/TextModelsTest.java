@@ -25,12 +25,14 @@ class TextModelsTest {
     Files.createDirectory(volume.resolve("lost+found"));
     Files.createFile(volume.resolve(".DS_Store"));
     BuiltInFolder.create(volume.resolve("plain"));
+    Files.write(volume.resolve("plain/onnx/model_unused.onnx"), new byte[2 << 20]);
     BuiltInFolder.create(volume.resolve("..data/prompted")).addPrompts();
     Files.createSymbolicLink(volume.resolve("prompted"), Path.of("..data/prompted"));
 
     try (TextModels models = new TextModels()) {
       models.loadAll(volume);
 
+      assertThat(TextModels.estimateMemory(volume) >> 20).isEqualTo(173);
       assertFirstComponent(models, "moved@a859f33462e5", 0.05740f);
       assertFirstComponent(models, "prompted@f629118785d7", 0.05740f);
       assertFirstComponent(models, "plain@f629118785d7", 0.03324f);
@@ -44,6 +46,7 @@ class TextModelsTest {
         TextModels models = new TextModels()) {
       Path folder = endpoint.folder(volume.resolve("hosted"));
       models.loadAll(volume);
+      assertThat(TextModels.estimateMemory(volume)).isZero();
       CollectionSchema schema = BuiltInFolder.schema(3, "hosted@0c2d64809310");
 
       for (String foreign : List.of(endpoint.url(), folder.toString())) {

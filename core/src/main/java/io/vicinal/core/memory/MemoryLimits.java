@@ -44,6 +44,11 @@ public record MemoryLimits(long heap, long direct) {
 
   /** The limits of this JVM, as far as its container or machine has the memory. */
   public static MemoryLimits ofProcess() {
+    return ofProcess(0);
+  }
+
+  /** The same for a node whose local embedding models take so many bytes of native memory. */
+  public static MemoryLimits ofProcess(long modelBytes) {
     long heap = Runtime.getRuntime().maxMemory();
     try {
       HotSpotDiagnosticMXBean jvm =
@@ -53,7 +58,9 @@ public record MemoryLimits(long heap, long direct) {
           ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
       long container = Math.min(machine, launcherLimit().orElse(machine));
       MemoryLimits limits = new MemoryLimits(heap, direct > 0 ? direct : heap).within(container);
-      return direct > 0 || launcherLimit().isEmpty() ? limits : limits.withMargin(container);
+      return direct > 0 || launcherLimit().isEmpty()
+          ? limits
+          : limits.withMargin(container, modelBytes);
     } catch (RuntimeException | LinkageError e) {
       logger.debug("this JVM does not tell its limits; the memory budget follows the heap", e);
       return new MemoryLimits(heap, heap);
@@ -73,10 +80,22 @@ public record MemoryLimits(long heap, long direct) {
   /**
    * These limits with so little direct memory that a node stays below 85 % of its container. The
    * collector's tables take a sixteenth of the heap. {@code memory_flags} in {@code
-   * bin/toolchain.sh} chooses a heap that leaves direct memory an eighth of the container.
+   * bin/toolchain.sh} chooses a heap that leaves direct memory an eighth of the container. Models
+   * never take that eighth, which requests and logs need; if they do not fit beside it, this warns.
    */
-  MemoryLimits withMargin(long container) {
+  MemoryLimits withMargin(long container, long modelBytes) {
     long left = container * 85 / 100 - NODE_BYTES - heap - heap / 16;
-    return new MemoryLimits(heap, Math.min(direct, Math.max(left, container / 8)));
+    long fittingDirect = Math.min(direct, Math.max(left - modelBytes, container / 8));
+    long modelRoom = Math.max(0, left - fittingDirect);
+    if (modelBytes > modelRoom) {
+      logger.warn(
+          "the models in embedding.models take about {} MiB, but the memory limit of {} MiB leaves"
+              + " them {} MiB, so the node may be killed for lack of memory; raise the limit,"
+              + " remove models, or set -Xmx and -XX:MaxDirectMemorySize to leave them room",
+          modelBytes >> 20,
+          container >> 20,
+          modelRoom >> 20);
+    }
+    return new MemoryLimits(heap, fittingDirect);
   }
 }

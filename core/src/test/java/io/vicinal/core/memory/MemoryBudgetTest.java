@@ -8,9 +8,13 @@ import static io.vicinal.core.memory.MemoryPart.SEALED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class MemoryBudgetTest {
   private static final long MIB = 1 << 20;
@@ -68,9 +72,31 @@ class MemoryBudgetTest {
 
   @Test
   void leavesANodeAMarginInItsContainer() {
-    assertThat(new MemoryLimits(320 * MIB, 320 * MIB).withMargin(1024 * MIB).direct() / MIB)
+    assertThat(new MemoryLimits(320 * MIB, 320 * MIB).withMargin(1024 * MIB, 0).direct() / MIB)
         .isEqualTo(146);
     MemoryLimits quarter = new MemoryLimits(1024 * MIB, 1024 * MIB);
-    assertThat(quarter.withMargin(4096 * MIB)).isEqualTo(quarter);
+    assertThat(quarter.withMargin(4096 * MIB, 900 * MIB)).isEqualTo(quarter);
+  }
+
+  @Test
+  void takesModelsFromDirectMemoryAndWarnsIfTheyDoNotFit() {
+    Logger logger = (Logger) LoggerFactory.getLogger(MemoryLimits.class);
+    ListAppender<ILoggingEvent> events = new ListAppender<>();
+    events.start();
+    logger.addAppender(events);
+    try {
+      MemoryLimits half = new MemoryLimits(2048 * MIB, 2048 * MIB);
+      assertThat(half.withMargin(4096 * MIB, 0).direct() / MIB).isEqualTo(921);
+      assertThat(half.withMargin(4096 * MIB, 400 * MIB).direct() / MIB).isEqualTo(521);
+      assertThat(half.withMargin(2560 * MIB, 0).direct() / MIB).isEqualTo(320);
+      assertThat(events.list).isEmpty();
+
+      assertThat(half.withMargin(4096 * MIB, 500 * MIB).direct() / MIB).isEqualTo(512);
+      assertThat(events.list).hasSize(1);
+      assertThat(events.list.get(0).getFormattedMessage())
+          .contains("about 500 MiB", "limit of 4096 MiB", "them 409 MiB", "raise the limit");
+    } finally {
+      logger.detachAppender(events);
+    }
   }
 }
