@@ -12,6 +12,11 @@
   <name>Vicinal architecture tests</name>
   <description>The rules of the architecture as tests. Built last: it reads what the others compiled.</description>
 
+  <properties>
+    <!-- The classes and syntax trees of all modules stay in memory. -->
+    <vicinal.test.heap>2g</vicinal.test.heap>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>

@@ -1,5 +1,7 @@
 package io.vicinal.architecture;
 
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -42,7 +44,9 @@ final class ApiJar {
         JarEntry entry = new JarEntry(type.getName().replace('.', '/') + ".class");
         entry.setTimeLocal(FIXED_TIME);
         entries.putNextEntry(entry);
-        strip(type).write(new DataOutputStream(entries));
+        DataOutputStream bytes = new DataOutputStream(new BufferedOutputStream(entries));
+        strip(type).write(bytes);
+        bytes.flush();
       }
     }
   }
@@ -52,7 +56,8 @@ final class ApiJar {
     for (Path directory : directories) {
       try (Stream<Path> files = Files.walk(directory)) {
         for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
-          try (DataInputStream bytes = new DataInputStream(Files.newInputStream(file))) {
+          try (DataInputStream bytes =
+              new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
             ClassFile type = new ClassFile(bytes);
             types.put(type.getName(), type);
           }

@@ -1,7 +1,9 @@
 package io.vicinal.architecture;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -25,8 +27,11 @@ final class Classes {
   }
 
   /** The classes of a module with its tests. */
-  static JavaClasses all(MavenModule module) {
-    return new ClassFileImporter().importPaths(module.classes());
+  static List<JavaClass> all(MavenModule module) {
+    List<Path> tests =
+        module.classes().stream().filter(each -> !each.equals(module.mainClasses())).toList();
+    return Stream.concat(main(module).stream(), new ClassFileImporter().importPaths(tests).stream())
+        .toList();
   }
 
   /** The modules of these families. */

@@ -200,11 +200,14 @@ final class TidyRules {
     List<String> offenders = new ArrayList<>();
     for (SourceFile file : files) {
       String name = file.simpleName();
+      if (file.test() || name.equals("package-info")) {
+        continue;
+      }
       boolean referenced =
           words.entrySet().stream()
               .anyMatch(
-                  each -> !each.getKey().equals(file.path()) && each.getValue().contains(name));
-      if (!file.test() && !name.equals("package-info") && !referenced && !isStarted(file)) {
+                  each -> each.getValue().contains(name) && !each.getKey().equals(file.path()));
+      if (!referenced && !isStarted(file)) {
         offenders.add(file.path() + " is named nowhere; delete it");
       }
     }
