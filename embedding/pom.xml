@@ -12,6 +12,11 @@
   <name>Vicinal embedding</name>
   <description>Text to vectors in the JVM: sentence-transformers models on ONNX Runtime.</description>
 
+  <properties>
+    <!-- Each read of a model folder hashes 90 MB, and only the second compiler has a fast SHA-256. -->
+    <vicinal.unit.flags>-XX:+UseParallelGC</vicinal.unit.flags>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.vicinal</groupId>
