@@ -2,16 +2,16 @@
 
 import re
 
-from cdc_site.build import Build
-from cdc_site.site import Site
-from process_cluster import ROOT
+from cdc_site.postgres import Postgres
+from process_cluster import ROOT, ProcessCluster
 
 
 def test_the_trigger_puts_a_delete_of_each_row_into_the_log(tmp_path):
     manual = (ROOT / "docs/flink/cdc.md").read_text("utf-8")
     [preparation] = re.findall(r"```sql\n(.*?)```", manual, re.DOTALL)
-    with Site(Build(), tmp_path) as site:
-        site.postgres.sql(f"""
+    with ProcessCluster(tmp_path, {}) as unstarted:
+        postgres = Postgres(unstarted, tmp_path / "postgres.log", unstarted.reserve_port())
+        postgres.sql(f"""
             CREATE TABLE products (id int PRIMARY KEY, name text);
             INSERT INTO products VALUES (1, 'pump'), (2, 'valve');
             {preparation}
@@ -19,8 +19,7 @@ def test_the_trigger_puts_a_delete_of_each_row_into_the_log(tmp_path):
             TRUNCATE products;
             INSERT INTO products VALUES (1, 'seal');""")
 
-        log = site.postgres.sql(
-            "SELECT data FROM pg_logical_slot_get_changes('reader', NULL, NULL)")
+        log = postgres.sql("SELECT data FROM pg_logical_slot_get_changes('reader', NULL, NULL)")
 
     assert re.findall(r"(\w+): id\[integer\]:(\d) name\[text\]:'(\w+)'", log) == [
         ("DELETE", "1", "pump"), ("DELETE", "2", "valve"), ("INSERT", "1", "seal")]

@@ -112,6 +112,10 @@ public record TestCertificate(Path certificate, Path key) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
     command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"));
+    // The password is no secret, so its keys need not be slow to derive.
+    for (String use : List.of("keyPbe", "certPbe", "mac")) {
+      command.add("-J-Dkeystore.pkcs12." + use + "IterationCount=1");
+    }
     command.addAll(List.of("-genkeypair", "-alias", name, "-keyalg", "EC", "-dname", "CN=" + name));
     command.addAll(List.of("-ext", "SAN=dns:" + host, "-storetype", "PKCS12"));
     command.addAll(List.of("-keystore", store.toString(), "-storepass", PASSWORD));

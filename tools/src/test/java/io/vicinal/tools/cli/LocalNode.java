@@ -18,6 +18,7 @@ public final class LocalNode {
     all.add(new Setting("data.directory", data.toString(), "test"));
     all.add(new Setting("rest.port", "0", "test"));
     all.add(new Setting("flight.port", "0", "test"));
+    all.add(new Setting("search.warm-up", "0s", "test"));
     for (String setting : settings) {
       String[] parts = setting.split("=", 2);
       all.add(new Setting(parts[0], parts[1], "test"));

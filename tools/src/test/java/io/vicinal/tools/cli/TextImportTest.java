@@ -50,7 +50,7 @@ class TextImportTest {
     folder = directory;
     endpoint = MockEndpoint.start();
     endpoint.folder(folder.resolve("hosted"));
-    node = LocalNode.start(folder.resolve("data"), "search.warm-up=0s");
+    node = LocalNode.start(folder.resolve("data"));
     database = RemoteDatabase.connect(node.flightUri());
   }
 

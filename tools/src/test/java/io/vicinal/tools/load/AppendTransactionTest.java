@@ -35,7 +35,7 @@ class AppendTransactionTest {
   @Test
   @Tag("slow") // Starts a node.
   void anAbortDoesNotWaitForAnUploadAndLeavesNoPart(@TempDir Path folder) {
-    try (Node node = LocalNode.start(folder, "search.warm-up=0s");
+    try (Node node = LocalNode.start(folder);
         RemoteDatabase database = RemoteDatabase.connect(node.flightUri())) {
       RemoteCollection books = database.createCollection(CollectionSpec.of("books", SCHEMA));
       try (AppendTransaction append = new AppendTransaction(books)) {
