@@ -6,6 +6,7 @@ import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;
 import io.vicinal.testkit.history.HistoryRun;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ class LinearizabilityIT {
   private static final int OPERATIONS = 5000;
 
   @Test
+  @Tag("slow") // SpreadClusterIT checks the same history on three nodes.
   void everyRecordIsAsIfItsCallsWereMadeOneAfterTheOther(@TempDir Path path) {
     try (ShardedDatabase database = ShardedDatabase.open(path, ShardedOptions.DEFAULT)) {
       for (int i = 0; i < HISTORIES; i++) {

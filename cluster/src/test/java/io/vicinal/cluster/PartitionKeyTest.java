@@ -37,6 +37,7 @@ import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.transaction.StagedBatchHeader;
 import io.vicinal.core.transaction.Step;
 import io.vicinal.core.transaction.StepOutcome;
+import io.vicinal.testkit.FullRunSource;
 import io.vicinal.testkit.RecordChange;
 import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;
@@ -80,9 +81,8 @@ class PartitionKeyTest {
   }
 
   @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {"string | id | 3", "int32 | doc id | 1", "date | doc | 2", "int64 | tenant id | 3"})
+  @CsvSource({"string, id, 3", "int64, tenant id, 3"})
+  @FullRunSource({"int32, doc id, 1", "date, doc, 2"})
   void agreesWithAnExactDatabaseWhateverHappens(
       String type, String key, int shards, @TempDir Path folder) {
     CollectionSchema schema = PartitionModel.schema(TypeText.parse(type), key.split(" ", -1));

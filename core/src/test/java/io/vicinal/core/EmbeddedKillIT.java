@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Kills some processes; {@code bin/torture kill} kills as many as wanted. */
 class EmbeddedKillIT {
-  private static final int KILLS = Sample.of(5, 60);
+  private static final int KILLS = Sample.of(3, 60);
 
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES) // On a machine that does much else.

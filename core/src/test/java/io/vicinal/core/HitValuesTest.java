@@ -20,6 +20,7 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.testkit.FullRunSource;
 import io.vicinal.testkit.RecordGenerator;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The hits of a sealed segment have the values that were written, however they are read. */
 class HitValuesTest {
@@ -55,7 +56,8 @@ class HitValuesTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @CsvSource("STRING")
+  @FullRunSource("INT64")
   void hitsHaveValuesOfEveryTypeWithAndWithoutNulls(IdType ids) {
     List<AttributeType> types = new ArrayList<>(Arrays.asList(ScalarType.values()));
     types.addAll(Arrays.asList(LogicalType.values()));

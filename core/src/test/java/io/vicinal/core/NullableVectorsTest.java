@@ -25,6 +25,7 @@ import io.vicinal.api.filter.FilterParser;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.io.FaultyDirectory;
+import io.vicinal.testkit.FullRunSource;
 import io.vicinal.testkit.Seed;
 import io.vicinal.testkit.VectorGenerator;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ import org.apache.arrow.vector.complex.FixedSizeListVector;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Records without a vector change nothing for those with one, and take little room. */
 class NullableVectorsTest {
@@ -58,14 +59,16 @@ class NullableVectorsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Storage.class)
+  @CsvSource({"MEMORY", "MAPPED"})
+  @FullRunSource("AUTO")
   void searchesDoWhatTheyDoInACollectionOfTheVectorsAlone(Storage storage) {
     Seed.ofRun().run(random -> compareThroughTheLifeOfASegment(storage, random));
   }
 
   /** The filter cache has the matches from the second search on, and their lists after that. */
   @ParameterizedTest
-  @EnumSource(Storage.class)
+  @CsvSource({"MEMORY", "MAPPED"})
+  @FullRunSource("AUTO")
   void aRecurringFilterFindsWhatItFoundFirst(Storage storage) {
     Seed.ofRun().run(random -> repeatAFilter(storage, random));
   }

@@ -42,6 +42,7 @@ import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.encryption.TestKeys;
 import io.vicinal.core.text.LuceneOracle;
 import io.vicinal.core.text.RandomTexts;
+import io.vicinal.testkit.FullRunSource;
 import io.vicinal.testkit.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -180,7 +181,8 @@ class TextCollectionTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"false, 1.2, 0.75", "true, 0.4, 1", "false, 0, 0"})
+  @CsvSource("true, 0.4, 1")
+  @FullRunSource({"false, 1.2, 0.75", "false, 0, 0"})
   void scoresAsAFreshIndexOfLuceneThroughWritesSealsMergesAndARestart(
       boolean encrypted, double k1, double b) throws IOException {
     TextField field = new TextField("body", TextAnalyzer.ENGLISH, k1, b);

@@ -8,6 +8,7 @@ import io.vicinal.api.DocumentKey;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.testkit.FullRunSource;
 import io.vicinal.testkit.MockEndpoint;
 import io.vicinal.testkit.Sample;
 import java.io.IOException;
@@ -100,12 +101,8 @@ final class DocumentJobTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "AT_LEAST_ONCE,true",
-    "EXACTLY_ONCE,true",
-    "AT_LEAST_ONCE,false",
-    "EXACTLY_ONCE,false"
-  })
+  @CsvSource({"EXACTLY_ONCE,true", "AT_LEAST_ONCE,false"})
+  @FullRunSource({"AT_LEAST_ONCE,true", "EXACTLY_ONCE,false"})
   void endsLikeAFreshLoadAndNeverShowsTwoVersions(DeliveryGuarantee guarantee, boolean sinkChunks)
       throws Exception {
     long seed = Long.getLong("vicinal.seed", System.nanoTime());

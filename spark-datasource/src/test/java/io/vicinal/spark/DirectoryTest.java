@@ -16,6 +16,7 @@ import io.vicinal.spark.directory.DirectoryScan;
 import io.vicinal.spark.directory.SegmentSet;
 import io.vicinal.spark.directory.SegmentShipment;
 import io.vicinal.spark.interop.Seqs;
+import io.vicinal.testkit.FullRunSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -147,7 +148,8 @@ final class DirectoryTest {
   @CsvSource(
       delimiter = '|',
       quoteCharacter = '"',
-      value = {"id | 256", "concat('k', id) | 256", "id | 0"})
+      value = {"concat('k', id) | 256", "id | 0"})
+  @FullRunSource("id, 256")
   void appendsReplaceByKeyInScansSearchesAndLoads(String key, int large) {
     String id = key + " AS id";
     writer(range(10, id, "array(float(id), 1f) AS v", "0L AS n"))

@@ -30,6 +30,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Searches without a filter. */
@@ -266,7 +267,8 @@ interface SearchContract extends DatabaseUnderTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Metric.class)
+  @CsvSource("COSINE")
+  @FullRunSource({"EUCLIDEAN", "DOT", "MANHATTAN"})
   default void findsNearlyAllNeighborsApproximately(Metric metric) {
     Seed.ofRun()
         .run(
@@ -288,7 +290,8 @@ interface SearchContract extends DatabaseUnderTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Metric.class)
+  @CsvSource("COSINE")
+  @FullRunSource({"EUCLIDEAN", "DOT", "MANHATTAN"})
   default void findsTheShareOfNeighborsThatIsAskedFor(Metric metric) {
     Seed.ofRun()
         .run(

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.RepetitionInfo;
 /** Up to two thousand simulations; {@code bin/torture simulation} runs as many as wanted. */
 class ShardSimulationIT {
   private static final int PARTS = 8;
-  private static final int SIMULATIONS = Sample.of(100, 2000) / PARTS;
+  private static final int SIMULATIONS = Sample.of(48, 2000) / PARTS;
 
   /** In parts, since a test may only take so long. */
   @RepeatedTest(PARTS)

@@ -13,6 +13,7 @@ import io.vicinal.cluster.raft.SimulatedReplicatedLogs;
 import io.vicinal.core.io.CrashSweep;
 import io.vicinal.core.io.CrashTrial;
 import io.vicinal.core.io.FaultyDirectory;
+import io.vicinal.testkit.Sample;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,9 +37,10 @@ class StagingCrashTest {
   void transactionsAreWholeAndReceiptsGoodWhereverThePowerFails(@TempDir Path folder) {
     List<Path> segments = Points.segments(Points.spec(2), 5, 13, 2, folder);
 
-    assertThat(CrashSweep.run(() -> new Trial(segments), 1, 1))
+    int stride = Sample.of(3, 1);
+    assertThat(CrashSweep.run(() -> new Trial(segments), stride, 1))
         .as("states of the disk")
-        .isGreaterThan(300);
+        .isGreaterThan(300 / stride);
   }
 
   private static final class Trial implements CrashTrial {

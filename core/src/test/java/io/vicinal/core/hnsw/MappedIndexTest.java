@@ -18,6 +18,7 @@ import io.vicinal.core.vector.ClusteredVectors;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.SearchPlan;
 import io.vicinal.core.vector.VectorSource;
+import io.vicinal.testkit.FullRunSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
@@ -25,6 +26,7 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Indexes without vectors in memory: they find what those with them find. */
@@ -54,9 +56,8 @@ class MappedIndexTest {
   }
 
   @ParameterizedTest
-  @EnumSource(
-      value = Metric.class,
-      names = {"EUCLIDEAN", "COSINE", "DOT"})
+  @CsvSource("COSINE")
+  @FullRunSource({"EUCLIDEAN", "DOT"})
   void findWhatIndexesInMemoryFindOnCodes(Metric metric) {
     HnswIndex inMemory = HnswIndexTest.indexOf(PARAMETERS, metric, base);
     for (Scheme scheme : List.of(Scheme.AUTO, Scheme.SQ8, Scheme.RABITQ, Scheme.PQ)) {

@@ -18,6 +18,7 @@ import io.vicinal.core.vector.ClusteredVectors;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.SearchPlan;
 import io.vicinal.core.vector.TablePlace;
+import io.vicinal.testkit.Sample;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -66,7 +67,10 @@ class QuantizedIndexTest {
       value = Scheme.class,
       names = {"SQ8", "SQ7", "SQ4", "RABITQ", "PQ"})
   void ofEverySchemeFindAboutWhatSearchesOnVectorsFind(Scheme scheme) {
-    for (Metric metric : List.of(Metric.EUCLIDEAN, Metric.COSINE, Metric.DOT)) {
+    List<Metric> metrics = List.of(Metric.EUCLIDEAN, Metric.COSINE, Metric.DOT);
+    // Product codes take seconds to train, and ProductCoderTest has them under each metric.
+    int tried = scheme == Scheme.PQ ? Sample.of(1, metrics.size()) : metrics.size();
+    for (Metric metric : metrics.subList(0, tried)) {
       HnswIndex index = HnswIndexTest.indexOf(PARAMETERS, metric, source.next(2500));
       float[][] queries = source.next(60);
       double before = recall(index, queries);

@@ -14,6 +14,7 @@ import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.vector.ClusteredVectors;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.SearchPlan;
+import io.vicinal.testkit.FullRunSource;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -36,14 +37,8 @@ class RecallCalibrationTest {
   private final ClusteredVectors source = ClusteredVectors.of(SEED, DIMENSION, 20);
 
   @ParameterizedTest
-  @CsvSource({
-    "EUCLIDEAN,false",
-    "EUCLIDEAN,true",
-    "COSINE,true",
-    "DOT,false",
-    "DOT,true",
-    "MANHATTAN,false"
-  })
+  @CsvSource({"EUCLIDEAN,false", "COSINE,true", "DOT,true", "MANHATTAN,false"})
+  @FullRunSource({"EUCLIDEAN,true", "DOT,false"})
   void findWhatIsAskedFor(Metric metric, boolean coded) {
     HnswIndex index = HnswIndexTest.indexOf(PARAMETERS, metric, source.next(4000));
     if (coded) {

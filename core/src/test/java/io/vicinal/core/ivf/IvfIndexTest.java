@@ -24,6 +24,7 @@ import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.MarkedRows;
 import io.vicinal.core.vector.SearchPlan;
 import io.vicinal.core.vector.VectorSource;
+import io.vicinal.testkit.FullRunSource;
 import io.vicinal.testkit.Seed;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -289,7 +290,8 @@ class IvfIndexTest {
 
   /** A row's neighbors share a part with it, and most of them lie in the list of another part. */
   @ParameterizedTest
-  @CsvSource({"COSINE, 3", "COSINE, 10", "DOT, 3"})
+  @CsvSource({"COSINE, 10", "DOT, 3"})
+  @FullRunSource("COSINE, 3")
   void keepsItsRecallWhereAFilterLeavesOnlyNeighborsInFarLists(Metric metric, int oneIn) {
     float[][] parts = new float[150][128];
     for (float[] part : parts) {

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +52,7 @@ class ReplicasIT extends ThreeReplicas {
   }
 
   @Test
+  @Tag("slow") // ClusterIT has two nodes go on without the third, which then catches up.
   void goOnWithoutOneOfThemWhichThenCatchesUp() {
     Replica first = leader();
     first.submit("a");
