@@ -8,6 +8,7 @@ import io.vicinal.cluster.health.NodeHealth;
 import io.vicinal.cluster.metadata.MetadataLog;
 import io.vicinal.cluster.raft.LogStatus;
 import io.vicinal.cluster.raft.LogStorage;
+import io.vicinal.cluster.replica.ShardLocation;
 import io.vicinal.cluster.scrub.ScrubPass;
 import io.vicinal.cluster.search.CacheUse;
 import io.vicinal.cluster.transaction.StagedUse;
@@ -44,6 +45,11 @@ public final class DatabaseStatus {
    */
   public boolean isCaughtUp() {
     return collections.areReady() && metadata.status().isReady();
+  }
+
+  /** Whether this node has caught up, and none of its replicas is withdrawn for a repair. */
+  public boolean areAllReplicasWorking() {
+    return isCaughtUp() && damagedReplicas().stream().noneMatch(ReplicaDamage::withdrawn);
   }
 
   /** Why clients should avoid this node, if they should. */
@@ -92,7 +98,14 @@ public final class DatabaseStatus {
   public List<LogStatus> logs() {
     List<LogStatus> all = new ArrayList<>();
     all.add(metadata.status());
-    collections.shards().forEach(shard -> all.add(shard.log().status()));
+    for (OpenCollection collection : collections.all()) {
+      for (ShardLocation home : collection.homes()) {
+        // A log knows only the name that its collection had when the log was opened.
+        collection
+            .shard(home.shard())
+            .ifPresent(shard -> all.add(shard.log().status().named(home.name())));
+      }
+    }
     all.replaceAll(parts.health()::withDisk);
     return all;
   }

@@ -289,9 +289,12 @@ class RepairIT {
 
     assertThatThrownBy(() -> points("a").awaitLatest()).hasMessageContaining("points");
     assertThat(entries).hasBinaryContent(damaged);
+    cluster.awaitCaughtUp("c");
+    assertThat(cluster.node("c").status().areAllReplicasWorking()).isFalse();
 
     cluster.start("b");
     awaitRepair("c");
+    await().atMost(PATIENCE).until(cluster.node("c").status()::areAllReplicasWorking);
     NODES.forEach(this::assertHasAll);
   }
 

@@ -259,7 +259,7 @@ public final class Node implements AutoCloseable {
     BatchDatabase batches = withExternals(sharded);
     served = batches;
     readiness.requireOpened(() -> names(opened.status().unserved()));
-    readiness.requireStrictly(opened.status()::isCaughtUp);
+    readiness.requireStrictly(opened.status()::areAllReplicasWorking);
     readiness.recovered(opened.status()::health);
     FlightOptions options =
         FlightOptions.loopback(0)

@@ -58,7 +58,8 @@ public final class Futures {
           what
               + " has had no leader for "
               + AGREEMENT_SECONDS
-              + " s; more than half of the members of the cluster must run and reach each other; "
+              + " s that this node can follow. Try another node;"
+              + " more than half of the members of the cluster must run and reach each other; "
               + LOST_MAJORITY,
           e);
     }

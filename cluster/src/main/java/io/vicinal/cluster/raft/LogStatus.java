@@ -34,6 +34,11 @@ public record LogStatus(
     return new LogStatus(name, leader, committed, applied, failure, Optional.of(cause));
   }
 
+  /** This status under another name. */
+  public LogStatus named(String other) {
+    return new LogStatus(other, leader, committed, applied, failure, stall);
+  }
+
   /** Why this node cannot apply the log: its failure or its stall. */
   public Optional<String> problem() {
     return failure.or(() -> stall);

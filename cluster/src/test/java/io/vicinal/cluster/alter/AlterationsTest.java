@@ -38,6 +38,7 @@ import io.vicinal.cluster.Points;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.SimulatedDatabase;
+import io.vicinal.cluster.raft.LogStatus;
 import io.vicinal.cluster.raft.SimulatedReplicatedLogs;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.backup.Compression;
@@ -327,6 +328,9 @@ class AlterationsTest {
         ErrorCode.COLLECTION_EXISTS, () -> database.renameCollection("points", "current"));
 
     database.renameCollection("points", "places");
+    assertThat(database.status().logs())
+        .extracting(LogStatus::name)
+        .contains("collection 'places', shard 1");
     database.admin().split("places", 4);
     before.upsert(Points.points(0, 3));
 

@@ -117,7 +117,7 @@ public final class Readiness {
         new Check(
             "replicas",
             caughtUp.getAsBoolean() && unopened.get().isEmpty(),
-            "a replica is not open, has no leader, or has not caught up"));
+            "a replica is not open, awaits its repair, has no leader, or has not caught up"));
     return checks;
   }
 
