@@ -10,6 +10,7 @@ import io.vicinal.cluster.replica.ShardLocation;
 import io.vicinal.core.catalog.UnopenedCollection;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -61,7 +62,10 @@ record LocalState(
     }
     for (UnopenedCollection closed : collections.unopened()) {
       if (!closed.entry().isDropped()) {
-        unready.put(closed.entry().uuid(), new UnreadyLog(true, false, metadata.members()));
+        List<String> holders = closed.entry().replicas().stream().flatMap(List::stream).toList();
+        unready.put(
+            closed.entry().uuid(),
+            new UnreadyLog(true, false, holders.isEmpty() ? metadata.members() : holders));
       }
     }
     return new LocalState(

@@ -56,9 +56,9 @@ public final class Futures {
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,
           what
-              + " has had no leader for "
+              + " has had no leader that this node can follow for "
               + AGREEMENT_SECONDS
-              + " s that this node can follow. Try another node;"
+              + " s. Try another node;"
               + " more than half of the members of the cluster must run and reach each other; "
               + LOST_MAJORITY,
           e);

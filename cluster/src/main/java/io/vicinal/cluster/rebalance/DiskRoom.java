@@ -77,7 +77,8 @@ final class DiskRoom {
 
   /** Whether a node has a working replica of a shard, and room for writes to it. */
   boolean canLead(UUID shard, String node) {
-    return hasOpen(shard, node) && free.getOrDefault(node, 0L) > 0;
+    DiskUse use = answers.get(node);
+    return use != null && use.free() > 0 && hasOpen(shard, node);
   }
 
   /** The node that says that it leads a shard. */

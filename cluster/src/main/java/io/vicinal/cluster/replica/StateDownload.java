@@ -99,11 +99,14 @@ public record StateDownload(Peers peers, String node, UUID group) {
   /** Throws {@link ErrorCode#STORAGE_FAILURE} unless so many bytes leave the reserve free. */
   static void requireRoom(StorageDirectory directory, long bytes) {
     long free = directory.freeBytes();
-    if (free - RESERVE_BYTES < bytes) {
+    // A small disk takes a copy as long as it would take the same bytes as new records.
+    long headroom = DiskLevels.of(directory).headroom();
+    long reserve = headroom == 0 ? RESERVE_BYTES : Math.min(RESERVE_BYTES, headroom);
+    if (free - reserve < bytes) {
       throw new VicinalException(
           ErrorCode.STORAGE_FAILURE,
           "the copy needs %d bytes and a reserve of %d, and %s has %d free; make room on that disk"
-              .formatted(bytes, RESERVE_BYTES, directory.location(), free));
+              .formatted(bytes, reserve, directory.location(), free));
     }
   }
 

@@ -86,6 +86,13 @@ class WeightedBalanceTest {
   }
 
   @Test
+  void aLeaderNeedsNoRoomForACopy() {
+    UUID shard = Placement.group(COLLECTION, 0);
+    DiskRoom room = new DiskRoom(Map.of("a", new DiskUse(1, Map.of(shard, GIB), Map.of())));
+    assertThat(room.canLead(shard, "a")).isTrue();
+  }
+
+  @Test
   void aSplitNeedsRoomForAllShardsThatANodeHolds() {
     CatalogEntry entry = placed("abc", "abd", "acd");
     assertThat(room(entry, 21, 10, 10, 10).fitsRewriteOf(entry)).isTrue();

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vicinal.cluster.peer.OfferedState;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
+import io.vicinal.core.io.DiskLevels;
 import io.vicinal.core.io.FileSystemDirectory;
+import io.vicinal.core.io.SmallDisk;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.manifest.ManifestStore;
 import java.nio.ByteBuffer;
@@ -44,6 +46,16 @@ class StateDownloadTest {
         .hasMessageContainingAll(cause, remedy);
     assertThat(answered).containsExactly(Kind.OFFER_STATE, Kind.END_OFFER);
     assertThat(target.subdirectories()).isEmpty();
+  }
+
+  @Test
+  void aSmallDiskTakesACopyWhileItWouldTakeAsManyNewBytes() {
+    SmallDisk disk = new SmallDisk(target, 300 << 20);
+    disk.leave(DiskLevels.of(disk).headroom() + 1000);
+
+    StateDownload.requireRoom(disk, 1000);
+    assertThatThrownBy(() -> StateDownload.requireRoom(disk, 1001))
+        .hasMessageContaining("make room on that disk");
   }
 
   @Test
