@@ -167,7 +167,7 @@ final class MemberHistory {
   }
 
   private boolean agrees(String node, History theirs, TermIndex committed) {
-    // Ratis takes entry 0 for committed upon some heartbeats, without comparing its term.
+    // Entry 0 may only seem committed: no mark reads as 0, and older leaders commit it unchecked.
     boolean lacksCommitted = committed.getIndex() > 0 && theirs.lacks(committed);
     if (!lacksCommitted && !theirs.reusesTermOf(file.epochs().upTo(lastEntry()))) {
       refused.remove(node);

@@ -13,6 +13,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
@@ -148,17 +149,30 @@ final class PromptAppender extends GrpcLogAppender {
       throws RaftLogIOException {
     try {
       AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
-      if (request != null) {
-        lastCall = callId;
-        failedReads = request.getEntriesCount() > 0 ? 0 : failedReads;
+      if (request == null) {
+        return null;
       }
-      return request;
+      lastCall = callId;
+      failedReads = request.getEntriesCount() > 0 ? 0 : failedReads;
+      return request.hasPreviousLog() ? request : committingOnlyItsEntries(request);
     } catch (RaftLogIOException e) {
       readAgainLater(e);
       return null;
     } finally {
       refused = false;
     }
+  }
+
+  /**
+   * Ratis 3.3 assumes that a request without a previous entry follows entry 0, so the follower
+   * commits one entry that it has not compared with the leader's. A follower that has this entry
+   * from a deposed leader would keep the entry, and refuse all later ones.
+   */
+  private static AppendEntriesRequestProto committingOnlyItsEntries(
+      AppendEntriesRequestProto request) {
+    int count = request.getEntriesCount();
+    long last = count == 0 ? RaftLog.INVALID_LOG_INDEX : request.getEntries(count - 1).getIndex();
+    return request.toBuilder().setLeaderCommit(Math.min(request.getLeaderCommit(), last)).build();
   }
 
   /**
