@@ -22,6 +22,19 @@ class StallDetectorTest {
     assertThat(aMinuteLater(7, 9).isReady()).isTrue();
   }
 
+  @Test
+  void aReplicaThatReceivesNothingIsStalledSoonerThanOneThatAppliesALargeEntry() {
+    StallDetector patient = new StallDetector(Duration.ofMinutes(10), clock::get);
+    LogStatus waiting = new LogStatus("books", Optional.of("a"), 5, 5, Optional.empty());
+    LogStatus applying = new LogStatus("books", Optional.of("a"), 9, 5, Optional.empty());
+    assertThat(patient.check(waiting, 9).isReady()).isTrue();
+
+    clock.addAndGet(Duration.ofMinutes(2).toNanos());
+
+    assertThat(patient.check(applying, 9).isReady()).isTrue();
+    assertThat(patient.check(waiting, 9).problem().orElseThrow()).contains("over 60 s");
+  }
+
   private LogStatus aMinuteLater(long applied, long committed) {
     clock.addAndGet(Duration.ofMinutes(1).toNanos());
     return detector.check(
