@@ -27,6 +27,7 @@ def server_command(java_options: Sequence[str]) -> list[str]:
         "--add-opens=java.base/java.nio=ALL-UNNAMED",
         "--enable-native-access=ALL-UNNAMED",
         "-Dio.netty.noUnsafe=false",
+        "-Dio.netty.leakDetection.level=disabled",
     ]
     if version >= 23:
         flags.append("--sun-misc-unsafe-memory-access=allow")

@@ -29,7 +29,13 @@ public final class ExternalCollections {
 
   /** That of a name, if this node knows of it. */
   public Optional<ExternalEntry> find(String name) {
-    return all().stream().filter(each -> each.name().equals(name)).findAny();
+    // Every request asks this twice, and a stream would take a hundredth of a search's time.
+    for (ExternalEntry entry : all()) {
+      if (entry.name().equals(name)) {
+        return Optional.of(entry);
+      }
+    }
+    return Optional.empty();
   }
 
   /** As {@link #find}, for a new handle. It waits briefly while a name is being changed. */

@@ -1,5 +1,6 @@
 package io.vicinal.protocol.transport;
 
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,8 @@ public enum ProtocolVersion {
   /** The version that the clients of this release send. */
   public static final ProtocolVersion CURRENT = EXTENSIBLE;
 
+  private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
+
   private final int number;
 
   ProtocolVersion(int number) {
@@ -40,7 +43,7 @@ public enum ProtocolVersion {
    * @param schemaHeader the value of the {@link SchemaHeader}, if the call has it
    */
   public static ProtocolVersion of(@Nullable String header, @Nullable String schemaHeader) {
-    int sent = header != null && header.matches("[0-9]{1,9}") ? Integer.parseInt(header) : 0;
+    int sent = header != null && NUMBER.matcher(header).matches() ? Integer.parseInt(header) : 0;
     ProtocolVersion version = schemaHeader == null ? FIRST : SCHEMA_IDS;
     for (ProtocolVersion each : values()) {
       if (each.number > version.number && each.number <= sent) {

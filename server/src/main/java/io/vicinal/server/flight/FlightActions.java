@@ -57,7 +57,6 @@ import io.vicinal.protocol.transport.ProtocolVersion;
 import io.vicinal.server.flight.call.CallMemory;
 import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
-import io.vicinal.server.flight.search.SearchAction;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -135,10 +134,9 @@ final class FlightActions {
     return TYPES;
   }
 
-  /** The result of an action. */
+  /** The result of an action other than a search. */
   byte[] run(String type, byte[] body) {
     return switch (type) {
-      case Actions.SEARCH -> SearchAction.run(batches, body, version, allocator);
       case Actions.EMBED -> call(body, Remedy.ANY, EmbedDocument.class, EmbedDocument::applyTo);
       case Actions.COUNT -> call(body, Remedy.COUNT, CountDocument.class, CountDocument::applyTo);
       case Actions.FACETS ->

@@ -55,6 +55,7 @@ import io.vicinal.server.flight.scan.Reduction;
 import io.vicinal.server.flight.scan.ScanStream;
 import io.vicinal.server.flight.scan.TableSource;
 import io.vicinal.server.flight.search.NearestStream;
+import io.vicinal.server.flight.search.SearchAction;
 import io.vicinal.server.flight.search.TableSearchAction;
 import io.vicinal.server.flight.write.WriteStreams;
 import java.util.List;
@@ -255,6 +256,9 @@ final class VicinalFlightProducer implements FlightProducer {
   private byte[] run(CallContext context, String action, byte[] body) {
     BatchDatabase batches = batches(context, action);
     ProtocolVersion version = CallOrigin.version(context);
+    if (action.equals(Actions.SEARCH)) {
+      return SearchAction.run(batches, body, version, limits.allocator());
+    }
     if (!action.equals(Actions.SEARCH_TABLE)) {
       FlightActions actions = new FlightActions(batches, version, limits.allocator());
       return CurrentAttempt.call(CallOrigin.attempt(context), () -> actions.run(action, body));

@@ -1,6 +1,7 @@
 package io.vicinal.server.logging;
 
 import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,16 @@ public final class RequestIds {
   public static String accept(@Nullable String told) {
     return told != null && LEGAL.matcher(told).matches()
         ? Redaction.of(told)
-        : UUID.randomUUID().toString();
+        : randomUuid().toString();
+  }
+
+  /**
+   * An id is no secret, so it need not wait for the lock of {@link UUID#randomUUID}'s generator.
+   */
+  private static UUID randomUuid() {
+    ThreadLocalRandom random = ThreadLocalRandom.current();
+    long withVersion4 = (random.nextLong() & ~0xf000L) | 0x4000L;
+    long withVariant = (random.nextLong() >>> 2) | Long.MIN_VALUE;
+    return new UUID(withVersion4, withVariant);
   }
 }

@@ -1,5 +1,7 @@
 package io.vicinal.server.flight.call;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.internal.request.TraceContext;
 import io.vicinal.api.internal.request.WriteAttempt;
@@ -7,6 +9,7 @@ import io.vicinal.arrow.TableView;
 import io.vicinal.protocol.Actions;
 import io.vicinal.protocol.collection.ReadColumns;
 import io.vicinal.protocol.collection.SchemaKey;
+import io.vicinal.protocol.json.RecurringDocuments;
 import io.vicinal.protocol.transport.LayoutHeader;
 import io.vicinal.protocol.transport.ProtocolVersion;
 import io.vicinal.protocol.transport.RateLimitHeaders;
@@ -30,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 public final class CallOrigin implements FlightServerMiddleware {
   private static final Key<CallOrigin> KEY = Key.of(RequestIds.HEADER);
   private static final String AUTHORIZATION = "authorization";
+  private static final RecurringDocuments<ReadColumns> COLUMNS =
+      new RecurringDocuments<>(header -> ReadColumns.parse(new String(header, UTF_8)));
 
   private final FlightMethod method;
   private final TraceContext trace;
@@ -107,7 +112,7 @@ public final class CallOrigin implements FlightServerMiddleware {
   public static Optional<ReadColumns> names(CallContext context) {
     return Optional.ofNullable(context.getMiddleware(KEY).schema)
         .filter(text -> text.startsWith(SchemaHeader.NAMES))
-        .map(text -> ReadColumns.parse(text.substring(SchemaHeader.NAMES.length())));
+        .map(text -> COLUMNS.parse(text.substring(SchemaHeader.NAMES.length()).getBytes(UTF_8)));
   }
 
   /** How the caller wants to see the records of a collection. */
