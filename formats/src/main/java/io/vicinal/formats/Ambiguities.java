@@ -19,20 +19,22 @@ import org.slf4j.LoggerFactory;
 final class Ambiguities {
   private static final Logger logger = LoggerFactory.getLogger(Ambiguities.class);
 
-  private final FormatOptions options;
-  private final KeyEvidence evidence;
-  private final Map<String, Boolean> upgradedByTopic = new HashMap<>();
-  private final Map<String, AtomicLong> countsByOption = new HashMap<>();
-  private Message current = MessageDecoder.NOWHERE;
+  /** Describes the message that is being decoded. */
+  interface Origin {
+    /** Returns the topic, partition and offset, for a log line. */
+    String place();
 
-  Ambiguities(FormatOptions options, KeyEvidence evidence) {
-    this.options = options;
-    this.evidence = evidence;
+    /** Returns whether release 0.1.0 began the pipeline of the message's topic. */
+    boolean isUpgraded();
   }
 
-  /** Names the message that later calls are about. */
-  void begin(Message message) {
-    current = message;
+  private final FormatOptions options;
+  private final Origin current;
+  private final Map<String, AtomicLong> countsByOption = new HashMap<>();
+
+  Ambiguities(FormatOptions options, Origin current) {
+    this.options = options;
+    this.current = current;
   }
 
   /** Whether an ambiguity is accepted that the given option would settle. */
@@ -40,8 +42,7 @@ final class Ambiguities {
     if (options.ambiguousMessages.isPresent()) {
       return options.ambiguousMessages.get() == FormatOptions.AmbiguousMessages.WARN;
     }
-    return !options.isGiven(option)
-        && upgradedByTopic.computeIfAbsent(current.topic(), evidence::isUpgraded);
+    return !options.isGiven(option) && current.isUpgraded();
   }
 
   /**
@@ -56,7 +57,7 @@ final class Ambiguities {
       logger.warn(
           "{}: reading an ambiguous message as release 0.1.0 did ({} of this kind so far): {}."
               + " The option {}=fail refuses such messages",
-          current,
+          current.place(),
           count,
           Printable.of(String.valueOf(refusal.getMessage())),
           FormatOptions.AMBIGUOUS_MESSAGES);
@@ -70,7 +71,10 @@ final class Ambiguities {
     long count = count(option);
     if (isLogged(count)) {
       logger.warn(
-          "{}: {} ({} of this kind so far)", current, Printable.of(reading.get().text()), count);
+          "{}: {} ({} of this kind so far)",
+          current.place(),
+          Printable.of(reading.get().text()),
+          count);
     }
   }
 

@@ -38,11 +38,11 @@ final class AttributeValues {
   private final BinaryValues binaries;
   private final EncodedNumbers numbers;
   private final UnknownFields unknownFields;
-  private final ColumnAliases aliases;
+  private final FieldAliases aliases;
   private final boolean keepsStrings;
 
   AttributeValues(
-      FormatOptions options, Attribute column, Ambiguities ambiguities, ColumnAliases aliases) {
+      FormatOptions options, Attribute column, Ambiguities ambiguities, FieldAliases aliases) {
     this.column = column;
     this.path = List.of(column.name());
     this.aliases = aliases;

@@ -173,7 +173,7 @@ final class AvroValues {
   private static Object logical(Schema schema, Object value) {
     if (value instanceof ByteBuffer bytes) {
       if (schema.getLogicalType() instanceof LogicalTypes.Decimal decimal) {
-        return NamedTypes.decimal(bytes, decimal.getScale());
+        return LogicalValues.decimal(bytes, decimal.getScale());
       }
       if (LogicalTypes.uuid().equals(schema.getLogicalType())) {
         return new UUID(bytes.getLong(0), bytes.getLong(Long.BYTES));
@@ -181,6 +181,6 @@ final class AvroValues {
     }
     String logical = schema.getProp("logicalType");
     String name = logical != null ? logical : schema.getProp("connect.name");
-    return name == null ? value : NamedTypes.forDecoder(name, value);
+    return name == null ? value : LogicalValues.convert(name, value);
   }
 }

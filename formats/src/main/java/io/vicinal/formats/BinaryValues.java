@@ -60,7 +60,7 @@ final class BinaryValues {
 
   private static VicinalException encodedAs(BinaryEncoding found, CharSequence text) {
     return Refusal.advising(
-        "%s is %s; expected %s", Refusal.show(text), FormatOptions.nameOf(found), advise(found));
+        "%s is %s; expected %s", Refusal.show(text), OptionValues.nameOf(found), advise(found));
   }
 
   private static Remedy advise(BinaryEncoding encoding) {

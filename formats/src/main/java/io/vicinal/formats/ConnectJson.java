@@ -100,7 +100,7 @@ final class ConnectJson {
                   : value;
           default -> value;
         };
-    return schema.get("name") instanceof String name ? NamedTypes.forDecoder(name, typed) : typed;
+    return schema.get("name") instanceof String name ? LogicalValues.convert(name, typed) : typed;
   }
 
   private static Object struct(@Nullable List<?> fields, Object value) {
@@ -131,7 +131,7 @@ final class ConnectJson {
 
   private static boolean isNamedScalar(Map<?, ?> schema) {
     return switch (String.valueOf(schema.get("type"))) {
-      case "struct" -> NamedTypes.VARIABLE_SCALE_DECIMAL.equals(schema.get("name"));
+      case "struct" -> LogicalValues.VARIABLE_SCALE_DECIMAL.equals(schema.get("name"));
       case "array" -> false;
       default -> schema.containsKey("name");
     };
@@ -142,11 +142,11 @@ final class ConnectJson {
     if (bytes == null) {
       return value;
     }
-    if (NamedTypes.DECIMAL.equals(schema.get("name"))
+    if (LogicalValues.DECIMAL.equals(schema.get("name"))
         && schema.get("parameters") instanceof Map<?, ?> parameters
         && parameters.get("scale") instanceof String scale
         && scale.matches("-?[0-9]{1,9}")) {
-      return NamedTypes.decimal(bytes, Integer.parseInt(scale));
+      return LogicalValues.decimal(bytes, Integer.parseInt(scale));
     }
     return bytes;
   }

@@ -47,7 +47,7 @@ final class EncodedNumbers {
     if (value instanceof Map<?, ?> parts && parts.size() == 2) {
       Integer scale = PlainValues.int32(parts.get("scale"));
       ByteBuffer unscaled = PlainValues.bytesOrBase64(parts.get("value"));
-      return scale == null || unscaled == null ? value : NamedTypes.decimal(unscaled, scale);
+      return scale == null || unscaled == null ? value : LogicalValues.decimal(unscaled, scale);
     }
     return Numbers.ifText(value);
   }

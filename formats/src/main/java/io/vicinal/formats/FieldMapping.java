@@ -46,8 +46,8 @@ final class FieldMapping {
   private final FieldNames passedOver;
 
   private final FieldNames dropped;
-  private final DecodingListener listener;
-  private final ColumnAliases aliases;
+  private final MappingListener listener;
+  private final FieldAliases aliases;
 
   /** The fields that options name, which are no aliases. */
   private final FieldNames claimed;
@@ -69,9 +69,9 @@ final class FieldMapping {
   FieldMapping(
       FormatOptions options,
       CollectionSchema schema,
-      DecodingListener listener,
+      MappingListener listener,
       Ambiguities ambiguities,
-      ColumnAliases aliases) {
+      FieldAliases aliases) {
     this.aliases = aliases;
 
     this.ambiguities = ambiguities;
@@ -100,7 +100,7 @@ final class FieldMapping {
     targets.putAll(options.renames);
     this.sources = FieldNames.of(targets.keySet());
     Set<String> passed = new HashSet<>(options.ignoredFields);
-    passed.addAll(List.of(FlatRows.DELETED, FlatRows.OPERATION));
+    passed.addAll(List.of(FlatteningFields.DELETED, FlatteningFields.OPERATION));
     options.deleteField.ifPresent(passed::add);
     this.passedOver = FieldNames.of(passed);
     Set<String> named = new HashSet<>(options.renames.keySet());

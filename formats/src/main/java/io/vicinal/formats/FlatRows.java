@@ -1,5 +1,8 @@
 package io.vicinal.formats;
 
+import static io.vicinal.formats.FlatteningFields.DELETED;
+import static io.vicinal.formats.FlatteningFields.OPERATION;
+
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
@@ -20,12 +23,6 @@ import org.jspecify.annotations.Nullable;
  * placeholders of an update.
  */
 final class FlatRows {
-  /** The flag that the transformation adds. */
-  static final String DELETED = "__deleted";
-
-  /** The operation, which it adds on request. */
-  static final String OPERATION = "__op";
-
   private static final Set<String> OPERATIONS = Set.of("c", "r", "u", "d");
 
   private final RecordIds ids;

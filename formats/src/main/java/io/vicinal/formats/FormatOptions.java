@@ -2,12 +2,12 @@ package io.vicinal.formats;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.PlaceholderProperty;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -43,6 +43,9 @@ final class FormatOptions {
   static final String ABSENT_COLUMNS = "absent-columns";
   static final String ABSENT_RECORDS = "absent-records";
   static final String TRUNCATE = "truncate";
+
+  /** The value of {@code delete-clears} by which a delete means the whole record. */
+  static final String WHOLE_RECORD = "*";
 
   static final List<String> NAMES =
       List.of(
@@ -259,17 +262,12 @@ final class FormatOptions {
     avroSchema = text(AVRO_SCHEMA).map(FormatOptions::recordSchema);
     avroKeySchema = schema(AVRO_KEY_SCHEMA, text(AVRO_KEY_SCHEMA).orElse("\"string\""));
     registry = RegistryOptions.of(given);
-    unavailableValue = text(UNAVAILABLE_VALUE).orElse(UnavailableValue.DEFAULT);
+    unavailableValue = text(UNAVAILABLE_VALUE).orElse(PlaceholderProperty.DEBEZIUM);
   }
 
   static VicinalException refused(String option, String problem) {
     return new VicinalException(
         ErrorCode.INVALID_CONFIGURATION, "option '" + option + "' " + problem);
-  }
-
-  /** How an option spells a choice. */
-  static String nameOf(Enum<?> choice) {
-    return choice.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   boolean isGiven(String option) {
@@ -316,7 +314,7 @@ final class FormatOptions {
     onlyIf(writeMode != WriteMode.PATCH, ABSENT_RECORDS, "the write mode upsert or merge");
     if (truncate == Truncate.APPLY
         && writeMode == WriteMode.MERGE
-        && !clearedByDelete.equals(List.of(MergedDeletes.RECORD))) {
+        && !clearedByDelete.equals(List.of(WHOLE_RECORD))) {
       throw refused(
           TRUNCATE,
           "is 'apply', which would delete what other topics have merged; expected it only with "
@@ -345,7 +343,7 @@ final class FormatOptions {
   private <E extends Enum<E>> Optional<E> choice(String option, List<E> choices) {
     Map<String, E> named = new LinkedHashMap<>();
     for (E each : choices) {
-      String name = nameOf(each);
+      String name = OptionValues.nameOf(each);
       named.put(name, each);
       // One format by three names: the registry tells how each message is encoded.
       named.put(name.replace("avro-confluent", "protobuf-confluent"), each);

@@ -148,7 +148,7 @@ final class JsonValues {
       floats[i] =
           parser.currentToken().isNumeric()
               ? parser.getFloatValue()
-              : VectorValues.component(i, value());
+              : PlainValues.component(i, value());
     }
     return floats;
   }

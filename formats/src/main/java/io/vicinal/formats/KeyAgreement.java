@@ -68,7 +68,7 @@ final class KeyAgreement {
     this.options = options;
     this.evidence = evidence;
     this.topic = topic;
-    String keyFormat = options.keyFormatGiven ? FormatOptions.nameOf(options.keyFormat) : "";
+    String keyFormat = options.keyFormatGiven ? OptionValues.nameOf(options.keyFormat) : "";
     this.strayCount = String.join("\n", topic, options.idField.orElseThrow(), keyFormat);
     this.agreement = "keys are ids\n" + strayCount;
     this.searched = "no row shows the keys\n" + strayCount;

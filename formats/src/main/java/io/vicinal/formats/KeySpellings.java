@@ -34,7 +34,7 @@ final class KeySpellings {
     Remedy advice() {
       return Remedy.of(
           "%s if every key is to be read as %s",
-          Remedy.set(FormatOptions.KEY_FORMAT, format), FormatOptions.nameOf(format));
+          Remedy.set(FormatOptions.KEY_FORMAT, format), OptionValues.nameOf(format));
     }
   }
 

@@ -20,9 +20,6 @@ import java.util.Set;
  * It may mean the whole record or only these columns, and a delete does not name its columns.
  */
 final class MergedDeletes {
-  /** The value of {@code delete-clears} by which a delete means the whole record. */
-  static final String RECORD = "*";
-
   private final CollectionSchema schema;
   private final boolean merges;
   private final List<String> cleared;
@@ -51,7 +48,7 @@ final class MergedDeletes {
             .map(TableColumn::name)
             .filter(schema.fieldNames()::contains)
             .toList();
-    if (!cleared.equals(List.of(RECORD)) && !nullable.containsAll(cleared)) {
+    if (!cleared.equals(List.of(FormatOptions.WHOLE_RECORD)) && !nullable.containsAll(cleared)) {
       throw FormatOptions.refused(
           FormatOptions.DELETE_CLEARS,
           "is " + cleared + "; expected * or some of the nullable columns " + nullable);
@@ -60,7 +57,7 @@ final class MergedDeletes {
 
   /** The change that a delete stands for. */
   Mutation of(Mutation.Delete delete) {
-    if (!merges || cleared.equals(List.of(RECORD))) {
+    if (!merges || cleared.equals(List.of(FormatOptions.WHOLE_RECORD))) {
       return delete;
     }
     if (cleared.isEmpty()) {

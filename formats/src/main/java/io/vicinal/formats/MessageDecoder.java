@@ -41,6 +41,7 @@ public final class MessageDecoder {
   private final Optional<SchemaRegistry> registry;
   private final MessageKeys keys;
   private final KeyEvidence evidence;
+  private final CurrentMessage current;
   private final Ambiguities ambiguities;
   private final MergedDeletes deletes;
   private final Truncates truncates;
@@ -80,9 +81,11 @@ public final class MessageDecoder {
     this.options = options;
     this.listener = listener;
     this.schema = schema;
-    this.ambiguities = new Ambiguities(options, evidence);
+    this.current = new CurrentMessage(evidence);
+    this.ambiguities = new Ambiguities(options, current);
     this.ids = new RecordIds(options, schema, ambiguities);
-    this.mapping = new FieldMapping(options, schema, listener, ambiguities, aliases);
+    MappingCallbacks callbacks = new MappingCallbacks(listener, aliases);
+    this.mapping = new FieldMapping(options, schema, callbacks, ambiguities, callbacks);
     this.envelopes = new DebeziumEnvelopes(options, schema, ids, mapping, ambiguities, evidence);
     this.rows = new FlatRows(options, schema, ids, mapping, ambiguities, evidence);
     this.deletes = new MergedDeletes(options, schema);
@@ -137,7 +140,7 @@ public final class MessageDecoder {
    * @param key as for {@link #read(Message, Object, Object)}; the message's own is not read
    */
   public Optional<Mutation> readWithKey(Message message, @Nullable Object key) {
-    ambiguities.begin(message);
+    current.set(message);
     try {
       byte[] value = message.value();
       DebeziumHeaders headers = DebeziumHeaders.of(message.headers());
@@ -175,7 +178,7 @@ public final class MessageDecoder {
    * @throws VicinalException as {@link #read(Message)} does
    */
   public Optional<Map<?, ?>> fields(Message message) {
-    ambiguities.begin(message);
+    current.set(message);
     try {
       return Optional.ofNullable(message.value())
           .map(bytes -> datum(bytes, message).value())
@@ -191,7 +194,7 @@ public final class MessageDecoder {
    * @return empty unless the key is a structure
    */
   public Optional<Map<?, ?>> keyFields(Message message) {
-    ambiguities.begin(message);
+    current.set(message);
     try {
       return keys.read(message.key(), message) instanceof Map<?, ?> fields
           ? Optional.of(fields)
@@ -231,7 +234,7 @@ public final class MessageDecoder {
 
   private Optional<Mutation> converted(
       Message origin, @Nullable Object key, @Nullable Object value) {
-    ambiguities.begin(origin);
+    current.set(origin);
     mapping.declare(List.of());
     DebeziumHeaders headers = DebeziumHeaders.of(origin.headers());
     boolean flat = value instanceof Map<?, ?> && !options.format.isDebezium();
@@ -400,7 +403,7 @@ public final class MessageDecoder {
       return truncated;
     }
     Remedy words = Refusal.words(error);
-    listener.refused(words.suggestions());
+    listener.refused(Suggestion.allOf(words));
     return new VicinalException(error.code(), message + ": " + words.text(), error.getCause());
   }
 

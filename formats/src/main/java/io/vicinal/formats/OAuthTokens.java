@@ -2,9 +2,7 @@ package io.vicinal.formats;
 
 import io.vicinal.api.internal.convert.Numbers;
 import io.vicinal.formats.RegistryHttp.Response;
-import java.net.URI;
 import java.net.http.HttpRequest;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -16,25 +14,13 @@ final class OAuthTokens {
   /** Of a token that does not say. */
   private static final long DEFAULT_LIFETIME_SECONDS = 300;
 
-  /**
-   * Who asks whom for tokens.
-   *
-   * @param authorization the header that holds the client's id and secret
-   */
-  record Client(URI endpoint, String authorization, Optional<String> scope) {
-    @Override
-    public String toString() {
-      return "the token endpoint " + endpoint.resolve(endpoint.getRawPath());
-    }
-  }
-
-  private final Client client;
+  private final OAuthClient client;
   private final RegistryHttp http;
   private @Nullable String token;
   private long requestedAt;
   private long usableNanos;
 
-  OAuthTokens(Client client, RegistryHttp http) {
+  OAuthTokens(OAuthClient client, RegistryHttp http) {
     this.client = client;
     this.http = http;
   }

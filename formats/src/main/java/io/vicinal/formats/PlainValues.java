@@ -1,5 +1,7 @@
 package io.vicinal.formats;
 
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.convert.Numbers;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -161,5 +163,15 @@ final class PlainValues {
       throw Refusal.of(
           "0x%02x at byte %d of a text; expected UTF-8".formatted(bytes.get(place), place));
     }
+  }
+
+  /** Reads a component of a vector, which is a number, or a string of one. */
+  static float component(int index, @Nullable Object value) {
+    if (value != null && Numbers.ifText(value) instanceof Number number) {
+      return number.floatValue();
+    }
+    throw new VicinalException(
+        ErrorCode.INVALID_VECTOR,
+        "component " + index + " is " + Refusal.show(value) + "; expected a number");
   }
 }

@@ -43,7 +43,7 @@ final class ProtobufValues {
 
   private ProtobufValues(Descriptor type) {
     Predicate<String> has = name -> type.findFieldByName(name) != null;
-    boolean flattened = has.test(FlatRows.DELETED) || has.test(FlatRows.OPERATION);
+    boolean flattened = has.test(FlatteningFields.DELETED) || has.test(FlatteningFields.OPERATION);
     this.depthOfColumns = flattened ? 1 : has.test("after") && has.test("op") ? 2 : 0;
   }
 
@@ -192,7 +192,7 @@ final class ProtobufValues {
         case "google.type.Decimal" -> Numbers.ifText(String.valueOf(fields.get("value")));
         case "confluent.type.Decimal" ->
             fields.get("value") instanceof ByteBuffer unscaled && unscaled.hasRemaining()
-                ? NamedTypes.decimal(unscaled, (int) whole(fields, "scale"))
+                ? LogicalValues.decimal(unscaled, (int) whole(fields, "scale"))
                 : BigDecimal.ZERO;
         default -> fields;
       };

@@ -58,7 +58,7 @@ final class RecordIds {
     this.idField = options.idField;
     this.columns =
         primaryKey.columns().stream()
-            .map(column -> new AttributeValues(options, column, ambiguities, ColumnAliases.NONE))
+            .map(column -> new AttributeValues(options, column, ambiguities, FieldAliases.NONE))
             .toList();
     this.mayIgnoreKey = !options.format.isDebezium();
     if (idField.isPresent() && isComposite()) {

@@ -15,11 +15,11 @@ final class Refusal extends VicinalException {
   private static final long serialVersionUID = 1L;
   private static final int SHOWN_CHARACTERS = 80;
 
-  private final transient List<Suggestion> suggestions;
+  private final transient List<Remedy.Setting> settings;
 
   private Refusal(ErrorCode code, Remedy words, @Nullable Throwable cause) {
     super(code, words.text(), cause);
-    this.suggestions = words.suggestions();
+    this.settings = words.settings();
   }
 
   static VicinalException of(String problem) {
@@ -34,7 +34,7 @@ final class Refusal extends VicinalException {
     return advising("%s; expected %s", show(found), expected);
   }
 
-  /** With the words and suggestions of {@link Remedy#of}. */
+  /** With the words and settings of {@link Remedy#of}. */
   static VicinalException advising(String template, Object... parts) {
     return withCode(ErrorCode.INVALID_RECORD, Remedy.of(template, parts));
   }
@@ -53,11 +53,11 @@ final class Refusal extends VicinalException {
     return new Refusal(error.code(), Remedy.of("%s: %s", place, words(error)), error.getCause());
   }
 
-  /** The message and the suggestions of any error. */
+  /** The message and the settings of any error. */
   static Remedy words(VicinalException error) {
     return new Remedy(
         String.valueOf(error.getMessage()),
-        error instanceof Refusal refusal ? refusal.suggestions : List.of());
+        error instanceof Refusal refusal ? refusal.settings : List.of());
   }
 
   static String show(@Nullable Object value) {

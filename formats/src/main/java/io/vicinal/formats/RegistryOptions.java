@@ -54,7 +54,7 @@ final class RegistryOptions {
   /** The header, if it does not change. */
   final Optional<String> authorization;
 
-  final Optional<OAuthTokens.Client> oauth;
+  final Optional<OAuthClient> oauth;
   final Map<String, String> headers = new HashMap<>();
 
   private final Map<String, String> given;
@@ -71,7 +71,7 @@ final class RegistryOptions {
         basic(OAUTH_CLIENT_ID, OAUTH_CLIENT_SECRET)
             .map(
                 credentials ->
-                    new OAuthTokens.Client(
+                    new OAuthClient(
                         url(OAUTH_URL, text(OAUTH_URL).orElseThrow()),
                         credentials,
                         text(OAUTH_SCOPE)));
@@ -121,7 +121,7 @@ final class RegistryOptions {
   /** Whoever gives a store believes that the connection is encrypted. */
   private void checkTls() {
     boolean tls =
-        Stream.concat(urls.stream(), oauth.map(OAuthTokens.Client::endpoint).stream())
+        Stream.concat(urls.stream(), oauth.map(OAuthClient::endpoint).stream())
             .anyMatch(url -> url.getScheme().equals("https"));
     for (String store : List.of(TRUSTSTORE, KEYSTORE)) {
       if (!tls && given.containsKey(store)) {

@@ -1,6 +1,5 @@
 package io.vicinal.formats;
 
-import io.vicinal.formats.Suggestion.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -9,44 +8,52 @@ import java.util.Optional;
  * Words for people, with the options that they advise for programs. Both are made in one step, so
  * they agree, and nothing that the words quote of a message can pass for advice.
  */
-record Remedy(String text, List<Suggestion> suggestions) {
+record Remedy(String text, List<Setting> settings) {
   static final Remedy NONE = of("");
 
-  /** As {@link String#formatted}; parts that are remedies bring their suggestions along. */
+  /**
+   * Names an option that a remedy advises.
+   *
+   * @param value empty if only the user knows the value
+   * @param waiver whether the option lifts a check, instead of reading the message in another way
+   */
+  record Setting(String option, Optional<String> value, boolean waiver) {}
+
+  /** As {@link String#formatted}; parts that are remedies bring their settings along. */
   static Remedy of(String template, Object... parts) {
-    List<Suggestion> suggestions = new ArrayList<>();
+    List<Setting> settings = new ArrayList<>();
     Object[] words = parts.clone();
     for (int i = 0; i < parts.length; i++) {
       if (parts[i] instanceof Remedy part) {
         words[i] = part.text;
-        suggestions.addAll(part.suggestions);
+        settings.addAll(part.settings);
       }
     }
-    return new Remedy(template.formatted(words), List.copyOf(suggestions));
+    return new Remedy(template.formatted(words), List.copyOf(settings));
   }
 
   /** A value of an option, in words that go behind "expected". */
   static Remedy set(String option, String value) {
-    return of(new Suggestion(option, Optional.of(value), Kind.READING));
+    return of(new Setting(option, Optional.of(value), /* waiver= */ false));
   }
 
   static Remedy set(String option, Enum<?> choice) {
-    return set(option, FormatOptions.nameOf(choice));
+    return set(option, OptionValues.nameOf(choice));
   }
 
   /** As {@link #set}, for a choice that lifts a check. */
   static Remedy waive(String option, Enum<?> choice) {
-    return of(new Suggestion(option, Optional.of(FormatOptions.nameOf(choice)), Kind.WAIVER));
+    return of(new Setting(option, Optional.of(OptionValues.nameOf(choice)), /* waiver= */ true));
   }
 
   /** An option whose value only the user knows. */
   static Remedy option(String option) {
-    return of(new Suggestion(option, Optional.empty(), Kind.READING));
+    return of(new Setting(option, Optional.empty(), /* waiver= */ false));
   }
 
-  private static Remedy of(Suggestion suggestion) {
-    String value = suggestion.value().map(each -> " to be '" + each + "'").orElse("");
-    return new Remedy("the option '" + suggestion.option() + "'" + value, List.of(suggestion));
+  private static Remedy of(Setting setting) {
+    String value = setting.value().map(each -> " to be '" + each + "'").orElse("");
+    return new Remedy("the option '" + setting.option() + "'" + value, List.of(setting));
   }
 
   Remedy or(Remedy other) {
@@ -54,6 +61,6 @@ record Remedy(String text, List<Suggestion> suggestions) {
   }
 
   boolean includes(Remedy other) {
-    return suggestions.containsAll(other.suggestions);
+    return settings.containsAll(other.settings);
   }
 }

@@ -1,5 +1,6 @@
 package io.vicinal.formats;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -14,5 +15,14 @@ public record Suggestion(String option, Optional<String> value, Kind kind) {
     READING,
     /** It lifts a check. The message then fits whether or not the option is right. */
     WAIVER
+  }
+
+  static List<Suggestion> allOf(Remedy remedy) {
+    return remedy.settings().stream().map(Suggestion::of).toList();
+  }
+
+  private static Suggestion of(Remedy.Setting setting) {
+    return new Suggestion(
+        setting.option(), setting.value(), setting.waiver() ? Kind.WAIVER : Kind.READING);
   }
 }

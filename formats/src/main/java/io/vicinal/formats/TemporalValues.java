@@ -374,6 +374,6 @@ final class TemporalValues {
   }
 
   private static String name(ChronoUnit unit) {
-    return FormatOptions.nameOf(unit);
+    return OptionValues.nameOf(unit);
   }
 }

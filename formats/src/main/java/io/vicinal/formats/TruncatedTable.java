@@ -25,7 +25,7 @@ public final class TruncatedTable extends VicinalException {
     super(ErrorCode.INVALID_CONFIGURATION, message + ": " + words.text());
     this.place = message.toString();
     this.toBeApplied = choice == Truncate.APPLY;
-    this.suggestions = words.suggestions();
+    this.suggestions = Suggestion.allOf(words);
   }
 
   static TruncatedTable of(Message message, Truncate choice) {

@@ -29,7 +29,7 @@ public final class UndecidedTombstone extends VicinalException {
     this.message = message;
     this.key = key;
     this.agreement = agreement;
-    this.suggestions = words.suggestions();
+    this.suggestions = Suggestion.allOf(words);
   }
 
   /** The topic of which a row is wanted. */

@@ -38,7 +38,7 @@ final class UnknownFieldRules {
   private final CollectionSchema schema;
   private final FieldNames sources;
   private final Collection<String> columns;
-  private final DecodingListener listener;
+  private final MappingListener listener;
   private final FlagGuesses guesses = new FlagGuesses();
   private final Set<String> warnedOf = new HashSet<>();
 
@@ -47,7 +47,7 @@ final class UnknownFieldRules {
       CollectionSchema schema,
       FieldNames sources,
       Collection<String> columns,
-      DecodingListener listener,
+      MappingListener listener,
       Ambiguities ambiguities) {
     this.ambiguities = ambiguities;
     this.listener = listener;
@@ -113,7 +113,7 @@ final class UnknownFieldRules {
             Refusal.show(sign.path()),
             Refusal.show(sign.value()),
             FlagGuesses.remedy(sign.path(), sign.value(), field));
-    listener.mayBeDelete(warning.text(), warning.suggestions());
+    listener.mayBeDelete(warning);
     if (warnedOf.size() < MOST_WARNINGS && warnedOf.add(sign.path())) {
       logger.warn("{}", Printable.of(warning.text()));
     }

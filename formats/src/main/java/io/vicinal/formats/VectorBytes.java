@@ -53,7 +53,7 @@ final class VectorBytes {
         order == Endianness.BIG_ENDIAN ? Endianness.LITTLE_ENDIAN : Endianness.BIG_ENDIAN;
     return Remedy.of(
         "the bytes of a vector look swapped, and begin with %s as %s; expected %s",
-        floats[0], FormatOptions.nameOf(order), Remedy.set(FormatOptions.BYTE_ORDER, other));
+        floats[0], OptionValues.nameOf(order), Remedy.set(FormatOptions.BYTE_ORDER, other));
   }
 
   /** How many components are absurd, unless one would be so in the other order. */

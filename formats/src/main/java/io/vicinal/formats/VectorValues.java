@@ -90,14 +90,6 @@ final class VectorValues {
         : elements.get(0) instanceof Number;
   }
 
-  /** A component that is a number, or a string of one. */
-  static float component(int index, @Nullable Object value) {
-    if (value != null && Numbers.ifText(value) instanceof Number number) {
-      return number.floatValue();
-    }
-    throw invalid("component " + index + " is " + Refusal.show(value) + "; expected a number");
-  }
-
   private float[] floats(@Nullable Object value) {
     if (value instanceof float[] floats) {
       return floats;
@@ -151,7 +143,10 @@ final class VectorValues {
     float[] floats = new float[numbers.size()];
     int i = 0;
     for (Object element : numbers) {
-      floats[i] = element instanceof Number number ? number.floatValue() : component(i, element);
+      floats[i] =
+          element instanceof Number number
+              ? number.floatValue()
+              : PlainValues.component(i, element);
       i++;
     }
     return floats;

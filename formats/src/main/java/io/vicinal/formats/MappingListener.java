@@ -1,0 +1,10 @@
+package io.vicinal.formats;
+
+/** Receives what a {@link FieldMapping} drops from a row. */
+interface MappingListener {
+  /** Reports that an option drops a field. */
+  void ignored(String field);
+
+  /** Reports that a dropped field may mark the row as a delete. */
+  void mayBeDelete(Remedy warning);
+}
