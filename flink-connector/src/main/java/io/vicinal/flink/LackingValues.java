@@ -8,7 +8,7 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.ChunkingProperties;
-import io.vicinal.formats.UnavailableValue;
+import io.vicinal.formats.mapping.UnavailableValue;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

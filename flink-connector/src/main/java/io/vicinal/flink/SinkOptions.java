@@ -7,7 +7,7 @@ import io.vicinal.flink.connection.ConnectorClassLoader;
 import io.vicinal.flink.connection.Link;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.Target;
-import io.vicinal.formats.UnavailableValue;
+import io.vicinal.formats.mapping.UnavailableValue;
 import java.io.Serializable;
 import java.util.function.Function;
 import org.apache.arrow.memory.BufferAllocator;

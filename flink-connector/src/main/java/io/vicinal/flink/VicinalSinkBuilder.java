@@ -9,7 +9,7 @@ import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.Target;
 import io.vicinal.flink.documents.DocumentOptions;
 import io.vicinal.flink.transaction.TransactionOptions;
-import io.vicinal.formats.UnavailableValue;
+import io.vicinal.formats.mapping.UnavailableValue;
 import io.vicinal.protocol.collection.SchemaKey;
 import java.time.Duration;
 import java.util.UUID;

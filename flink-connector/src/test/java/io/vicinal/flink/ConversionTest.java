@@ -19,7 +19,7 @@ import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.kafka.KafkaMessages;
 import io.vicinal.formats.Message;
 import io.vicinal.formats.MessageFormat;
-import io.vicinal.formats.UnavailableValue;
+import io.vicinal.formats.mapping.UnavailableValue;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

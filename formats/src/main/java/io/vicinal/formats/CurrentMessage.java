@@ -1,5 +1,6 @@
 package io.vicinal.formats;
 
+import io.vicinal.formats.options.Ambiguities;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,14 +1,27 @@
 package io.vicinal.formats;
 
-import static io.vicinal.formats.FlatteningFields.DELETED;
-import static io.vicinal.formats.FlatteningFields.OPERATION;
+import static io.vicinal.formats.encoding.FlatteningFields.DELETED;
+import static io.vicinal.formats.encoding.FlatteningFields.OPERATION;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
-import io.vicinal.formats.AbsentColumns.Shape;
-import io.vicinal.formats.FormatOptions.ValueFormat;
-import io.vicinal.formats.FormatOptions.WriteMode;
+import io.vicinal.formats.convert.FieldNames;
+import io.vicinal.formats.debezium.DebeziumHeaders;
+import io.vicinal.formats.debezium.DoubtfulNulls;
+import io.vicinal.formats.debezium.MongoEvents;
+import io.vicinal.formats.mapping.AbsentColumns.Shape;
+import io.vicinal.formats.mapping.DeleteFlags;
+import io.vicinal.formats.mapping.FieldMapping;
+import io.vicinal.formats.mapping.FlagGuesses;
+import io.vicinal.formats.mapping.RecordIds;
+import io.vicinal.formats.mapping.UnavailableValue;
+import io.vicinal.formats.options.Ambiguities;
+import io.vicinal.formats.options.FormatOptions;
+import io.vicinal.formats.options.FormatOptions.ValueFormat;
+import io.vicinal.formats.options.FormatOptions.WriteMode;
+import io.vicinal.formats.value.Refusal;
+import io.vicinal.formats.value.Remedy;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -70,7 +83,7 @@ final class FlatRows {
 
   /** A key with its field named as in the row. */
   @Nullable Object key(@Nullable Object key, Map<?, ?> row) {
-    return MongoEvents.flattenedKey(key, row, idFieldIsMongos);
+    return idFieldIsMongos ? MongoEvents.asDocumentKey(key) : MongoEvents.flattenedKey(key, row);
   }
 
   /** Whether deletes are known to come as rows with a flag. */

@@ -1,7 +1,9 @@
 package io.vicinal.formats;
 
 import io.vicinal.api.VicinalException;
-import io.vicinal.formats.FormatOptions.KeyFormat;
+import io.vicinal.formats.encoding.SchemaId;
+import io.vicinal.formats.options.FormatOptions.KeyFormat;
+import io.vicinal.formats.value.JsonValues;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 

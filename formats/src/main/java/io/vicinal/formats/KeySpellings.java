@@ -1,8 +1,12 @@
 package io.vicinal.formats;
 
 import io.vicinal.api.ErrorCode;
-import io.vicinal.formats.FormatOptions.KeyFormat;
-import io.vicinal.formats.SchemaId.Part;
+import io.vicinal.formats.encoding.SchemaId.Part;
+import io.vicinal.formats.options.FormatOptions;
+import io.vicinal.formats.options.FormatOptions.KeyFormat;
+import io.vicinal.formats.value.OptionValues;
+import io.vicinal.formats.value.Refusal;
+import io.vicinal.formats.value.Remedy;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,6 +2,7 @@ package io.vicinal.formats;
 
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Printable;
+import io.vicinal.formats.options.FormatOptions;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

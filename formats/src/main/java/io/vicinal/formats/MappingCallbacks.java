@@ -1,5 +1,8 @@
 package io.vicinal.formats;
 
+import io.vicinal.formats.convert.FieldAliases;
+import io.vicinal.formats.mapping.MappingListener;
+import io.vicinal.formats.value.Remedy;
 import java.util.List;
 import java.util.Map;
 

@@ -3,6 +3,7 @@ package io.vicinal.formats;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.formats.options.FormatOptions;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Map;

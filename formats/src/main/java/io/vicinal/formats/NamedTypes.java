@@ -1,5 +1,7 @@
 package io.vicinal.formats;
 
+import io.vicinal.formats.value.LogicalValues;
+import io.vicinal.formats.value.ZonelessTime;
 import java.util.Date;
 
 /** What the logical types of Avro, Kafka Connect and Debezium mean. Thread safe. */

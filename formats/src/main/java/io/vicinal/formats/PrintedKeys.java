@@ -1,5 +1,6 @@
 package io.vicinal.formats;
 
+import io.vicinal.formats.value.Refusal;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;

@@ -1,5 +1,6 @@
 package io.vicinal.formats;
 
+import io.vicinal.formats.value.Remedy;
 import java.util.List;
 import java.util.Optional;
 

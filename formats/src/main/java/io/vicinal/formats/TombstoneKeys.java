@@ -1,5 +1,7 @@
 package io.vicinal.formats;
 
+import io.vicinal.formats.debezium.DebeziumHeaders;
+import io.vicinal.formats.debezium.MongoEvents;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,7 +2,9 @@ package io.vicinal.formats;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.formats.FormatOptions.Truncate;
+import io.vicinal.formats.options.FormatOptions;
+import io.vicinal.formats.options.FormatOptions.Truncate;
+import io.vicinal.formats.value.Remedy;
 import java.util.List;
 
 /**

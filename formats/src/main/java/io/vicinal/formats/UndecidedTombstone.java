@@ -5,6 +5,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.Printable;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VicinalException;
+import io.vicinal.formats.value.Remedy;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -12,6 +12,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.formats.mapping.ColumnRoles;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

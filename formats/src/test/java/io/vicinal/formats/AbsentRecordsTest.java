@@ -14,6 +14,7 @@ import io.vicinal.api.Projection;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
+import io.vicinal.formats.mapping.UnavailableValue;
 import io.vicinal.testkit.ExactDatabase;
 import java.time.Duration;
 import java.util.List;

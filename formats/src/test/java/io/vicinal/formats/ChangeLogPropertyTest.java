@@ -16,6 +16,7 @@ import io.vicinal.formats.ChangeLog.Change;
 import io.vicinal.formats.RandomTopic.KeyForm;
 import io.vicinal.formats.RandomTopic.Shape;
 import io.vicinal.formats.Serializers.Encoding;
+import io.vicinal.formats.options.FormatOptions;
 import io.vicinal.testkit.ExactDatabase;
 import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;

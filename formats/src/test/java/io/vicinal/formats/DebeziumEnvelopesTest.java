@@ -11,6 +11,7 @@ import io.vicinal.api.Condition;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.SparseVector;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.formats.mapping.UnavailableValue;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDate;

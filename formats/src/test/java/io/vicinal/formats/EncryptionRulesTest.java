@@ -2,6 +2,8 @@ package io.vicinal.formats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.formats.value.JsonValues;
+import io.vicinal.formats.value.PlainValues;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

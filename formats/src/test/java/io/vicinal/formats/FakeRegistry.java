@@ -6,6 +6,8 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import io.vicinal.formats.encoding.SchemaId;
+import io.vicinal.formats.value.JsonValues;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

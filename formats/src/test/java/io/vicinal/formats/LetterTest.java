@@ -3,6 +3,7 @@ package io.vicinal.formats;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.formats.value.Refusal;
 import org.junit.jupiter.api.Test;
 
 class LetterTest {

@@ -3,6 +3,9 @@ package io.vicinal.formats;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.vicinal.formats.registry.ProtobufFiles;
+import io.vicinal.formats.value.JsonValues;
+import io.vicinal.formats.value.PlainValues;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

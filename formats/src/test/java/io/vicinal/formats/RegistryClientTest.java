@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.formats.FakeRegistry.Request;
+import io.vicinal.formats.options.RegistryOptions;
+import io.vicinal.formats.registry.RegistryClient;
 import io.vicinal.testkit.TestCertificate;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
+import io.vicinal.formats.value.JsonValues;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

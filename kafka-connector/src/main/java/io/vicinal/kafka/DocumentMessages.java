@@ -7,7 +7,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.document.DocumentBatch.StoredChunks;
-import io.vicinal.formats.ColumnRoles;
+import io.vicinal.formats.mapping.ColumnRoles;
 import io.vicinal.formats.KeyEvidence;
 import io.vicinal.kafka.documents.ChunkList;
 import io.vicinal.kafka.documents.Documents;

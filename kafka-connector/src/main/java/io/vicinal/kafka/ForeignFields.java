@@ -9,7 +9,7 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.internal.schema.ColumnIds;
-import io.vicinal.formats.ColumnRoles;
+import io.vicinal.formats.mapping.ColumnRoles;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

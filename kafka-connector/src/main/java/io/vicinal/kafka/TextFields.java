@@ -11,7 +11,7 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
-import io.vicinal.formats.ColumnRoles;
+import io.vicinal.formats.mapping.ColumnRoles;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -2,7 +2,7 @@ package io.vicinal.flink.batch;
 
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
-import io.vicinal.formats.UnavailableValue;
+import io.vicinal.formats.mapping.UnavailableValue;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
 /**

@@ -12,7 +12,7 @@ import io.vicinal.api.SparseVector;
 import io.vicinal.api.VectorField;
 import io.vicinal.arrow.ColumnValues;
 import io.vicinal.client.MutationSize;
-import io.vicinal.formats.UnavailableValue;
+import io.vicinal.formats.mapping.UnavailableValue;
 import java.util.function.Function;
 import org.apache.arrow.vector.BigIntVector;
 import org.apache.arrow.vector.BitVector;

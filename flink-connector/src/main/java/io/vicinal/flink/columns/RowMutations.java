@@ -20,7 +20,7 @@ import io.vicinal.flink.MutationConverter;
 import io.vicinal.flink.batch.DirectConverter;
 import io.vicinal.flink.columns.TableColumns.Column;
 import io.vicinal.flink.documents.DocumentConverter;
-import io.vicinal.formats.UnavailableValue;
+import io.vicinal.formats.mapping.UnavailableValue;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

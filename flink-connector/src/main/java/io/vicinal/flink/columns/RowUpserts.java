@@ -2,7 +2,7 @@ package io.vicinal.flink.columns;
 
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.flink.batch.DirectConverter;
-import io.vicinal.formats.UnavailableValue;
+import io.vicinal.formats.mapping.UnavailableValue;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.arrow.vector.FieldVector;

@@ -12,7 +12,7 @@ import io.vicinal.flink.connection.Retries;
 import io.vicinal.flink.connection.ShortConnection;
 import io.vicinal.flink.connection.Target;
 import io.vicinal.flink.documents.Models;
-import io.vicinal.formats.UnavailableValue;
+import io.vicinal.formats.mapping.UnavailableValue;
 import java.io.Serializable;
 import java.util.HashMap;
 import java.util.List;

@@ -19,7 +19,7 @@ import io.vicinal.flink.Manuals;
 import io.vicinal.flink.SmallCluster;
 import io.vicinal.flink.TestNode;
 import io.vicinal.flink.Warnings;
-import io.vicinal.formats.UnavailableValue;
+import io.vicinal.formats.mapping.UnavailableValue;
 import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

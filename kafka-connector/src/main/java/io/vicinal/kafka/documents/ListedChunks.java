@@ -19,7 +19,7 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.ChunkingProperties;
 import io.vicinal.api.internal.rules.ReplaceRules;
-import io.vicinal.formats.ColumnRoles;
+import io.vicinal.formats.mapping.ColumnRoles;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
