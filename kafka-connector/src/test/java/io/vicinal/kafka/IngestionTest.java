@@ -14,6 +14,8 @@ import io.vicinal.api.Existing;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.Staging;
 import io.vicinal.api.WriterClaim;
+import io.vicinal.kafka.options.BatchLimits;
+import io.vicinal.kafka.options.StartPosition;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

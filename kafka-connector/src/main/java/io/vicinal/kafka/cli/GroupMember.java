@@ -1,8 +1,8 @@
 package io.vicinal.kafka.cli;
 
-import io.vicinal.kafka.Arrival;
 import io.vicinal.kafka.Ingestion;
-import io.vicinal.kafka.OffsetMirror;
+import io.vicinal.kafka.consumer.Arrival;
+import io.vicinal.kafka.offsets.OffsetMirror;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;

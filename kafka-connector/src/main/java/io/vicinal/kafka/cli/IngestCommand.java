@@ -2,12 +2,12 @@ package io.vicinal.kafka.cli;
 
 import io.vicinal.api.VicinalException;
 import io.vicinal.formats.MessageFormat;
-import io.vicinal.kafka.Brokers;
-import io.vicinal.kafka.ClientProperties;
-import io.vicinal.kafka.DeadLetterTopic;
-import io.vicinal.kafka.IngestOptions;
 import io.vicinal.kafka.Ingestion;
+import io.vicinal.kafka.consumer.Brokers;
+import io.vicinal.kafka.consumer.ClientProperties;
+import io.vicinal.kafka.consumer.DeadLetterTopic;
 import io.vicinal.kafka.dryrun.DryRun;
+import io.vicinal.kafka.options.IngestOptions;
 import java.io.PrintWriter;
 import java.time.Clock;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ import io.vicinal.formats.Letter;
 import io.vicinal.formats.Message;
 import io.vicinal.formats.MessageDecoder;
 import io.vicinal.formats.NamedTypes;
-import io.vicinal.kafka.Arrival;
+import io.vicinal.kafka.consumer.Arrival;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package io.vicinal.kafka.connect;
 
 import io.vicinal.embedding.SentenceEmbedder;
-import io.vicinal.kafka.EmbedOptions;
 import io.vicinal.kafka.documents.ChunkList;
+import io.vicinal.kafka.options.EmbedOptions;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.config.AbstractConfig;

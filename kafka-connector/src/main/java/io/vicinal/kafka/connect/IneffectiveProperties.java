@@ -1,7 +1,7 @@
 package io.vicinal.kafka.connect;
 
 import io.vicinal.api.Printable;
-import io.vicinal.kafka.ClientProperties;
+import io.vicinal.kafka.consumer.ClientProperties;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

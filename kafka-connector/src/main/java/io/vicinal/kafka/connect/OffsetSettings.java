@@ -2,9 +2,9 @@ package io.vicinal.kafka.connect;
 
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
-import io.vicinal.kafka.Brokers;
-import io.vicinal.kafka.StartPosition;
-import io.vicinal.kafka.StoredOffsets;
+import io.vicinal.kafka.consumer.Brokers;
+import io.vicinal.kafka.offsets.StoredOffsets;
+import io.vicinal.kafka.options.StartPosition;
 import io.vicinal.protocol.json.Durations;
 import java.time.Clock;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.vicinal.kafka.connect;
 
-import io.vicinal.kafka.Committed;
-import io.vicinal.kafka.Progress;
+import io.vicinal.kafka.consumer.Committed;
+import io.vicinal.kafka.consumer.Progress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,7 +1,7 @@
 package io.vicinal.kafka.connect;
 
 import io.vicinal.api.VicinalException;
-import io.vicinal.kafka.Brokers;
+import io.vicinal.kafka.consumer.Brokers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

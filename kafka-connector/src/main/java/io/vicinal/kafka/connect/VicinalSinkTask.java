@@ -1,9 +1,9 @@
 package io.vicinal.kafka.connect;
 
-import io.vicinal.kafka.Arrival;
-import io.vicinal.kafka.Brokers;
 import io.vicinal.kafka.Ingestion;
-import io.vicinal.kafka.OffsetMirror;
+import io.vicinal.kafka.consumer.Arrival;
+import io.vicinal.kafka.consumer.Brokers;
+import io.vicinal.kafka.offsets.OffsetMirror;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;

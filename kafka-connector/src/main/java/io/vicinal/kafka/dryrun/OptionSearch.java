@@ -4,7 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.formats.Message;
-import io.vicinal.kafka.Unembedded;
+import io.vicinal.kafka.embed.Unembedded;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

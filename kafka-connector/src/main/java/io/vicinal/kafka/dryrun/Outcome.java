@@ -6,7 +6,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.formats.Message;
 import io.vicinal.formats.Suggestion;
 import io.vicinal.formats.TruncatedTable;
-import io.vicinal.kafka.Unembedded;
+import io.vicinal.kafka.embed.Unembedded;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;

@@ -3,7 +3,7 @@ package io.vicinal.kafka.dryrun;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
 import io.vicinal.formats.Message;
-import io.vicinal.kafka.Unembedded;
+import io.vicinal.kafka.embed.Unembedded;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.vicinal.formats.Suggestion;
 import io.vicinal.formats.TruncatedTable;
 import io.vicinal.formats.UndecidedTombstone;
 import io.vicinal.kafka.Preview;
-import io.vicinal.kafka.Unembedded;
+import io.vicinal.kafka.embed.Unembedded;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;

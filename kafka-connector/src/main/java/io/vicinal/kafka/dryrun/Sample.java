@@ -3,7 +3,7 @@ package io.vicinal.kafka.dryrun;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.formats.Message;
-import io.vicinal.kafka.ConsumedMessages;
+import io.vicinal.kafka.consumer.ConsumedMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.vicinal.kafka.connect;
 
-import io.vicinal.kafka.BatchLimits;
 import io.vicinal.kafka.Books;
+import io.vicinal.kafka.options.BatchLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,0 +1,258 @@
+package io.vicinal.kafka.embed;
+
+import io.vicinal.api.Chunking;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.Printable;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.document.TokenCounter;
+import io.vicinal.api.internal.model.TextVectors;
+import io.vicinal.embedding.FieldEmbedder;
+import io.vicinal.embedding.SentenceEmbedder;
+import io.vicinal.embedding.SharedEmbedder;
+import io.vicinal.kafka.connection.Destination;
+import io.vicinal.kafka.documents.ChunkModel;
+import io.vicinal.kafka.options.EmbedOptions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Embeds texts with the model of a collection, which is loaded on first use. */
+public final class Embedding implements ChunkModel, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Embedding.class);
+
+  /** So many chunks go to a local model at once; the consumer can poll between two calls. */
+  private static final int CHUNKS_PER_CALL = 64;
+
+  private record Input(FieldEmbedder embedder, String text) {}
+
+  private final EmbedOptions options;
+  private final Map<String, FieldEmbedder> byField = new HashMap<>();
+  private final Runnable onTruncation;
+  private boolean warnedOfThreads;
+  private boolean warnedOfTruncation;
+  private @Nullable SharedEmbedder embedder;
+
+  /** Keeps the options, and does not load the model yet. */
+  public Embedding(EmbedOptions options, Runnable onTruncation) {
+    this.onTruncation = onTruncation;
+    this.options = options;
+  }
+
+  /** Whether the options name texts to embed. */
+  public boolean isWanted() {
+    return !options.texts().isEmpty();
+  }
+
+  /** Whether they name texts or a model, either of which a collection may not suit. */
+  public boolean isConfigured() {
+    return isWanted() || !options.model().equals(SentenceEmbedder.BUILT_IN);
+  }
+
+  /** Whether a schema has all vector fields that are computed. */
+  public boolean hasFieldsIn(CollectionSchema schema) {
+    return options.texts().keySet().stream()
+        .allMatch(field -> schema.findVectorField(field).isPresent());
+  }
+
+  /** Refuses a schema whose fields do not suit the texts or the model. */
+  public TextFields fields(CollectionSchema schema) {
+    options
+        .texts()
+        .keySet()
+        .forEach(field -> byField.put(field, embedder().forField(schema, field)));
+    return new TextFields(options.texts(), schema);
+  }
+
+  /**
+   * Refuses a schema of chunks that does not suit the model or the options.
+   *
+   * @return the texts to embed once for each document, by their vector fields
+   */
+  public Map<String, String> textsBesideChunks(CollectionSchema schema) {
+    Map<String, String> others = new TreeMap<>(options.texts());
+    computedFields(schema).forEach(field -> byField.put(field, embedder().forField(schema, field)));
+    Optional<Chunking> chunking = Chunking.in(schema);
+    if (chunking.isPresent()) {
+      String text = others.remove(chunking.get().vector());
+      if (text != null && !text.equalsIgnoreCase(chunking.get().text())) {
+        throw EmbedOptions.refused(
+            ("Cannot embed '%s' into '%s', which gets the chunks of '%s'; expected no such option,"
+                    + " and the format option rename.%s=%s if that field has the text")
+                .formatted(
+                    text,
+                    chunking.get().vector(),
+                    chunking.get().text(),
+                    text,
+                    chunking.get().text()));
+      }
+    }
+    return others;
+  }
+
+  private Set<String> computedFields(CollectionSchema schema) {
+    Set<String> fields = new TreeSet<>(options.texts().keySet());
+    Chunking.in(schema).ifPresent(chunking -> fields.add(chunking.vector()));
+    return fields;
+  }
+
+  /** Refuses a model that was named, and that has nothing to embed. */
+  public void requireUse(CollectionSchema schema) {
+    if (isConfigured() && computedFields(schema).isEmpty()) {
+      throw EmbedOptions.refused(
+          ("the model '%s' has no effect; expected it with --embed or vicinal.embed, or a"
+                  + " collection with the property chunking.text")
+              .formatted(options.model()));
+    }
+  }
+
+  /** Warns once of threads that were asked for, and that have nothing to embed. */
+  public void warnOfIdleThreads(String collection, CollectionSchema schema) {
+    if (options.threadsOption().isPresent()
+        && !warnedOfThreads
+        && computedFields(schema).isEmpty()) {
+      LOG.warn(
+          "{} has no effect on collection {}; expected it with --embed or vicinal.embed, or with"
+              + " the property chunking.text",
+          options.threadsOption().get(),
+          collection);
+      warnedOfThreads = true;
+    }
+  }
+
+  @Override
+  public TokenCounter tokenCounter(String field) {
+    return of(field).tokenCounter();
+  }
+
+  /** As {@link #changesPerCall}, of the texts of chunks. */
+  @Override
+  public int chunksPerCall() {
+    return embedder().textsPerRequest().orElse(CHUNKS_PER_CALL);
+  }
+
+  /** Only a chunk that a producer has cut can be too long for the model. */
+  @Override
+  public List<float[]> embedChunks(String field, List<String> texts) {
+    return of(field).embedDocuments(texts, index -> noteTruncation("a listed chunk"));
+  }
+
+  /** Returns the dimension that the model gives a new vector field. */
+  public int dimension() {
+    return embedder().forNewField().model().dimension();
+  }
+
+  /** Names the model in the collection wherever it is not yet named. Returns whether it did. */
+  public boolean register(CollectionSchema schema, Destination destination) {
+    List<String> unnamed =
+        computedFields(schema).stream()
+            .filter(field -> EmbeddingModel.nameIn(schema, field).isEmpty())
+            .toList();
+    unnamed.forEach(field -> destination.register(of(field).model(), field));
+    return !unnamed.isEmpty();
+  }
+
+  /**
+   * How many of so many changes to complete at a time, so that their texts fit one request to an
+   * endpoint. Otherwise a retry would repeat requests, and might never get past a rate limit.
+   */
+  public int changesPerCall(int changes) {
+    OptionalInt texts = byField.isEmpty() ? OptionalInt.empty() : embedder().textsPerRequest();
+    return texts.isEmpty()
+        ? changes
+        : Math.min(changes, Math.max(1, texts.getAsInt() / byField.size()));
+  }
+
+  /** One change with its vectors. It throws if an endpoint refuses a text. */
+  public Mutation complete(Unembedded change) {
+    return complete(
+            List.of(change),
+            (index, error) -> {
+              throw error;
+            })
+        .get(0);
+  }
+
+  /**
+   * The changes with their vectors, computed in batches. Equal texts are computed once.
+   *
+   * @param refused gets the index and the error of each change with a text that an endpoint
+   *     refuses. Such a change is returned without vectors
+   */
+  public List<Mutation> complete(
+      List<Unembedded> changes, BiConsumer<Integer, VicinalException> refused) {
+    Map<FieldEmbedder, List<String>> batches =
+        changes.stream()
+            .flatMap(change -> change.texts().entrySet().stream())
+            .map(text -> new Input(of(text.getKey()), text.getValue()))
+            .distinct()
+            .collect(
+                Collectors.groupingBy(
+                    Input::embedder, Collectors.mapping(Input::text, Collectors.toList())));
+    Map<FieldEmbedder, TextVectors> results = new HashMap<>();
+    Set<Input> truncated = new HashSet<>();
+    batches.forEach(
+        (model, texts) -> {
+          IntConsumer cut = index -> truncated.add(new Input(model, texts.get(index)));
+          results.put(model, TextVectors.of(texts, all -> model.embedDocuments(all, cut)));
+        });
+    for (Unembedded change : changes) {
+      change.texts().entrySet().stream()
+          .filter(text -> truncated.contains(new Input(of(text.getKey()), text.getValue())))
+          .forEach(text -> noteTruncation("record " + change.change().id()));
+    }
+    Function<String, TextVectors> ofField = field -> Objects.requireNonNull(results.get(of(field)));
+    List<Mutation> complete = new ArrayList<>();
+    for (Unembedded change : changes) {
+      Optional<VicinalException> refusal = change.refusal(ofField);
+      refusal.ifPresent(error -> refused.accept(complete.size(), error));
+      complete.add(refusal.isPresent() ? change.change() : change.with(ofField));
+    }
+    return complete;
+  }
+
+  private FieldEmbedder of(String field) {
+    return Objects.requireNonNull(byField.get(field), "fields() comes first");
+  }
+
+  private void noteTruncation(String owner) {
+    onTruncation.run();
+    if (!warnedOfTruncation) {
+      LOG.warn(
+          "{} is the first whose text was truncated to what the model reads; the metrics"
+              + " count such texts",
+          Printable.of(owner));
+      warnedOfTruncation = true;
+    }
+  }
+
+  private SharedEmbedder embedder() {
+    if (embedder == null) {
+      embedder = SharedEmbedder.open(options.model(), options.threads());
+    }
+    return embedder;
+  }
+
+  @Override
+  public void close() {
+    if (embedder != null) {
+      embedder.close();
+    }
+  }
+}

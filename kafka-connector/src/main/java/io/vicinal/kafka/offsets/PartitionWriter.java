@@ -1,0 +1,142 @@
+package io.vicinal.kafka.offsets;
+
+import io.vicinal.api.CommitMode;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.StagedPart;
+import io.vicinal.api.Staging;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.WriterClaim;
+import io.vicinal.client.RemoteCollection;
+import io.vicinal.formats.deadletter.DeadLetters;
+import io.vicinal.kafka.batch.Batch;
+import io.vicinal.kafka.connection.Outage;
+import io.vicinal.kafka.consumer.Arrival;
+import java.time.Duration;
+import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Commits the batches of a claimed partition, and checks that the stored offset skips no message.
+ *
+ * <p>The collection takes any number that is larger than the last, so continuity is for this class
+ * to see to. A commit goes in this order:
+ *
+ * <ol>
+ *   <li>The topic is still the one that was claimed, and has not lost what the batch skips. Both
+ *       are asked after the messages were read, so the answers hold for the time of reading.
+ *   <li>The changes are staged, even if there are none, and the dead letters become durable.
+ *   <li>The collection still has the offset that the batch starts at.
+ *   <li>The part is committed. A restore before 3 has shown there; one after it took the part.
+ * </ol>
+ */
+public final class PartitionWriter {
+  /** How long a part that a crash leaves behind takes up room. */
+  private static final Duration KEEP = Duration.ofMinutes(5);
+
+  private final Continuity continuity;
+  private final TopicPartition partition;
+  private final WriterClaim claim;
+  private Position stored;
+
+  /** Of the batch whose commit failed, so that attempts do not pile up parts. */
+  private @Nullable StagedPart staged;
+
+  PartitionWriter(Continuity continuity, WriterClaim claim, Position stored) {
+    this.continuity = continuity;
+    this.partition = continuity.partition();
+    this.claim = claim;
+    this.stored = stored;
+  }
+
+  /** The offset of the first message that the collection lacks. */
+  public long stored() {
+    return stored.offset();
+  }
+
+  /** The first offset that retention has left. */
+  public long beginning() {
+    return continuity.brokers().beginning(partition);
+  }
+
+  /**
+   * Commits a batch that starts at the stored offset. After a failure that another attempt may
+   * mend, the next call must be of the same batch.
+   *
+   * @throws VicinalException {@link ErrorCode#WRITER_REPLACED} if the partition has another owner;
+   *     {@link ErrorCode#CONDITION_FAILED} if the commit would leave a gap
+   */
+  public void commit(RemoteCollection collection, Batch<?> batch, DeadLetters<?> deadLetters) {
+    continuity.requireSameTopic();
+    batch.firstSkipped().ifPresent(continuity::requireKept);
+    if (staged == null) {
+      staged = stage(batch.writer(collection).staging(), batch);
+    }
+    try {
+      deadLetters.awaitDurable();
+      requireNotRestored(collection);
+    } catch (VicinalException e) {
+      if (!Outage.isTransient(e)) {
+        abandon(collection.staging(), staged, e);
+      }
+      throw e;
+    }
+    Position next = stored.advancedTo(batch.next());
+    commit(collection.staging(), next.number(), List.of(staged), batch.mode());
+    staged = null;
+    stored = next;
+  }
+
+  /** Discards the part of a reader that stops; it would take up room until it expires. */
+  private static void abandon(Staging staging, StagedPart part, VicinalException reason) {
+    try {
+      staging.discard(List.of(part));
+    } catch (VicinalException e) {
+      reason.addSuppressed(e);
+    }
+  }
+
+  private StagedPart stage(Staging staging, Batch<?> batch) {
+    try {
+      return staging.stage(batch.changes(), KEEP);
+    } catch (VicinalException e) {
+      String offsets = ", offsets %d to %d: ".formatted(stored(), batch.next() - 1);
+      throw new VicinalException(e.code(), Arrival.place(partition) + offsets + e.getMessage(), e);
+    }
+  }
+
+  private void commit(Staging staging, long number, List<StagedPart> parts, CommitMode mode) {
+    try {
+      staging.commit(claim, number, parts, mode);
+    } catch (VicinalException e) {
+      if (e.code() == ErrorCode.CONDITION_FAILED) {
+        staged = null;
+        throw new VicinalException(ErrorCode.UNAVAILABLE, "a staged batch is gone", e);
+      }
+      if (e.code() == ErrorCode.WRITER_REPLACED) {
+        staging.discard(parts);
+      }
+      throw e;
+    }
+  }
+
+  /** Fails as a commit would, if the collection or the topic is not the one that was claimed. */
+  public void verify(RemoteCollection collection) {
+    requireNotRestored(collection);
+    continuity.requireSameTopic();
+  }
+
+  /** A larger offset is that of an attempt that counted, or of another owner: the commit tells. */
+  private void requireNotRestored(RemoteCollection collection) {
+    Position present = Position.read(collection, claim.writer());
+    if (present.number() < stored.number()) {
+      throw new VicinalException(
+          ErrorCode.CONDITION_FAILED,
+          ("Cannot continue %s: collection %s went back from offset %d to %d, so it was"
+                  + " recreated, restored or switched by its alias. Start the command or all failed"
+                  + " tasks again to read from there; if it was bulk loaded, set a start position")
+              .formatted(
+                  Arrival.place(partition), collection.name(), stored(), present.offsetOrZero()));
+    }
+  }
+}
