@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RemoteStaging implements Staging {
   private static final Logger logger = LoggerFactory.getLogger(RemoteStaging.class);
-  private static final int PIECE_BYTES = 1 << 20;
+  private static final int CHUNK_BYTES = 1 << 20;
 
   private final Connection connection;
   private final String collection;
@@ -110,14 +110,14 @@ public final class RemoteStaging implements Staging {
   private CompletableFuture<StageAcknowledgement> sendFiles(
       Path directory, PutCall<StageAcknowledgement> call) {
     try (Stream<Path> files = Files.list(directory);
-        VectorSchemaRoot piece =
+        VectorSchemaRoot chunk =
             VectorSchemaRoot.create(StageCommand.SEGMENT_COLUMNS, connection.allocator())) {
       for (Path file : files.filter(each -> !SystemFiles.matches(each)).sorted().toList()) {
-        sendFile(file, piece, call);
+        sendFile(file, chunk, call);
       }
-      piece.allocateNew();
-      piece.setRowCount(0);
-      return call.send(piece, Optional.empty());
+      chunk.allocateNew();
+      chunk.setRowCount(0);
+      return call.send(chunk, Optional.empty());
     } catch (IOException e) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
@@ -127,19 +127,19 @@ public final class RemoteStaging implements Staging {
   }
 
   private static void sendFile(
-      Path file, VectorSchemaRoot piece, PutCall<StageAcknowledgement> call) throws IOException {
+      Path file, VectorSchemaRoot chunk, PutCall<StageAcknowledgement> call) throws IOException {
     byte[] name = file.getFileName().toString().getBytes(StandardCharsets.UTF_8);
     try (InputStream input = Files.newInputStream(file)) {
-      for (byte[] bytes = input.readNBytes(PIECE_BYTES);
+      for (byte[] bytes = input.readNBytes(CHUNK_BYTES);
           bytes.length > 0;
-          bytes = input.readNBytes(PIECE_BYTES)) {
-        // New memory each time: that of the piece before may still be on its way.
-        piece.allocateNew();
-        ((VarCharVector) piece.getVector(StageCommand.FILE)).setSafe(0, name);
-        ((VarBinaryVector) piece.getVector(StageCommand.CONTENT)).setSafe(0, bytes);
-        piece.setRowCount(1);
-        // When a piece fails, so do all after it.
-        CompletableFuture<?> unused = call.send(piece, Optional.empty());
+          bytes = input.readNBytes(CHUNK_BYTES)) {
+        // New memory each time: that of the chunk before may still be on its way.
+        chunk.allocateNew();
+        ((VarCharVector) chunk.getVector(StageCommand.FILE)).setSafe(0, name);
+        ((VarBinaryVector) chunk.getVector(StageCommand.CONTENT)).setSafe(0, bytes);
+        chunk.setRowCount(1);
+        // When a chunk fails, so do all after it.
+        CompletableFuture<?> unused = call.send(chunk, Optional.empty());
       }
     }
   }

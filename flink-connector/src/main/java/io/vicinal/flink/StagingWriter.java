@@ -4,7 +4,7 @@ import io.vicinal.api.StagedPart;
 import io.vicinal.api.VicinalException;
 import io.vicinal.flink.connection.CollectionWatch;
 import io.vicinal.flink.connection.Patience;
-import io.vicinal.flink.connection.PatientCalls;
+import io.vicinal.flink.connection.RetryingClient;
 import io.vicinal.flink.connection.Target;
 import io.vicinal.flink.transaction.StagedBatch;
 import java.io.IOException;
@@ -51,7 +51,7 @@ final class StagingWriter<IN> extends WatchedWriter<IN>
     if (parts.isEmpty()) {
       return;
     }
-    try (PatientCalls calls = new PatientCalls(target, WHILE_CLOSING)) {
+    try (RetryingClient calls = new RetryingClient(target, WHILE_CLOSING)) {
       calls.run(collection -> collection.staging().discard(parts));
     } catch (VicinalException e) {
       LOG.warn("{} staged batches stay until they expire: {}", parts.size(), e.getMessage());

@@ -7,7 +7,7 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.StoredFact;
 import io.vicinal.flink.connection.Emptying;
-import io.vicinal.flink.connection.PatientCalls;
+import io.vicinal.flink.connection.RetryingClient;
 import io.vicinal.flink.transaction.StagedBatch;
 import io.vicinal.formats.KeyEvidence;
 import java.util.List;
@@ -29,7 +29,7 @@ final class SubtaskKeys implements AutoCloseable {
   /** Of more transactions the oldest is not asked for; a later one's commit vouches for it. */
   private static final int MOST_SEALED = 64;
 
-  private final PatientCalls calls;
+  private final RetryingClient calls;
   private final boolean restored;
   private final KeyEvidence evidence;
 
@@ -40,7 +40,7 @@ final class SubtaskKeys implements AutoCloseable {
 
   /** Connects when a message needs it. */
   SubtaskKeys(SinkOptions options, TaskServices task) {
-    this.calls = new PatientCalls(options.target(), options.patience());
+    this.calls = new RetryingClient(options.target(), options.patience());
     this.restored = task.restored();
     this.evidence = KeyEvidence.in(this::ask, topic -> isUpgraded());
     evidence.useWithoutKafka();

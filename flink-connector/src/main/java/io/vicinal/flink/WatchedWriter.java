@@ -2,7 +2,7 @@ package io.vicinal.flink;
 
 import io.vicinal.flink.connection.CollectionWatch;
 import io.vicinal.flink.connection.KnownCollection;
-import io.vicinal.flink.connection.PatientCalls;
+import io.vicinal.flink.connection.RetryingClient;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -14,7 +14,7 @@ sealed class WatchedWriter<IN> implements StatefulSinkWriter<IN, KnownCollection
     permits StagingWriter {
   private final MutationWriter<IN> writer;
   private final CollectionWatch watch;
-  private final PatientCalls calls;
+  private final RetryingClient calls;
 
   /** Flink deals entries out to the subtasks of a rescaled job, and each of them needs one. */
   private final int copies;
@@ -23,7 +23,7 @@ sealed class WatchedWriter<IN> implements StatefulSinkWriter<IN, KnownCollection
       MutationWriter<IN> writer, CollectionWatch watch, TaskInfo task, SinkOptions options) {
     this.writer = writer;
     this.watch = watch;
-    this.calls = new PatientCalls(options.target().existing(), options.patience());
+    this.calls = new RetryingClient(options.target().existing(), options.patience());
     this.copies =
         (task.getMaxNumberOfParallelSubtasks() - 1) / task.getNumberOfParallelSubtasks() + 1;
   }

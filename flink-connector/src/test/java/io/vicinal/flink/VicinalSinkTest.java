@@ -20,8 +20,8 @@ import io.vicinal.flink.batch.Batching;
 import io.vicinal.flink.connection.CollectionWatch;
 import io.vicinal.flink.connection.KnownCollection;
 import io.vicinal.flink.connection.Patience;
-import io.vicinal.flink.connection.PatientCalls;
 import io.vicinal.flink.connection.RenameWatch;
+import io.vicinal.flink.connection.RetryingClient;
 import io.vicinal.flink.connection.Target;
 import io.vicinal.flink.kafka.KafkaMessages;
 import io.vicinal.formats.Message;
@@ -182,7 +182,7 @@ final class VicinalSinkTest {
         new Resumption(OnReplacedCollection.FAIL, "", null)
             .watch(target, List.of(), false, Optional.of(renames));
     watch.inWriterSchema(node.collection("points"));
-    try (PatientCalls calls = new PatientCalls(target, Patience.DEFAULT)) {
+    try (RetryingClient calls = new RetryingClient(target, Patience.DEFAULT)) {
       alter(new SchemaChange.Rename("a", "both"));
       renames.unknownAmong(Map.of("a", 1, "both", 1, "other", 1));
       watch.requireNoLostFields(calls);
@@ -208,7 +208,7 @@ final class VicinalSinkTest {
         new Resumption(OnReplacedCollection.FAIL, "", null)
             .watch(target, List.of(), false, Optional.of(renames));
     watch.inWriterSchema(node.collection("points"));
-    try (PatientCalls calls = new PatientCalls(target, Patience.DEFAULT)) {
+    try (RetryingClient calls = new RetryingClient(target, Patience.DEFAULT)) {
       assertThat(renames.byParent()).isEmpty();
       watch.requireNoLostFields(calls);
 

@@ -187,7 +187,7 @@ class KeyEvidenceTest {
   }
 
   @Test
-  void aRehearsalKnowsWhatIsStoredAndStoresNothing() {
+  void aDryRunKnowsWhatIsStoredAndStoresNothing() {
     MessageFormat format = MessageFormat.of(Docs.options(BY_SKU));
     MessageDecoder first = format.decoder(SCHEMA, KeyEvidence.readFrom(this::call));
     first.decode(row("70", "1"));

@@ -5,9 +5,9 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.client.deadletter.RefusalLog;
 import io.vicinal.kafka.batch.ChunkReader;
 import io.vicinal.kafka.batch.SchemaChoice;
+import io.vicinal.kafka.connection.Backoff;
 import io.vicinal.kafka.connection.Destination;
 import io.vicinal.kafka.connection.NodeConnection;
-import io.vicinal.kafka.connection.Outage;
 import io.vicinal.kafka.consumer.Arrival;
 import io.vicinal.kafka.consumer.Brokers;
 import io.vicinal.kafka.consumer.Feed;
@@ -72,7 +72,7 @@ public final class Ingestion<M> implements AutoCloseable {
   private final LongSupplier nanoTime;
   private final NodeConnection node;
   private final StoredOffsets offsets;
-  private final Outage outage;
+  private final Backoff backoff;
   private final RefusalLog refusals;
   private final Map<TopicPartition, PartitionPipeline<M>> pipelines = new LinkedHashMap<>();
 
@@ -80,7 +80,7 @@ public final class Ingestion<M> implements AutoCloseable {
   private final Map<TopicPartition, Long> unclaimed = new LinkedHashMap<>();
 
   /** By topic. */
-  private final Map<String, Survey> surveys = new HashMap<>();
+  private final Map<String, LookbackScan> lookbacks = new HashMap<>();
 
   /** By the name of the collection. */
   private final Map<String, Target<M>> targets = new HashMap<>();
@@ -101,7 +101,7 @@ public final class Ingestion<M> implements AutoCloseable {
     this.node = new NodeConnection(options.node());
     this.offsets = new StoredOffsets(options, node, brokers);
     this.nextWatch = nanoTime.getAsLong();
-    this.outage = new Outage(options.retryTimeout());
+    this.backoff = new Backoff(options.retryTimeout());
     this.refusals = new RefusalLog(nanoTime);
   }
 
@@ -174,7 +174,7 @@ public final class Ingestion<M> implements AutoCloseable {
         (partition, pipeline) -> (pipeline.isBlocked() ? blocked : free).add(partition));
     feed.pause(blocked);
     feed.resume(free);
-    feed.progress().stalled(outage.duration(nanoTime.getAsLong()));
+    feed.progress().stalled(backoff.duration(nanoTime.getAsLong()));
     refusals.summarizeIfDue();
   }
 
@@ -228,7 +228,7 @@ public final class Ingestion<M> implements AutoCloseable {
 
   /** Does not count as an attempt: a reader with nothing to write outlasts any outage. */
   private void watchIfDue() {
-    if (outage.isOngoing() || nanoTime.getAsLong() - nextWatch < 0) {
+    if (backoff.isActive() || nanoTime.getAsLong() - nextWatch < 0) {
       return;
     }
     try {
@@ -237,7 +237,7 @@ public final class Ingestion<M> implements AutoCloseable {
         followReplacement(pipeline.topic());
       }
     } catch (VicinalException e) {
-      if (!Outage.isTransient(e)) {
+      if (!Backoff.isTransient(e)) {
         throw e;
       }
       LOG.warn("Cannot check whether a collection or topic was replaced: {}", e.getMessage());
@@ -273,14 +273,14 @@ public final class Ingestion<M> implements AutoCloseable {
 
   /** Runs a step, unless it is too early to try again. */
   private void attempt(Runnable step) {
-    if (!outage.allowsAttempt(nanoTime.getAsLong())) {
+    if (!backoff.allowsAttempt(nanoTime.getAsLong())) {
       return;
     }
     try {
       step.run();
-      outage.over();
+      backoff.reset();
     } catch (VicinalException e) {
-      outage.failed(e, nanoTime.getAsLong());
+      backoff.failed(e, nanoTime.getAsLong());
       node.close();
     }
   }
@@ -324,7 +324,7 @@ public final class Ingestion<M> implements AutoCloseable {
           }
         });
     eachPipeline(pipeline -> pipeline.commitIfDue(age, turn));
-    survey(turn);
+    lookBack(turn);
   }
 
   /** The first pipeline may take a whole turn, so each is the first once. */
@@ -334,27 +334,27 @@ public final class Ingestion<M> implements AutoCloseable {
         .ifPresent(first -> pipelines.put(first, pipelines.remove(first)));
   }
 
-  private void survey(Turn turn) {
+  private void lookBack(Turn turn) {
     for (PartitionPipeline<M> pipeline : pipelines.values()) {
       pipeline
           .undecided()
-          .ifPresent(first -> surveys.putIfAbsent(pipeline.topic(), new Survey(first)));
+          .ifPresent(first -> lookbacks.putIfAbsent(pipeline.topic(), new LookbackScan(first)));
     }
     eachPipeline(
         pipeline -> {
-          if (surveys.containsKey(pipeline.topic())) {
-            pipeline.beginStudy(turn);
+          if (lookbacks.containsKey(pipeline.topic())) {
+            pipeline.beginLookback(turn);
           }
         });
-    for (Map.Entry<String, Survey> survey : Map.copyOf(surveys).entrySet()) {
+    for (Map.Entry<String, LookbackScan> scan : Map.copyOf(lookbacks).entrySet()) {
       List<PartitionPipeline<M>> ofTopic =
           pipelines.values().stream()
-              .filter(pipeline -> pipeline.topic().equals(survey.getKey()))
+              .filter(pipeline -> pipeline.topic().equals(scan.getKey()))
               .toList();
       if (ofTopic.stream().noneMatch(PartitionPipeline::isCommitting)
-          && survey.getValue().goOn(ofTopic, nanoTime.getAsLong())) {
-        ofTopic.forEach(PartitionPipeline::endStudy);
-        surveys.remove(survey.getKey());
+          && scan.getValue().advance(ofTopic, nanoTime.getAsLong())) {
+        ofTopic.forEach(PartitionPipeline::endLookback);
+        lookbacks.remove(scan.getKey());
       }
     }
   }

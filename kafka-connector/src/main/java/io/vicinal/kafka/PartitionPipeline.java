@@ -43,10 +43,10 @@ final class PartitionPipeline<M> {
   /** All messages below this offset have come. */
   private long received;
 
-  /** During a {@link Survey}, messages are dropped, and the batch takes none. */
-  private boolean studying;
+  /** During a {@link LookbackScan}, messages are dropped, and the batch takes none. */
+  private boolean lookingBack;
 
-  /** The message at the stored offset, if it is the reason for the survey. */
+  /** The message at the stored offset, if it is the reason for the lookback scan. */
   private @Nullable UndecidedTombstone undecided;
 
   PartitionPipeline(
@@ -78,7 +78,7 @@ final class PartitionPipeline<M> {
       throw Continuity.gap(
           partition, "the partition went back from offset %d to %d".formatted(received, offset));
     }
-    if (offset > received && !studying) {
+    if (offset > received && !lookingBack) {
       feed.skipped(partition, received, offset);
     }
     received = offset;
@@ -115,8 +115,8 @@ final class PartitionPipeline<M> {
       if ((batch.isSealed() || batch.isFull(limits)) && !commit(turn)) {
         return;
       }
-      if (studying) {
-        decoding.study(waiting.element());
+      if (lookingBack) {
+        decoding.collectEvidence(waiting.element());
       } else if (!take(waiting.element(), decoding, turn)) {
         return;
       }
@@ -126,7 +126,7 @@ final class PartitionPipeline<M> {
 
   /** Embeds what was decoded, and commits the batch if nothing waits and it is full or so old. */
   void commitIfDue(Duration age, Turn turn) {
-    if (studying || isBlocked()) {
+    if (lookingBack || isBlocked()) {
       return;
     }
     // Not left to the commit: an attempt that skipped the endpoint would pass for the end of its
@@ -166,11 +166,11 @@ final class PartitionPipeline<M> {
   }
 
   /** Commits what it has decoded, and decodes further messages only for their evidence. */
-  void beginStudy(Turn turn) {
+  void beginLookback(Turn turn) {
     if (!batch.isEmpty()) {
       commit(turn);
     }
-    studying = true;
+    lookingBack = true;
   }
 
   /** Whether the stored offset has yet to reach what it has decoded. */
@@ -179,8 +179,8 @@ final class PartitionPipeline<M> {
   }
 
   /** Goes on at the stored offset. */
-  void endStudy() {
-    studying = false;
+  void endLookback() {
+    lookingBack = false;
     undecided = null;
     seek(stored());
   }
@@ -197,7 +197,7 @@ final class PartitionPipeline<M> {
       change = decoding.decode(arrival);
     } catch (UndecidedTombstone e) {
       batch.skipTo(arrival.offset(), turn.now());
-      beginStudy(turn);
+      beginLookback(turn);
       LOG.info("{}: looking for rows that show whether keys are ids", arrival.place());
       undecided = e;
       return true;

@@ -221,7 +221,7 @@ public final class KnnJoin {
     return wanting(spec.within((float) maxDistance));
   }
 
-  /** This join with another width of the index search, 1 to {@value SearchRequest#MAX_K}. */
+  /** This join with another {@code ef} of the index search, 1 to {@value SearchRequest#MAX_K}. */
   public KnnJoin ef(int ef) {
     return wanting(spec.withEf(ef));
   }

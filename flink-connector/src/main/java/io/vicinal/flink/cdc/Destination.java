@@ -15,7 +15,7 @@ import io.vicinal.flink.columns.VectorOptions;
 import io.vicinal.flink.connection.CollectionWatch;
 import io.vicinal.flink.connection.KnownCollection;
 import io.vicinal.flink.connection.Patience;
-import io.vicinal.flink.connection.PatientCalls;
+import io.vicinal.flink.connection.RetryingClient;
 import io.vicinal.flink.connection.Target;
 import io.vicinal.flink.table.VicinalTableOptions;
 import java.io.Serializable;
@@ -164,7 +164,7 @@ record Destination(Configuration options, ZoneId zone) implements Serializable {
   <T> VicinalSink<T> sink(String collection, MutationConverter<T> converter, String schemaTag)
       throws InterruptedException {
     VicinalSinkBuilder<T> sink = builder(collection, converter).setSchemaTag(schemaTag);
-    try (PatientCalls calls = calls(collection, null)) {
+    try (RetryingClient calls = calls(collection, null)) {
       calls.run(now -> now.knownUuid().ifPresent(uuid -> sink.setSchema(uuid, now.schemaId())));
     }
     return sink.build();
@@ -186,8 +186,8 @@ record Destination(Configuration options, ZoneId zone) implements Serializable {
    *
    * @param absent what it is created with if there is none
    */
-  PatientCalls calls(String collection, @Nullable CollectionSchema absent) {
-    return new PatientCalls(target(collection, absent), patience());
+  RetryingClient calls(String collection, @Nullable CollectionSchema absent) {
+    return new RetryingClient(target(collection, absent), patience());
   }
 
   /** Starts to watch a collection that has no writer now. */

@@ -3,7 +3,7 @@ package io.vicinal.flink.cdc;
 import io.vicinal.flink.VicinalSink;
 import io.vicinal.flink.connection.CollectionWatch;
 import io.vicinal.flink.connection.KnownCollection;
-import io.vicinal.flink.connection.PatientCalls;
+import io.vicinal.flink.connection.RetryingClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -186,7 +186,7 @@ final class EventWriter implements StatefulSinkWriter<Event, KnownCollection> {
       Optional<MovedText> moved = converter.movedText(event);
       if (moved.isPresent()) {
         flush();
-        try (PatientCalls calls = destination.calls(Destination.collection(id), null)) {
+        try (RetryingClient calls = destination.calls(Destination.collection(id), null)) {
           if (calls.call(moved.get()::isStoredIn)) {
             throw moved.get().stop();
           }

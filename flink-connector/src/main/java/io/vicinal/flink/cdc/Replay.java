@@ -5,7 +5,7 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.flink.cdc.ChangeJournal.Entry;
 import io.vicinal.flink.connection.KnownCollection;
-import io.vicinal.flink.connection.PatientCalls;
+import io.vicinal.flink.connection.RetryingClient;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -112,7 +112,7 @@ final class Replay {
 
   private ChangeJournal update(String name, UnaryOperator<ChangeJournal> edit)
       throws InterruptedException {
-    try (PatientCalls calls = destination.calls(name, null)) {
+    try (RetryingClient calls = destination.calls(name, null)) {
       return calls.callDatabase(database -> ChangeJournal.update(database, name, edit));
     }
   }

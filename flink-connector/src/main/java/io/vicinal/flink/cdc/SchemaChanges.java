@@ -9,7 +9,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.flink.connection.CollectionWatch;
-import io.vicinal.flink.connection.PatientCalls;
+import io.vicinal.flink.connection.RetryingClient;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -118,7 +118,7 @@ record SchemaChanges(
       begin(name, new TableShape(create.getSchema(), destination));
       return;
     }
-    try (PatientCalls calls = destination.calls(name, null)) {
+    try (RetryingClient calls = destination.calls(name, null)) {
       calls.callDatabase(database -> alter(database, name, change));
     } catch (VicinalException e) {
       boolean isDenied = e.code() == ErrorCode.FORBIDDEN && !(change instanceof AddColumnEvent);
@@ -133,7 +133,7 @@ record SchemaChanges(
     CollectionSchema schema = table.rowSchema(findOrCreate(name, table));
     List<Attribute> lacking = new Placement(schema, destination).lacking(table.values());
     table.requireFits(new ColumnChanges(schema, destination).extended(lacking));
-    try (PatientCalls calls = destination.calls(name, null)) {
+    try (RetryingClient calls = destination.calls(name, null)) {
       calls.callDatabase(database -> ChangeJournal.update(database, name, ChangeJournal::cleared));
       if (!lacking.isEmpty()) {
         calls.call(collection -> collection.addAttributes(lacking));
@@ -188,7 +188,7 @@ record SchemaChanges(
 
   /** A table is created when the pipeline has no state of it. Its snapshot then deletes nothing. */
   private void warnIfFilled(String name) throws InterruptedException {
-    try (PatientCalls calls = destination.calls(name, null)) {
+    try (RetryingClient calls = destination.calls(name, null)) {
       long records = calls.call(RemoteCollection::statistics).records();
       if (records > 0) {
         LOG.warn(
@@ -215,7 +215,7 @@ record SchemaChanges(
 
   private CollectionSchema schema(String name, @Nullable CollectionSchema absent)
       throws InterruptedException {
-    try (PatientCalls calls = destination.calls(name, absent)) {
+    try (RetryingClient calls = destination.calls(name, absent)) {
       return calls.call(RemoteCollection::schema);
     }
   }

@@ -6,7 +6,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.StoredFact;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.flink.connection.CollectionWatch;
-import io.vicinal.flink.connection.PatientCalls;
+import io.vicinal.flink.connection.RetryingClient;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import org.apache.flink.cdc.common.event.TableId;
@@ -21,7 +21,7 @@ import org.apache.flink.runtime.execution.SuppressRestartsException;
 record StopMark(Destination destination, TableId table) {
   /** Leaves the mark. A failure to do so is added to the refusal, which matters more. */
   void set(RuntimeException refusal) throws InterruptedException {
-    try (PatientCalls calls = calls()) {
+    try (RetryingClient calls = calls()) {
       calls.run(collection -> advanceTo(1, collection));
     } catch (VicinalException e) {
       refusal.addSuppressed(e);
@@ -30,14 +30,14 @@ record StopMark(Destination destination, TableId table) {
 
   /** Removes the mark, for a pipeline that loads the table anew. */
   void clear() throws InterruptedException {
-    try (PatientCalls calls = calls()) {
+    try (RetryingClient calls = calls()) {
       calls.run(collection -> advanceTo(0, collection));
     }
   }
 
   /** Stops a pipeline that resumes, if the collection has the mark. */
   void requireClear() throws InterruptedException {
-    try (PatientCalls calls = calls()) {
+    try (RetryingClient calls = calls()) {
       if (calls.call(fact()::count) % 2 == 1) {
         String message =
             ("Cannot resume table %s: its pipeline has stopped at a row of another schema, and"
@@ -63,7 +63,7 @@ record StopMark(Destination destination, TableId table) {
             + UUID.nameUUIDFromBytes(table.identifier().getBytes(StandardCharsets.UTF_8)));
   }
 
-  private PatientCalls calls() {
+  private RetryingClient calls() {
     return destination.calls(Destination.collection(table), null);
   }
 }

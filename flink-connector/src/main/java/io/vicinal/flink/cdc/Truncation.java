@@ -4,7 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.flink.connection.Emptying;
-import io.vicinal.flink.connection.PatientCalls;
+import io.vicinal.flink.connection.RetryingClient;
 import java.util.Set;
 import org.apache.flink.api.dag.Transformation;
 import org.apache.flink.cdc.common.event.SchemaChangeEvent;
@@ -47,7 +47,7 @@ record Truncation(Destination destination) {
       case IGNORE ->
           LOG.warn("The {}, and its collection keeps its records", Printable.of(happened));
       case APPLY -> {
-        try (PatientCalls calls = destination.calls(name, null)) {
+        try (RetryingClient calls = destination.calls(name, null)) {
           Emptying.run(calls);
         }
         LOG.info("The {}, so its collection was emptied", Printable.of(happened));

@@ -87,7 +87,7 @@ public final class CollectionWatch implements AutoCloseable {
   }
 
   private void poll(Patience patience, MailboxExecutor mailbox) {
-    try (PatientCalls calls = new PatientCalls(target, patience)) {
+    try (RetryingClient calls = new RetryingClient(target, patience)) {
       while (!closed.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
         pollOnce(calls);
       }
@@ -102,7 +102,7 @@ public final class CollectionWatch implements AutoCloseable {
     }
   }
 
-  private void pollOnce(PatientCalls calls) {
+  private void pollOnce(RetryingClient calls) {
     UUID before = known;
     try {
       calls.attempt(
@@ -168,7 +168,7 @@ public final class CollectionWatch implements AutoCloseable {
   }
 
   /** Fails if a row so far has lost the value of a renamed column. */
-  public void requireNoLostFields(PatientCalls calls) throws InterruptedException {
+  public void requireNoLostFields(RetryingClient calls) throws InterruptedException {
     if (renames.isPresent() && !renames.get().isChecked()) {
       calls.run(renames.get()::check);
     }

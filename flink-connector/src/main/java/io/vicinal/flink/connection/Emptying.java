@@ -11,7 +11,7 @@ public final class Emptying {
   private Emptying() {}
 
   /** Deletes all records in one step, and the tombstones too: a row may return in any version. */
-  public static void run(PatientCalls calls) throws InterruptedException {
+  public static void run(RetryingClient calls) throws InterruptedException {
     calls.run(collection -> WRITERS.commit(collection, List.of(), CommitMode.REPLACE));
   }
 }

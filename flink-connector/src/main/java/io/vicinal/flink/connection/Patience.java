@@ -5,10 +5,10 @@ import java.io.Serializable;
 import java.time.Duration;
 
 /**
- * How long a node may be away.
+ * Holds the timeouts of calls to a node. Serialized job graphs contain the name of this record.
  *
- * @param retryTimeout from the first failure without an answer since to giving up
- * @param requestTimeout the longest silence of a node that owes an answer
+ * @param retryTimeout how long calls are retried after the first of consecutive failures
+ * @param requestTimeout how long a node may stay silent during a request
  */
 public record Patience(Duration retryTimeout, Duration requestTimeout) implements Serializable {
   /** Five minutes, and 30 seconds. */

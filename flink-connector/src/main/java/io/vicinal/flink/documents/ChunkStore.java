@@ -15,8 +15,8 @@ import io.vicinal.api.internal.document.DocumentBatch.StoredChunks;
 import io.vicinal.api.internal.rules.PlaceholderProperty;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.flink.connection.Patience;
-import io.vicinal.flink.connection.PatientCalls;
 import io.vicinal.flink.connection.Retries;
+import io.vicinal.flink.connection.RetryingClient;
 import io.vicinal.flink.connection.Target;
 import io.vicinal.flink.connection.WriterColumns;
 import java.util.HashMap;
@@ -34,7 +34,7 @@ import java.util.function.UnaryOperator;
  */
 public final class ChunkStore implements StoredChunks, AutoCloseable {
   private final Target target;
-  private final PatientCalls calls;
+  private final RetryingClient calls;
   private final CollectionSchema schema;
   private final CollectionSchema ofStored;
   private final WriterColumns columns;
@@ -43,7 +43,7 @@ public final class ChunkStore implements StoredChunks, AutoCloseable {
   public ChunkStore(
       Target target, Patience patience, CollectionSchema schema, WriterColumns columns) {
     this.target = target.existing();
-    this.calls = new PatientCalls(this.target, patience);
+    this.calls = new RetryingClient(this.target, patience);
     this.schema = schema;
     this.ofStored = PlaceholderProperty.without(schema);
     this.columns = columns;

@@ -6,7 +6,7 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.flink.connection.Patience;
-import io.vicinal.flink.connection.PatientCalls;
+import io.vicinal.flink.connection.RetryingClient;
 import io.vicinal.flink.connection.Target;
 import java.time.Duration;
 import java.util.Optional;
@@ -25,14 +25,14 @@ final class ModelWatch implements AutoCloseable {
   private final Target target;
   private final String field;
   private final EmbeddingModel model;
-  private final PatientCalls calls;
+  private final RetryingClient calls;
   private long dueNanos = System.nanoTime() + PAUSE.toNanos();
 
   ModelWatch(Target target, String field, EmbeddingModel model) {
     this.target = target;
     this.field = field;
     this.model = model;
-    this.calls = new PatientCalls(target, new Patience(TIMEOUT, TIMEOUT));
+    this.calls = new RetryingClient(target, new Patience(TIMEOUT, TIMEOUT));
   }
 
   /**

@@ -110,7 +110,7 @@ final class KeyLookup implements Lookup<RowData, KeyLookup.Request> {
   }
 
   @Override
-  public Optional<Request> question(RowData input) {
+  public Optional<Request> request(RowData input) {
     try {
       return Optional.of(new Request(opened().key().id(input), (GenericRowData) input));
     } catch (VicinalException e) {
@@ -120,7 +120,7 @@ final class KeyLookup implements Lookup<RowData, KeyLookup.Request> {
   }
 
   @Override
-  public List<Collection<RowData>> answers(RemoteCollection collection, List<Request> requests) {
+  public List<Collection<RowData>> execute(RemoteCollection collection, List<Request> requests) {
     opened().rows().requireReadable(collection.schema());
     List<RecordId> ids = requests.stream().map(Request::id).distinct().toList();
     Map<RecordId, VectorRecord> found = new HashMap<>();

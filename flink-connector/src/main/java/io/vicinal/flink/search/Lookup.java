@@ -13,7 +13,7 @@ import org.apache.flink.table.data.RowData;
  * Builds a join's request for one row, and converts the response.
  *
  * @param <I> what Flink hands over for a row
- * @param <Q> a question; it shares no memory with the row, which Flink may use again
+ * @param <Q> a request; it shares no memory with the row, which Flink may use again
  */
 interface Lookup<I, Q> extends Serializable {
   /** Called first. Refuses a collection that does not fit. */
@@ -23,8 +23,8 @@ interface Lookup<I, Q> extends Serializable {
    * None where it is known that nothing matches. Whatever is wrong with a row is thrown here, so
    * that its error names it, and not another one of its batch. On the task's thread.
    */
-  Optional<Q> question(I input);
+  Optional<Q> request(I input);
 
-  /** The rows for each of one or more questions, by one request. On any one thread at a time. */
-  List<Collection<RowData>> answers(RemoteCollection collection, List<Q> questions);
+  /** The rows for each of one or more requests, by one call. On any one thread at a time. */
+  List<Collection<RowData>> execute(RemoteCollection collection, List<Q> requests);
 }

@@ -4,7 +4,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.flink.batch.Batcher;
 import io.vicinal.flink.connection.Patience;
-import io.vicinal.flink.connection.PatientCalls;
+import io.vicinal.flink.connection.RetryingClient;
 import io.vicinal.flink.connection.Target;
 import java.io.InterruptedIOException;
 import java.io.Serializable;
@@ -33,7 +33,7 @@ final class LookupExecutor<I, Q> implements Serializable {
   private final Target target;
   private final Patience patience;
   private final Lookup<I, Q> lookup;
-  private transient @Nullable PatientCalls calls;
+  private transient @Nullable RetryingClient calls;
   private transient @Nullable ExecutorService thread;
   private transient @Nullable Batcher<Q, Collection<RowData>> batcher;
 
@@ -44,15 +44,15 @@ final class LookupExecutor<I, Q> implements Serializable {
   }
 
   void open(FunctionContext context) throws InterruptedException {
-    calls = new PatientCalls(target, patience);
+    calls = new RetryingClient(target, patience);
     lookup.open(calls.call(RemoteCollection::schema), context.getMetricGroup());
   }
 
   /** The rows that match one. */
   Collection<RowData> ask(I input) throws InterruptedIOException {
-    Optional<Q> question = lookup.question(input);
+    Optional<Q> request = lookup.request(input);
     try {
-      return question.isEmpty() ? List.of() : answers(List.of(question.get())).get(0);
+      return request.isEmpty() ? List.of() : execute(List.of(request.get())).get(0);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while waiting for " + target);
@@ -63,7 +63,7 @@ final class LookupExecutor<I, Q> implements Serializable {
   CompletableFuture<Collection<RowData>> askForLater(I input) {
     try {
       return lookup
-          .question(input)
+          .request(input)
           .map(batcher()::ask)
           .orElseGet(() -> CompletableFuture.completedFuture(List.of()));
     } catch (VicinalException e) {
@@ -74,17 +74,17 @@ final class LookupExecutor<I, Q> implements Serializable {
   private Batcher<Q, Collection<RowData>> batcher() {
     if (batcher == null) {
       thread = Executors.newSingleThreadExecutor(new ExecutorThreadFactory("vicinal-join"));
-      batcher = new Batcher<>(this::answers, thread);
+      batcher = new Batcher<>(this::execute, thread);
     }
     return batcher;
   }
 
-  private List<Collection<RowData>> answers(List<Q> questions) throws InterruptedException {
+  private List<Collection<RowData>> execute(List<Q> requests) throws InterruptedException {
     return Objects.requireNonNull(calls, "asked before open")
-        .call(collection -> lookup.answers(collection, questions));
+        .call(collection -> lookup.execute(collection, requests));
   }
 
-  /** Questions that still wait get no answer: their task has failed, or was cancelled. */
+  /** Requests that still wait get no answer: their task has failed, or was cancelled. */
   void close() throws InterruptedException {
     try {
       if (thread != null) {

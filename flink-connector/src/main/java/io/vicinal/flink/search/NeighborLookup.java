@@ -113,7 +113,7 @@ final class NeighborLookup implements Lookup<SearchArguments, NeighborLookup.Sea
 
   /** A row that lacks its text or its vector is ranked by the other alone. */
   @Override
-  public Optional<Search> question(SearchArguments row) {
+  public Optional<Search> request(SearchArguments row) {
     if (row.values().stream().anyMatch(Objects::isNull)) {
       return Optional.empty();
     }
@@ -160,7 +160,7 @@ final class NeighborLookup implements Lookup<SearchArguments, NeighborLookup.Sea
   }
 
   @Override
-  public List<Collection<RowData>> answers(RemoteCollection collection, List<Search> searches) {
+  public List<Collection<RowData>> execute(RemoteCollection collection, List<Search> searches) {
     opened().rows().requireReadable(collection.schema());
     SearchRequest request = opened().request().withK(searches.get(0).k());
     List<NearestQuery> queries = searches.stream().map(Search::query).toList();

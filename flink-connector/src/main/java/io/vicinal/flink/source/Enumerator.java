@@ -226,10 +226,10 @@ final class Enumerator
   }
 
   /** Goes on with the answer in the coordinator's thread, where an exception fails the job. */
-  private <T> void ask(Duration pause, Function<RemoteCollection, T> question, Consumer<T> then) {
+  private <T> void ask(Duration pause, Function<RemoteCollection, T> request, Consumer<T> then) {
     if (phase != Phase.CLOSED) {
       var unused =
-          node.callAfter(pause, question)
+          node.callAfter(pause, request)
               .whenComplete(
                   (answer, failure) ->
                       context.runInCoordinatorThread(() -> answered(answer, failure, then)));

@@ -7,7 +7,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.client.ChangeFollower;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.flink.connection.Patience;
-import io.vicinal.flink.connection.PatientCalls;
+import io.vicinal.flink.connection.RetryingClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -140,7 +140,7 @@ final class Follower {
     if (toDelete.isEmpty()) {
       return;
     }
-    try (PatientCalls calls = new PatientCalls(options.target(), AT_THE_END)) {
+    try (RetryingClient calls = new RetryingClient(options.target(), AT_THE_END)) {
       LOG.debug("deleted the snapshots {}", calls.call(this::deleteReleased));
     } catch (VicinalException e) {
       LOG.warn("the snapshots {} of {} stay until they expire", toDelete, options.target(), e);

@@ -3,7 +3,7 @@ package io.vicinal.flink.source;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.flink.connection.ConnectorClassLoader;
-import io.vicinal.flink.connection.PatientCalls;
+import io.vicinal.flink.connection.RetryingClient;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -17,12 +17,12 @@ import org.apache.flink.util.function.SupplierWithException;
  * and go on with checkpoints while it is away. Thread safe.
  */
 final class NodeThread {
-  private final PatientCalls calls;
+  private final RetryingClient calls;
   private final ScheduledExecutorService executor;
 
   /** The thread starts with the first call. */
   NodeThread(String name, SourceOptions options) {
-    this.calls = new PatientCalls(options.target(), options.patience());
+    this.calls = new RetryingClient(options.target(), options.patience());
     this.executor =
         Executors.newSingleThreadScheduledExecutor(
             steps -> {
@@ -33,7 +33,7 @@ final class NodeThread {
             });
   }
 
-  /** The outcome of a step that is run as {@link PatientCalls#call} does. */
+  /** The outcome of a step that is run as {@link RetryingClient#call} does. */
   <T> CompletableFuture<T> call(Function<RemoteCollection, T> step) {
     return callAfter(Duration.ZERO, step);
   }

@@ -246,17 +246,17 @@ public final class VicinalCatalog implements Catalog {
     }
   }
 
-  private <T> T ask(ObjectPath path, Function<RemoteCollection, T> question)
+  private <T> T ask(ObjectPath path, Function<RemoteCollection, T> request)
       throws TableNotExistException {
     if (!tableExists(path)) {
       throw new TableNotExistException(name, path);
     }
-    return ask(database -> question.apply(database.collection(path.getObjectName())));
+    return ask(database -> request.apply(database.collection(path.getObjectName())));
   }
 
-  private <T> T ask(Function<RemoteDatabase, T> question) {
+  private <T> T ask(Function<RemoteDatabase, T> request) {
     try {
-      return ShortConnection.ask(connection, question);
+      return ShortConnection.ask(connection, request);
     } catch (VicinalException e) {
       throw new CatalogException("catalog '" + name + "': " + e.getMessage(), e);
     }

@@ -8,7 +8,7 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.flink.compat.Committables;
 import io.vicinal.flink.connection.Patience;
-import io.vicinal.flink.connection.PatientCalls;
+import io.vicinal.flink.connection.RetryingClient;
 import io.vicinal.flink.connection.StateSerializer;
 import io.vicinal.flink.connection.Target;
 import java.time.Duration;
@@ -55,7 +55,7 @@ public final class Sequencer extends AbstractStreamOperator<CommittableMessage<T
   private final Ownership ownership;
   private transient @Nullable ListState<ChainEnd> state;
   private transient @Nullable ListState<StagedPart> unswept;
-  private transient @Nullable Sweep sweep;
+  private transient @Nullable OrphanCleanup cleanup;
   private transient @Nullable List<StagedBatch> arrived;
   private transient @Nullable Link last;
   private transient Link.@Nullable Form form;
@@ -136,8 +136,10 @@ public final class Sequencer extends AbstractStreamOperator<CommittableMessage<T
     arrived = new ArrayList<>();
     lastCheckpoint = context.getRestoredCheckpointId().orElse(0);
     last = resume(state.get());
-    sweep = new Sweep(target, patience, ownership.in(getRuntimeContext().getJobInfo().getJobId()));
-    sweep.begin(unswept.get());
+    cleanup =
+        new OrphanCleanup(
+            target, patience, ownership.in(getRuntimeContext().getJobInfo().getJobId()));
+    cleanup.begin(unswept.get());
   }
 
   private static <T> ListState<T> listState(
@@ -151,7 +153,7 @@ public final class Sequencer extends AbstractStreamOperator<CommittableMessage<T
   /** What the next transaction follows. Also chooses the form of links for this attempt. */
   private Link resume(Iterable<ChainEnd> restored) throws InterruptedException {
     Link committed;
-    try (PatientCalls calls = new PatientCalls(target, patience)) {
+    try (RetryingClient calls = new RetryingClient(target, patience)) {
       committed = calls.call(collection -> Link.last(collection, options.writer()));
       form =
           calls.call(VectorCollection::keepsCommitProperties)
@@ -179,7 +181,7 @@ public final class Sequencer extends AbstractStreamOperator<CommittableMessage<T
   public void processElement(StreamRecord<CommittableMessage<StagedBatch>> element) {
     if (element.getValue() instanceof CommittableWithLineage<StagedBatch> staged) {
       requireNonNull(arrived).add(staged.getCommittable());
-      requireNonNull(sweep).keep(staged.getCommittable().part());
+      requireNonNull(cleanup).keep(staged.getCommittable().part());
     }
   }
 
@@ -200,7 +202,7 @@ public final class Sequencer extends AbstractStreamOperator<CommittableMessage<T
       long checkpoint, long timestamp, CheckpointOptions kind, CheckpointStreamFactory streams)
       throws Exception {
     if (kind.getCheckpointType().isSavepoint()) {
-      requireNonNull(sweep).markSavepoint(options.timeout());
+      requireNonNull(cleanup).markSavepoint(options.timeout());
     }
     return super.snapshotState(checkpoint, timestamp, kind, streams);
   }
@@ -209,13 +211,13 @@ public final class Sequencer extends AbstractStreamOperator<CommittableMessage<T
   public void snapshotState(StateSnapshotContext context) throws Exception {
     super.snapshotState(context);
     requireNonNull(state).update(List.of(new ChainEnd(options.writer(), requireNonNull(last))));
-    requireNonNull(unswept).update(requireNonNull(sweep).atBarrier(context.getCheckpointId()));
+    requireNonNull(unswept).update(requireNonNull(cleanup).atBarrier(context.getCheckpointId()));
   }
 
   @Override
   public void notifyCheckpointComplete(long checkpoint) throws Exception {
     super.notifyCheckpointComplete(checkpoint);
-    requireNonNull(sweep).completed(checkpoint);
+    requireNonNull(cleanup).completed(checkpoint);
   }
 
   private void emit(long checkpoint) {

@@ -8,7 +8,7 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.api.WriterClaim;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.flink.connection.Patience;
-import io.vicinal.flink.connection.PatientCalls;
+import io.vicinal.flink.connection.RetryingClient;
 import io.vicinal.flink.connection.Target;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,7 +35,7 @@ public final class TransactionCommitter implements Committer<Transaction> {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionCommitter.class);
 
   private final Target target;
-  private final PatientCalls calls;
+  private final RetryingClient calls;
   private final String writer;
   private final long restoredCheckpoint;
   private @Nullable WriterClaim claim;
@@ -48,7 +48,7 @@ public final class TransactionCommitter implements Committer<Transaction> {
 
   TransactionCommitter(Target target, Patience patience, String writer, long restoredCheckpoint) {
     this.target = target;
-    this.calls = new PatientCalls(target, patience);
+    this.calls = new RetryingClient(target, patience);
     this.writer = writer;
     this.restoredCheckpoint = restoredCheckpoint;
   }

@@ -13,8 +13,8 @@
  *       missed or applied twice, and of two jobs with one id at most one goes on.
  *   <li>A job does not start from a state that the collection has gone beyond.
  *   <li>No part is discarded that a completed checkpoint or savepoint has yet to commit; in doubt
- *       it stays until its time is over. {@code Sweep} has the argument, which needs a writer to
- *       hand on at each barrier all that it has begun to stage.
+ *       it stays until its time is over. {@code OrphanCleanup} has the argument, which needs a
+ *       writer to hand on at each barrier all that it has begun to stage.
  * </ol>
  *
  * <p>Decisions 0073 and 0084 say why.

@@ -27,10 +27,10 @@ final class BatcherTest {
   @Test
   void questionsThatWaitTogetherGoTogetherAndEachGetsItsAnswer() {
     List<CompletableFuture<Integer>> answers =
-        IntStream.rangeClosed(1, Batcher.MAX_QUESTIONS + 2).mapToObj(batcher::ask).toList();
+        IntStream.rangeClosed(1, Batcher.MAX_REQUESTS + 2).mapToObj(batcher::ask).toList();
     runThread();
 
-    assertThat(sizes).containsExactly(Batcher.MAX_QUESTIONS, 2);
+    assertThat(sizes).containsExactly(Batcher.MAX_REQUESTS, 2);
     for (int i = 0; i < answers.size(); i++) {
       assertThat(answers.get(i)).isCompletedWithValue(60 / (i + 1));
     }

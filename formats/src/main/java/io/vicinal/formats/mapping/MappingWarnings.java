@@ -22,7 +22,7 @@ public final class MappingWarnings {
   private static final Logger logger = LoggerFactory.getLogger(MappingWarnings.class);
 
   /** After so many rows a name that has not matched is unlikely to be that of a rare field. */
-  private static final int ROWS_OF_PATIENCE = 100;
+  private static final int SAMPLED_ROWS = 100;
 
   private static final int NAMES_SHOWN = 20;
 
@@ -50,16 +50,16 @@ public final class MappingWarnings {
 
   /** Takes note of a row, and of those of its fields that are dropped as unknown. */
   void note(Map<?, ?> fields, List<String> unknown) {
-    if (++rows > ROWS_OF_PATIENCE) {
+    if (++rows > SAMPLED_ROWS) {
       return;
     }
     renamed.removeIf(source -> FieldNames.find(source, fields) != null);
     expected.removeIf(source -> FieldNames.find(source, fields) != null);
-    if (rows == 1 || rows == ROWS_OF_PATIENCE) {
+    if (rows == 1 || rows == SAMPLED_ROWS) {
       renamed.forEach(source -> warnOfOption(FormatOptions.RENAME + source, source, fields));
     }
     boolean dropsMore = ignored.size() < NAMES_SHOWN && ignored.addAll(unknown);
-    if (dropsMore || rows == ROWS_OF_PATIENCE) {
+    if (dropsMore || rows == SAMPLED_ROWS) {
       deleteField.ifPresent(flag -> warnOfOption(FormatOptions.DELETE_FIELD, flag, fields));
     }
     if (dropsMore && !expected.isEmpty()) {

@@ -103,7 +103,7 @@ public final class SchemaChoice<M> {
   }
 
   /** Decodes a message only for what it shows of its topic's keys. A bad one shows nothing. */
-  public void study(Arrival<M> arrival) {
+  public void collectEvidence(Arrival<M> arrival) {
     try {
       Optional<Choice> unused = decode(arrival);
     } catch (VicinalException e) {

@@ -101,9 +101,9 @@ public final class DryRun implements AutoCloseable {
       adviseRegistry(messages);
       return messages.isEmpty();
     }
-    Function<Map<String, String>, Rehearsal> rehearsals =
-        options -> new Rehearsal(options, schema.get(), preview, keys.get());
-    Reading given = rehearsals.apply(format).read(messages);
+    Function<Map<String, String>, DryRunDecoder> decoders =
+        options -> new DryRunDecoder(options, schema.get(), preview, keys.get());
+    Reading given = decoders.apply(format).read(messages);
     var outcomes = given.outcomes().iterator();
     for (Sample sample : samples) {
       report.partition(sample);
@@ -116,7 +116,7 @@ public final class DryRun implements AutoCloseable {
       report.line("A reader would first look for rows outside this sample to decide tombstones.");
     }
     List<Reading> readings =
-        OptionSearch.from(given, preview.messageSchema(schema.get()), rehearsals);
+        OptionSearch.from(given, preview.messageSchema(schema.get()), decoders);
     report.advice(given, readings);
     report.missingVectors(schema.get(), readings);
     adviseRegistry(

@@ -70,8 +70,8 @@ final class InferredSchema {
     MessageDecoder parser = MessageFormat.of(parsing).decoder(NO_COLUMNS);
     InferredSchema inferred = new InferredSchema(options, parser);
     for (Message message : sample) {
-      Rehearsal.document(parser, message).ifPresent(inferred::add);
-      Rehearsal.ifReadable(() -> parser.keyFields(message)).ifPresent(inferred.keys::add);
+      DryRunDecoder.document(parser, message).ifPresent(inferred::add);
+      DryRunDecoder.ifReadable(() -> parser.keyFields(message)).ifPresent(inferred.keys::add);
     }
     return inferred.schema(computed);
   }

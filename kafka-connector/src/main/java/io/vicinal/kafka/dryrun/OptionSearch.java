@@ -37,19 +37,21 @@ final class OptionSearch {
   private static final int MAX_READINGS = 16;
 
   private final CollectionSchema schema;
-  private final Function<Map<String, String>, Rehearsal> rehearsals;
+  private final Function<Map<String, String>, DryRunDecoder> decoders;
   private final Reading given;
   private final List<Message> sample;
 
   /** For single messages; empty for options that do not go together. */
-  private final Map<Map<String, String>, Optional<Rehearsal>> trials = new HashMap<>();
+  private final Map<Map<String, String>, Optional<DryRunDecoder>> trials = new HashMap<>();
 
   private final Set<Map<String, String>> verified = new HashSet<>();
 
   private OptionSearch(
-      CollectionSchema schema, Function<Map<String, String>, Rehearsal> rehearsals, Reading given) {
+      CollectionSchema schema,
+      Function<Map<String, String>, DryRunDecoder> decoders,
+      Reading given) {
     this.schema = schema;
-    this.rehearsals = rehearsals;
+    this.decoders = decoders;
     this.given = given;
     this.sample = given.outcomes().stream().map(Outcome::message).toList();
     verified.add(given.options());
@@ -57,10 +59,12 @@ final class OptionSearch {
 
   /** The best readings, which may be just the given one; the one with the fewest options first. */
   static List<Reading> from(
-      Reading given, CollectionSchema schema, Function<Map<String, String>, Rehearsal> rehearsals) {
+      Reading given,
+      CollectionSchema schema,
+      Function<Map<String, String>, DryRunDecoder> decoders) {
     MDC.put(ON_TRIAL, "true");
     try {
-      return new OptionSearch(schema, rehearsals, given).run();
+      return new OptionSearch(schema, decoders, given).run();
     } finally {
       MDC.remove(ON_TRIAL);
     }
@@ -89,7 +93,7 @@ final class OptionSearch {
    * might be found with which only the tombstones fit, and delete nothing.
    */
   private Reading start() {
-    Rehearsal trial = trial(given.options()).orElseThrow();
+    DryRunDecoder trial = trial(given.options()).orElseThrow();
     List<Document> documents =
         sample.stream().flatMap(each -> trial.document(each).stream()).toList();
     String format = given.options().getOrDefault(Remedies.FORMAT, "json");
@@ -118,13 +122,13 @@ final class OptionSearch {
 
   private void verify(Map<String, String> options, List<Reading> readings) {
     if (trial(options).isPresent() && verified.add(options)) {
-      readings.add(rehearsals.apply(options).read(sample));
+      readings.add(decoders.apply(options).read(sample));
     }
   }
 
   /** The options under which a message fits, by the first remedy that leads to any. */
   private List<Map<String, String>> solve(Map<String, String> options, Message message) {
-    Rehearsal trial = trial(options).orElse(null);
+    DryRunDecoder trial = trial(options).orElse(null);
     if (trial == null) {
       return List.of();
     }
@@ -147,7 +151,7 @@ final class OptionSearch {
   }
 
   private List<Map<String, String>> doubts(Reading reading) {
-    Rehearsal trial = trial(reading.options()).orElse(null);
+    DryRunDecoder trial = trial(reading.options()).orElse(null);
     if (trial == null) {
       return List.of();
     }
@@ -176,16 +180,16 @@ final class OptionSearch {
     return changed;
   }
 
-  private Optional<Rehearsal> trial(Map<String, String> options) {
+  private Optional<DryRunDecoder> trial(Map<String, String> options) {
     if (!trials.containsKey(options) && trials.size() >= MAX_TRIALS) {
       return Optional.empty();
     }
     return trials.computeIfAbsent(options, this::ifValid);
   }
 
-  private Optional<Rehearsal> ifValid(Map<String, String> options) {
+  private Optional<DryRunDecoder> ifValid(Map<String, String> options) {
     try {
-      return Optional.of(rehearsals.apply(options));
+      return Optional.of(decoders.apply(options));
     } catch (VicinalException e) {
       if (e.code() != ErrorCode.INVALID_CONFIGURATION) {
         throw e;

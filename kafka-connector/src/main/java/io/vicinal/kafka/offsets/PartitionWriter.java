@@ -9,7 +9,7 @@ import io.vicinal.api.WriterClaim;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.formats.deadletter.DeadLetters;
 import io.vicinal.kafka.batch.Batch;
-import io.vicinal.kafka.connection.Outage;
+import io.vicinal.kafka.connection.Backoff;
 import io.vicinal.kafka.consumer.Arrival;
 import java.time.Duration;
 import java.util.List;
@@ -76,7 +76,7 @@ public final class PartitionWriter {
       deadLetters.awaitDurable();
       requireNotRestored(collection);
     } catch (VicinalException e) {
-      if (!Outage.isTransient(e)) {
+      if (!Backoff.isTransient(e)) {
         abandon(collection.staging(), staged, e);
       }
       throw e;

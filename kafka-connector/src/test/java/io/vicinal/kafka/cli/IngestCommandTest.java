@@ -145,7 +145,7 @@ class IngestCommandTest {
   }
 
   @Test
-  void aSurveyOfAllPartitionsLosesNoMessageOfThem() {
+  void aLookbackScanOfAllPartitionsLosesNoMessageOfThem() {
     Books books = platform.books(2);
     books.storeAsFirstRelease(group(books), 1, Map.of("a", "a", "b", "b"));
     books.publish(0, "a", null);

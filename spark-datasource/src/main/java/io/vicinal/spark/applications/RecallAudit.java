@@ -86,14 +86,14 @@ public final class RecallAudit {
   }
 
   /**
-   * Searches exactly, and on the index with each width. The result has for each its {@code ef}, the
-   * {@code recall}, the {@code least_recall} of a query, and how many {@code queries} have
-   * neighbours; the recalls are null if none has.
+   * Searches exactly, and on the index with each value of {@code ef}. The result has for each its
+   * {@code ef}, the {@code recall}, the {@code least_recall} of a query, and how many {@code
+   * queries} have neighbours; the recalls are null if none has.
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if no index would be searched
    */
-  public Dataset<Row> at(List<Integer> widths) {
-    if (widths.isEmpty()) {
+  public Dataset<Row> at(List<Integer> efValues) {
+    if (efValues.isEmpty()) {
       throw invalid("an audit without an ef; expected at least one ef");
     }
     Points all = queries == null ? records : queries;
@@ -106,15 +106,15 @@ public final class RecallAudit {
     // The second limit tells the planner how few they are, which a checkpoint forgets.
     Points sample = all.withRows(Checkpoints.of(chosen).limit(sampleRows)).checked();
     List<Dataset<Row>> searches =
-        widths.stream().map(ef -> IndexHint.force(pairs(sample, neighborhood.ef(ef)))).toList();
+        efValues.stream().map(ef -> IndexHint.force(pairs(sample, neighborhood.ef(ef)))).toList();
     Dataset<Row> truth =
         Checkpoints.of(
             pairs(sample, neighborhood.exact())
                 .groupBy("id")
                 .agg(max("distance").as("radius"), count("neighbor").as("wanted")));
     List<Row> recalls = new ArrayList<>();
-    for (int i = 0; i < widths.size(); i++) {
-      recalls.add(recall(widths.get(i), searches.get(i), truth).first());
+    for (int i = 0; i < efValues.size(); i++) {
+      recalls.add(recall(efValues.get(i), searches.get(i), truth).first());
     }
     return truth.sparkSession().createDataFrame(recalls, RESULT);
   }

@@ -94,9 +94,9 @@ public enum TableOption {
   NEAREST_STREAMS("nearest-streams", null),
   /** One of so many queries of a k-NN join is searched for exactly too, to measure the recall. */
   NEAREST_AUDIT("nearest-audit-every", null),
-  /** In place of a width: the share of the true neighbours that a k-NN join is to find. */
+  /** In place of an {@code ef}: the share of the true neighbours that a k-NN join is to find. */
   NEAREST_RECALL("recall-target", null),
-  /** The width of the index search of a k-NN join; the field's own unless set. */
+  /** The {@code ef} of the index search of a k-NN join; the field's own unless set. */
   NEAREST_EF("ef", null);
 
   private final String key;

@@ -21,7 +21,7 @@ import io.vicinal.spark.write.Commit;
 import io.vicinal.spark.write.JobParts;
 import io.vicinal.spark.write.SegmentSizes;
 import io.vicinal.spark.write.WriteSettings;
-import io.vicinal.spark.write.job.Rehearsal;
+import io.vicinal.spark.write.job.DryRun;
 import io.vicinal.spark.write.job.SegmentJob;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,7 +53,7 @@ public final class DirectoryLoad {
     DirectoryHandle directory = DirectoryHandle.find(HadoopDirectory.at(path, Map.of()));
     requireFit(directory, collection.spec());
     if (isStricter(collection.schema(), directory.schema())) {
-      Rehearsal.run(directory.rows(Map.of()), collection.spec());
+      DryRun.run(directory.rows(Map.of()), collection.spec());
     }
     JobParts parts = JobParts.of(collection);
     List<ShippedSegment> segments = directory.manifest().segments();

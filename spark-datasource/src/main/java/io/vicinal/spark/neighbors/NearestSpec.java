@@ -79,7 +79,7 @@ public record NearestSpec(
     }
   }
 
-  /** The width of the index search; that of the table's options or of its field if null. */
+  /** The {@code ef} of the index search; that of the table's options or of its field if null. */
   public @Nullable Integer ef() {
     return effort.ef;
   }
@@ -104,12 +104,12 @@ public record NearestSpec(
     return new NearestSpec(metric, k, SearchMode.EXACT, effort, maxDistance, outer, keywords);
   }
 
-  /** With a width in place of a recall target. */
-  public NearestSpec withEf(int width) {
-    return new NearestSpec(metric, k, mode, new Effort(width, null), maxDistance, outer, keywords);
+  /** With an {@code ef} in place of a recall target. */
+  public NearestSpec withEf(int ef) {
+    return new NearestSpec(metric, k, mode, new Effort(ef, null), maxDistance, outer, keywords);
   }
 
-  /** With a recall target in place of a width; 1 is {@link #exact}. */
+  /** With a recall target in place of an {@code ef}; 1 is {@link #exact}. */
   public NearestSpec withRecallTarget(double recall) {
     return recall == 1
         ? exact()

@@ -5,7 +5,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.interop.Spark40;
 import io.vicinal.spark.interop.TaskSlots;
-import io.vicinal.spark.write.job.Rehearsal;
+import io.vicinal.spark.write.job.DryRun;
 import io.vicinal.spark.write.row.OnError;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -33,7 +33,7 @@ record EmbeddingStage(SourceRows source, SyncOptions options) {
   /** Fails as a load of these rows would, if one is invalid, without embedding any. */
   void checkLoad(Dataset<Row> rows, CollectionSpec spec) {
     if (isChecked()) {
-      Rehearsal.run(rows, spec, source.stored(), rehearsal(spec)::open);
+      DryRun.run(rows, spec, source.stored(), dryRun(spec)::open);
     }
   }
 
@@ -61,8 +61,8 @@ record EmbeddingStage(SourceRows source, SyncOptions options) {
     RDD<InternalRow> shuffled = sorted.queryExecution().toRdd();
     Dataset<Row> rows = Spark40.rows(sorted.sparkSession(), shuffled, sorted.schema());
     if (isChecked()) {
-      RecordBatches.Settings tasks = rehearsal(spec);
-      Rehearsal.run(rows, spec, source.stored(), output -> new NetChanges(tasks.open(output)));
+      RecordBatches.Settings tasks = dryRun(spec);
+      DryRun.run(rows, spec, source.stored(), output -> new NetChanges(tasks.open(output)));
     }
     int tasks = tasksFor(rows);
     return tasks > shuffled.getNumPartitions()
@@ -90,7 +90,7 @@ record EmbeddingStage(SourceRows source, SyncOptions options) {
     return source.mapping().embeds() && options.write().onError() instanceof OnError.Fail;
   }
 
-  private RecordBatches.Settings rehearsal(CollectionSpec spec) {
+  private RecordBatches.Settings dryRun(CollectionSpec spec) {
     int dimension =
         spec.schema()
             .findVectorField(source.mapping().vector())
@@ -101,7 +101,7 @@ record EmbeddingStage(SourceRows source, SyncOptions options) {
         source.copied(),
         source.stored(),
         source.mapping(),
-        source.model(options).rehearsing(dimension),
+        source.model(options).forDryRun(dimension),
         SparkSession.active().sparkContext().longAccumulator(),
         null);
   }

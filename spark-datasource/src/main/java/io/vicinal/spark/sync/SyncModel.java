@@ -38,8 +38,8 @@ record SyncModel(@Nullable FolderModel folder, int standIn) implements Serializa
     return folder == null ? new SyncModel(FolderModel.BUILT_IN) : this;
   }
 
-  /** The same for a rehearsal: it counts tokens, and embeds nothing. */
-  SyncModel rehearsing(int dimension) {
+  /** The same for a dry run: it counts tokens, and embeds nothing. */
+  SyncModel forDryRun(int dimension) {
     return new SyncModel(folder, dimension);
   }
 

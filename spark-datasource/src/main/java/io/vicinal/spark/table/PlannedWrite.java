@@ -17,7 +17,7 @@ import io.vicinal.spark.write.Replacement;
 import io.vicinal.spark.write.VicinalWriteBuilder;
 import io.vicinal.spark.write.WriteDestination;
 import io.vicinal.spark.write.WriteSettings;
-import io.vicinal.spark.write.job.Rehearsal;
+import io.vicinal.spark.write.job.DryRun;
 import io.vicinal.spark.write.row.OnError;
 import java.util.Arrays;
 import java.util.Map;
@@ -96,7 +96,7 @@ record PlannedWrite(
       if (!declared.isEmpty()) {
         // Refuses those that contradict the table.
         new Alteration(planned.spec()).merge(columns, declared, Dimensions.NONE);
-        Rehearsal.checkColumns(columns, planned.spec());
+        DryRun.checkColumns(columns, planned.spec());
       }
       return Evolution.NONE;
     }
@@ -116,13 +116,13 @@ record PlannedWrite(
           return wider;
         };
     Alteration alteration = merge.apply(collection.spec());
-    Rehearsal.checkColumns(columns, alteration.result());
+    DryRun.checkColumns(columns, alteration.result());
     if (merged.isPresent()) {
       Dataset<Row> rows = Dimensions.unobserved(merged.get());
       if (settings.onError() instanceof OnError.Fail) {
-        Rehearsal.run(rows, alteration.result());
+        DryRun.run(rows, alteration.result());
       } else {
-        Rehearsal.runQuery(rows);
+        DryRun.runQuery(rows);
       }
     }
     return new AddedColumns(destination, collection, alteration, merge);

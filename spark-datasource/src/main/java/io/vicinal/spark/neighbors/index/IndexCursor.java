@@ -41,7 +41,7 @@ final class IndexCursor implements NeighborCursor {
   private final SearchOptions options;
   private final QueryBatches queries;
   private final SampledRecall audited = new SampledRecall();
-  private @Nullable AnswerRows answer;
+  private @Nullable ResponseRows response;
   private long answered;
   private int[] places = NONE;
   private int taken;
@@ -61,17 +61,17 @@ final class IndexCursor implements NeighborCursor {
             ? new RowVectors(parts.query(), task.queries(), spec.metric(), "query")
             : null;
     this.texts = spec.keywords() == null ? null : new RowTexts(parts.queryText(), task.queries());
-    this.queries = new QueryBatches(rows, channel, this::question, settings.batchRows());
+    this.queries = new QueryBatches(rows, channel, this::request, settings.batchRows());
     channel.begin(options, spec.keywords(), conditions);
   }
 
-  private @Nullable NearestQuery question(InternalRow row) {
+  private @Nullable NearestQuery request(InternalRow row) {
     float[] vector = vectors == null ? null : vectors.of(row, dimension);
     String text = texts == null ? null : texts.of(row);
     if (vector == null && text == null) {
       return null;
     }
-    return conditions.question(
+    return conditions.request(
         row, vector == null ? DenseVector.of() : DenseVector.of(vector), text);
   }
 
@@ -83,16 +83,16 @@ final class IndexCursor implements NeighborCursor {
     if (query == null) {
       return null;
     }
-    NearestQuery question = query.question();
-    if (question != null) {
+    NearestQuery request = query.request();
+    if (request != null) {
       metrics.queries().add(1);
       Set<String> excluded = conditions.excluded(query.row());
-      AnswerRows rows = awaitAnswer(query.number());
+      ResponseRows rows = awaitResponse(query.number());
       places = rows.neighborsOf(query.number(), parts.spec().k(), excluded);
       if (texts == null
           && settings.auditEvery() > 0
           && query.number() % settings.auditEvery() == 0) {
-        audit(question, excluded, rows);
+        audit(request, excluded, rows);
       }
     }
     return query.row();
@@ -100,30 +100,30 @@ final class IndexCursor implements NeighborCursor {
 
   @Override
   public @Nullable InternalRow nextNeighbor() {
-    return answer == null || taken == places.length ? null : answer.row(places[taken++]);
+    return response == null || taken == places.length ? null : response.row(places[taken++]);
   }
 
-  private AnswerRows awaitAnswer(long query) {
-    while (answer == null || answered <= query) {
+  private ResponseRows awaitResponse(long query) {
+    while (response == null || answered <= query) {
       long begun = System.nanoTime();
       SearchChannel.Answer next = channel.receive();
       metrics.waitingNanos().add(System.nanoTime() - begun);
       metrics.distances().add(next.distances());
       answered = next.queries();
-      if (answer == null || !answer.shows(next.neighbors())) {
-        answer = new AnswerRows(next.neighbors(), settings.columns());
+      if (response == null || !response.shows(next.neighbors())) {
+        response = new ResponseRows(next.neighbors(), settings.columns());
       }
-      answer.rewind(next.neighbors().getRowCount());
+      response.rewind(next.neighbors().getRowCount());
     }
-    return answer;
+    return response;
   }
 
   /** Counts by distance: of targets that are as far as the last true neighbour, any will do. */
-  private void audit(NearestQuery question, Set<String> excluded, AnswerRows rows) {
-    SearchRequest request = question.narrow(options.toRequest(channel.schema(), question.vector()));
+  private void audit(NearestQuery request, Set<String> excluded, ResponseRows rows) {
+    SearchRequest search = request.narrow(options.toRequest(channel.schema(), request.vector()));
     List<Neighbor> truth =
         channel
-            .search(request.in(SearchMode.EXACT).returning(Projection.ID_ONLY))
+            .search(search.in(SearchMode.EXACT).returning(Projection.ID_ONLY))
             .neighbors()
             .stream()
             .filter(neighbor -> !excluded.contains(neighbor.record().id().toString()))

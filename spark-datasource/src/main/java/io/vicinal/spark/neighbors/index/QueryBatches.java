@@ -19,7 +19,7 @@ final class QueryBatches {
 
   private final Iterator<InternalRow> rows;
   private final SearchChannel channel;
-  private final Function<InternalRow, @Nullable NearestQuery> questions;
+  private final Function<InternalRow, @Nullable NearestQuery> requests;
   private final int batchRows;
   private final ArrayDeque<Query> waiting = new ArrayDeque<>();
   private final ArrayDeque<Long> batchEnds = new ArrayDeque<>();
@@ -29,19 +29,19 @@ final class QueryBatches {
   /**
    * A row that waits for its neighbours.
    *
-   * @param question what was sent for it; null if it can have no neighbours
+   * @param request what was sent for it; null if it can have no neighbours
    * @param number the place of that among all that were sent
    */
-  record Query(InternalRow row, @Nullable NearestQuery question, long number) {}
+  record Query(InternalRow row, @Nullable NearestQuery request, long number) {}
 
   QueryBatches(
       Iterator<InternalRow> rows,
       SearchChannel channel,
-      Function<InternalRow, @Nullable NearestQuery> questions,
+      Function<InternalRow, @Nullable NearestQuery> requests,
       int batchRows) {
     this.rows = rows;
     this.channel = channel;
-    this.questions = questions;
+    this.requests = requests;
     this.batchRows = batchRows;
   }
 
@@ -58,14 +58,14 @@ final class QueryBatches {
 
   private void sendBatch() {
     List<NearestQuery> batch = new ArrayList<>();
-    // Rows without a question are bounded as well: they wait behind those that have one.
+    // Rows without a request are bounded as well: they wait behind those that have one.
     for (int taken = 0; taken < batchRows && rows.hasNext(); taken++) {
       // Spark's iterators use one row object again and again.
       InternalRow row = rows.next().copy();
-      NearestQuery question = questions.apply(row);
-      waiting.add(new Query(row, question, sent + batch.size()));
-      if (question != null) {
-        batch.add(question);
+      NearestQuery request = requests.apply(row);
+      waiting.add(new Query(row, request, sent + batch.size()));
+      if (request != null) {
+        batch.add(request);
       }
     }
     if (!batch.isEmpty()) {

@@ -133,7 +133,7 @@ public final class QueryConditions {
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if its values fit into no filter
    */
-  @Nullable NearestQuery question(InternalRow query, DenseVector vector, @Nullable String text) {
+  @Nullable NearestQuery request(InternalRow query, DenseVector vector, @Nullable String text) {
     Filter filter =
         hasFilters() ? template.fill(query).orElseThrow(() -> unfit(query)) : Filters.ALL;
     // The filter may guard the ids against an error. No id is known to differ from null.
@@ -144,7 +144,7 @@ public final class QueryConditions {
         vector, filter.equals(Filters.ALL) ? null : FilterText.toSql(filter), text);
   }
 
-  /** The ids, as text, that are no neighbours of a query that has a question. */
+  /** The ids, as text, that are no neighbours of a query that has a request. */
   Set<String> excluded(InternalRow query) {
     if (exclusions.isEmpty()) {
       return Set.of();

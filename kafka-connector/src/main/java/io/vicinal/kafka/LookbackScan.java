@@ -7,19 +7,20 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The search of a topic for rows that decide a tombstone. In each partition that it owns, the
- * consumer goes back, further each time it returns to the stored offset without a row, and at last
- * reads on for a while. What it reads meanwhile is decoded for its evidence, and dropped.
+ * Scans a topic for a row that shows whether a tombstone's key is an id. In each owned partition,
+ * the consumer seeks back, and seeks further back whenever it reaches the stored offset without
+ * such a row. Finally it reads ahead for a while. The scanned messages are decoded only for their
+ * evidence, and then dropped.
  *
  * <p>It goes through the reader's own consumer, since only a worker of Kafka Connect can apply its
  * converters and transformations.
  */
-final class Survey {
+final class LookbackScan {
   /** How long later messages and the readers of other partitions are waited for. */
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** The same for earlier messages. A worker does not tell of markers at a partition's end. */
-  private static final Duration PATIENCE_WHILE_REREADING = Duration.ofMinutes(1);
+  private static final Duration REREAD_TIMEOUT = Duration.ofMinutes(1);
 
   private static final long FIRST_REACH = 1_000;
   private static final long GROWTH = 16;
@@ -28,17 +29,17 @@ final class Survey {
   private final Map<PartitionPipeline<?>, Reach> reaches = new HashMap<>();
   private long lastProgress;
 
-  Survey(UndecidedTombstone tombstone) {
+  LookbackScan(UndecidedTombstone tombstone) {
     this.tombstone = tombstone;
   }
 
   /**
-   * Takes the next step in the topic's pipelines, all of which are studying.
+   * Takes the next step in the topic's pipelines, all of which are looking back.
    *
    * @return whether it is over; not before all rows in reach have had their say
    * @throws UndecidedTombstone if no row was found, and the reader is a new one
    */
-  boolean goOn(Collection<? extends PartitionPipeline<?>> pipelines, long now) {
+  boolean advance(Collection<? extends PartitionPipeline<?>> pipelines, long now) {
     if (pipelines.stream().allMatch(pipeline -> pipeline.undecided().isEmpty())) {
       // The tombstone's partition has another owner.
       return true;
@@ -52,7 +53,7 @@ final class Survey {
       }
       rereading |= reach.isRereading();
     }
-    if (now - lastProgress >= (rereading ? PATIENCE_WHILE_REREADING : PATIENCE).toNanos()) {
+    if (now - lastProgress >= (rereading ? REREAD_TIMEOUT : TIMEOUT).toNanos()) {
       tombstone.settle();
       return true;
     }

@@ -5,7 +5,7 @@ import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
 import io.vicinal.api.VicinalException;
 import io.vicinal.flink.connection.Patience;
-import io.vicinal.flink.connection.PatientCalls;
+import io.vicinal.flink.connection.RetryingClient;
 import io.vicinal.flink.connection.Target;
 import java.time.Duration;
 import java.util.HashMap;
@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A zombie may list the parts of its successor, but completes no checkpoint after that.
  */
-final class Sweep {
-  private static final Logger LOG = LoggerFactory.getLogger(Sweep.class);
+final class OrphanCleanup {
+  private static final Logger LOG = LoggerFactory.getLogger(OrphanCleanup.class);
 
   /** Stands for the checkpoint whose barrier is yet to come. */
   private static final long NEXT = Long.MAX_VALUE;
@@ -54,7 +54,7 @@ final class Sweep {
 
   private long lastCompleted;
 
-  Sweep(Target target, Patience patience, PartOwner owner) {
+  OrphanCleanup(Target target, Patience patience, PartOwner owner) {
     this.target = target;
     this.patience = patience;
     this.ofBatches = owner;
@@ -64,7 +64,7 @@ final class Sweep {
   /** Before the task runs, with what {@link #atBarrier} gave for the restored state. */
   void begin(Iterable<StagedPart> restored) throws InterruptedException {
     restored.forEach(part -> due.put(part, NEXT));
-    try (PatientCalls calls = once()) {
+    try (RetryingClient calls = once()) {
       calls.call(collection -> list(collection.staging())).forEach(part -> due.put(part, NEXT));
     } catch (VicinalException e) {
       LOG.warn("what earlier attempts have staged is not known, and stays: {}", e.getMessage());
@@ -97,7 +97,7 @@ final class Sweep {
     if (lastFilled <= lastCompleted) {
       return;
     }
-    try (PatientCalls calls = new PatientCalls(target, patience)) {
+    try (RetryingClient calls = new RetryingClient(target, patience)) {
       StagedPart mark =
           calls.call(collection -> collection.staging().ownedBy(ofMarks).stage(List.of(), keepFor));
       due.put(mark, NEXT);
@@ -123,7 +123,7 @@ final class Sweep {
     if (parts.isEmpty()) {
       return;
     }
-    try (PatientCalls calls = once()) {
+    try (RetryingClient calls = once()) {
       calls.run(collection -> collection.staging().discard(parts));
       parts.forEach(due::remove);
       LOG.info(
@@ -137,7 +137,7 @@ final class Sweep {
   }
 
   /** No job waits for a node just to tidy it. */
-  private PatientCalls once() {
-    return new PatientCalls(target, new Patience(Duration.ZERO, patience.requestTimeout()));
+  private RetryingClient once() {
+    return new RetryingClient(target, new Patience(Duration.ZERO, patience.requestTimeout()));
   }
 }

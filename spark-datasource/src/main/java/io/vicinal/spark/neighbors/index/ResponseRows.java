@@ -16,7 +16,7 @@ import org.apache.spark.sql.vectorized.ColumnVector;
 import org.apache.spark.sql.vectorized.ColumnarBatch;
 
 /** The batch of neighbours that came last, as rows of Spark's, and how far it has been read. */
-final class AnswerRows {
+final class ResponseRows {
   private final VectorSchemaRoot root;
   private final ColumnarBatch batch;
   private final IntVector queries;
@@ -25,7 +25,7 @@ final class AnswerRows {
   private int position;
 
   /** Shows a root that is loaded again and again, with the columns of a join's neighbours. */
-  AnswerRows(VectorSchemaRoot root, ArrowColumns brought) {
+  ResponseRows(VectorSchemaRoot root, ArrowColumns brought) {
     this.root = root;
     this.batch =
         new ColumnarBatch(

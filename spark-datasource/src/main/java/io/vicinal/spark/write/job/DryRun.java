@@ -19,8 +19,8 @@ import org.apache.spark.sql.types.StructType;
 /**
  * Checks rows and writes none, ahead of a step that cannot be taken back or that checks nothing.
  */
-public final class Rehearsal {
-  private Rehearsal() {}
+public final class DryRun {
+  private DryRun() {}
 
   /** Fails as any write of rows with these columns to such a collection would. */
   public static void checkColumns(StructType columns, CollectionSpec spec) {
@@ -89,7 +89,7 @@ public final class Rehearsal {
 
     @Override
     public WriterCommitMessage commit() {
-      throw new IllegalStateException("a rehearsal commits nothing");
+      throw new IllegalStateException("a dry run commits nothing");
     }
 
     @Override

@@ -22,7 +22,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Decodes messages as a reader with some format options would. For one thread. */
-final class Rehearsal {
+final class DryRunDecoder {
   private final Map<String, String> options;
   private final MessageDecoder decoder;
   private final Function<Message, Optional<Unembedded>> reader;
@@ -34,7 +34,7 @@ final class Rehearsal {
    * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION} for options that a reader
    *     would not start with
    */
-  Rehearsal(
+  DryRunDecoder(
       Map<String, String> options, CollectionSchema schema, Preview preview, KeyEvidence keys) {
     this.options = options;
     this.decoder = MessageFormat.of(options).decoder(preview.messageSchema(schema), notes, keys);

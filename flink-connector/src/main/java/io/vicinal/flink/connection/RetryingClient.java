@@ -9,16 +9,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls to a collection that wait for a node that is away. It connects at the first call, and anew
- * after each failure, since gRPC would pause for up to two minutes. For one thread.
+ * Calls a collection, and retries while its node is unavailable. The client connects at the first
+ * call, and anew after each failure, since gRPC would pause for up to two minutes. For one thread.
  */
-public final class PatientCalls implements AutoCloseable {
+public final class RetryingClient implements AutoCloseable {
   private final Target target;
   private final Patience patience;
   private @Nullable Link link;
 
-  /** Calls to that collection; nothing is connected yet. */
-  public PatientCalls(Target target, Patience patience) {
+  /** Creates a client of the target, and does not connect yet. */
+  public RetryingClient(Target target, Patience patience) {
     this.target = target;
     this.patience = patience;
   }

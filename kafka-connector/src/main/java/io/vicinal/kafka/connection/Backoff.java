@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
  * then, because a consumer that stops polling is removed from its group. Times are nanoseconds of a
  * monotonic clock.
  */
-public final class Outage {
-  private static final Logger LOG = LoggerFactory.getLogger(Outage.class);
+public final class Backoff {
+  private static final Logger LOG = LoggerFactory.getLogger(Backoff.class);
   private static final RetryPolicy POLICY =
       new RetryPolicy(
           Integer.MAX_VALUE,
@@ -28,7 +28,7 @@ public final class Outage {
   private long nextAttempt;
 
   /** Creates a backoff that gives up when failures have lasted for the timeout. */
-  public Outage(Duration timeout) {
+  public Backoff(Duration timeout) {
     this.timeout = timeout;
   }
 
@@ -38,7 +38,7 @@ public final class Outage {
   }
 
   /** Returns whether the last attempt failed. */
-  public boolean isOngoing() {
+  public boolean isActive() {
     return failures > 0;
   }
 
@@ -83,7 +83,7 @@ public final class Outage {
   }
 
   /** Forgets the failures after a successful attempt. */
-  public void over() {
+  public void reset() {
     if (failures > 0) {
       LOG.info("going on after {} failed attempts", failures);
     }
