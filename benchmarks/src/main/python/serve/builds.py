@@ -28,6 +28,8 @@ NODES = 3
 LOADED_ROWS = 10_000
 UPSERTS = 150
 UNMEASURED_ROUNDS = 3
+# The daily scrub makes its first pass after ten minutes, in the rounds of only one build.
+OPTIONS = [*calls.OPTIONS, "--set=scrub.period=none"]
 
 # Does some work, and returns its rate.
 Turn = Callable[[], float]
@@ -109,7 +111,7 @@ def measure(
     with contextlib.ExitStack() as stack:
         builds = []
         for name, root in (("this", kernels.ROOT), ("other", settings.against)):
-            cluster = processes.cluster(NODES, work / name, root / "bin" / "vicinal", calls.OPTIONS)
+            cluster = processes.cluster(NODES, work / name, root / "bin" / "vicinal", OPTIONS)
             builds.append(Build(client, stack.enter_context(cluster), settings))
         rows = []
         for title, prepare in FIGURES.items():
