@@ -14,10 +14,11 @@ import io.vicinal.protocol.records.RecordCodec;
 import io.vicinal.protocol.records.SparseDocument;
 import io.vicinal.protocol.search.ExamplesDocument;
 import io.vicinal.protocol.search.MmrDocument;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,16 +74,8 @@ public record SearchDocument(
   /** Refuses a document without k, and one with none or several of the keys of queries. */
   public SearchDocument {
     k = Required.present(k, "k");
-    if (Stream.of(
-                vector != null,
-                vectors != null,
-                sparse != null,
-                recommend != null,
-                text != null,
-                match != null)
-            .filter(is -> is)
-            .count()
-        != 1) {
+    List<@Nullable Object> kinds = Arrays.asList(vector, vectors, sparse, recommend, text, match);
+    if (Collections.frequency(kinds, null) != kinds.size() - 1) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           "expected exactly one of the keys 'match', 'text', 'vector', 'vectors', 'sparse'"
@@ -97,8 +90,10 @@ public record SearchDocument(
     if (one.isPresent()) {
       return List.of(one.get());
     }
-    List<JsonNode> written =
-        vectors != null ? vectors : List.of(Required.present(vector, "vector"));
+    List<JsonNode> written = vectors;
+    if (written == null) {
+      return List.of(RecordCodec.decodeVector(Required.present(vector, "vector"), "query 0"));
+    }
     return IntStream.range(0, written.size())
         .mapToObj(i -> RecordCodec.decodeVector(written.get(i), "query " + i))
         .toList();

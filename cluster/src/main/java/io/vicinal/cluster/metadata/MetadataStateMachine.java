@@ -154,7 +154,13 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
 
   /** The collection of that name. */
   Optional<CatalogEntry> find(String name) {
-    return entries.stream().filter(entry -> entry.spec().name().equals(name)).findFirst();
+    // No stream: every request looks up its collection.
+    for (CatalogEntry entry : entries) {
+      if (entry.spec().name().equals(name)) {
+        return Optional.of(entry);
+      }
+    }
+    return Optional.empty();
   }
 
   @Override

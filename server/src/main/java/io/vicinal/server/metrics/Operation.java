@@ -27,8 +27,10 @@ public enum Operation {
   /** The end of one. */
   DROP_COLLECTION;
 
+  private final String label = name().toLowerCase(Locale.ROOT);
+
   /** The value of the label {@code operation}. */
   String label() {
-    return name().toLowerCase(Locale.ROOT);
+    return label;
   }
 }

@@ -7,7 +7,6 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.json.TypeNames;
 import io.vicinal.protocol.search.ReadDocument;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -44,7 +43,7 @@ final class Consistency {
 
   private static UnaryOperator<VectorCollection> of(Exchange exchange, String... names) {
     exchange.allowParameters(names);
-    if (Arrays.stream(names).noneMatch(exchange::hasParameter)) {
+    if (!exchange.hasParameters()) {
       return UnaryOperator.identity();
     }
     ReadOptions options =

@@ -134,6 +134,10 @@ final class Exchange {
     return query.containsKey(name);
   }
 
+  boolean hasParameters() {
+    return !query.isEmpty();
+  }
+
   /**
    * Refuses query parameters that the route does not know.
    *
