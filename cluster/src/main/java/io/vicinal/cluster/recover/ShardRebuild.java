@@ -149,7 +149,7 @@ record ShardRebuild(
           piece.transferTo(
               bytes -> assembly.append(piece.segmentFile().orElseThrow(), bytes), files);
         }
-        assembly.finish(options.segmentUpgrade(), schema, memory.allocator());
+        assembly.finish(options.segmentVersions(), schema, memory.allocator());
       }
       SegmentCopies.verify(scratch.subdirectory(SegmentDescriptor.directory(1)));
       return true;

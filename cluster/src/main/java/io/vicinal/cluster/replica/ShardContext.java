@@ -13,7 +13,7 @@ import io.vicinal.cluster.write.WriteBudget;
 import io.vicinal.core.engine.collection.EngineOptions;
 import io.vicinal.core.engine.memory.DatabaseMemory;
 import io.vicinal.core.io.StorageDirectory;
-import io.vicinal.core.segment.SegmentUpgrade;
+import io.vicinal.core.segment.SegmentVersions;
 import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
 
@@ -69,12 +69,12 @@ public record ShardContext(
       DatabaseMemory memory,
       DatabaseThreads threads,
       IntSupplier agreedVersion) {
-    SegmentUpgrade upgrade =
-        new SegmentUpgrade(() -> agreedVersion.getAsInt() >= Feature.BLOCK_CHECKSUMS.version());
+    SegmentVersions segmentVersions =
+        new SegmentVersions(() -> agreedVersion.getAsInt() >= Feature.BLOCK_CHECKSUMS.version());
 
     return new ShardContext(
         mode,
-        mode.engineOptions(threads.engineOptions(options).with(upgrade)),
+        mode.engineOptions(threads.engineOptions(options).with(segmentVersions)),
         memory,
         new WriteBudget(options.maxWriteBytes(), options.budget()),
         new WriteBudget(options.maxWriteBytes(), options.budget()),

@@ -11,7 +11,7 @@ import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.rows.RowChunk;
 import io.vicinal.core.segment.IndexFormats;
 import io.vicinal.core.segment.SegmentDescriptor;
-import io.vicinal.core.segment.SegmentUpgrade;
+import io.vicinal.core.segment.SegmentVersions;
 import io.vicinal.core.segment.SegmentWriter;
 import io.vicinal.core.text.TextIndexes;
 import java.nio.file.Path;
@@ -43,7 +43,9 @@ public enum SegmentStyle {
   /** A segment this small may stay in version 1, where earlier releases take IVF for damage. */
   private IndexType index(DenseColumn column) {
     long leastBytes = (long) column.size() * column.field().dimension() * Short.BYTES;
-    return leastBytes < SegmentUpgrade.LEAST_BYTES ? column.field().index() : index(column.field());
+    return leastBytes < SegmentVersions.LEAST_BYTES
+        ? column.field().index()
+        : index(column.field());
   }
 
   /** Writes a segment below a directory of its own, and returns the folder of its files. */
@@ -58,7 +60,7 @@ public enum SegmentStyle {
             SchemaVersion.first(schema),
             allocator,
             options,
-            this == RANGED ? SegmentUpgrade.ALWAYS : SegmentUpgrade.NEVER,
+            this == RANGED ? SegmentVersions.ALL : SegmentVersions.OLDEST,
             MemoryBudget.shared().blockCache())
         .write(
             SegmentBuilder.ID,

@@ -10,7 +10,7 @@ import io.vicinal.core.io.DiskLevels;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.segment.SegmentAssembly;
 import io.vicinal.core.segment.SegmentDescriptor;
-import io.vicinal.core.segment.SegmentUpgrade;
+import io.vicinal.core.segment.SegmentVersions;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -132,7 +132,7 @@ public final class SegmentUpload implements AutoCloseable {
       return SegmentVerification.verify(
           home,
           ID,
-          assembly.finish(SegmentUpgrade.NEVER, SchemaVersion.first(spec.schema()), allocator),
+          assembly.finish(SegmentVersions.OLDEST, SchemaVersion.first(spec.schema()), allocator),
           spec,
           firstShards,
           allocator);

@@ -21,6 +21,7 @@ public final class IndexOutput implements AutoCloseable {
   private final UUID owner;
   private final String stem;
   private final Map<String, FileChecksum> files = new LinkedHashMap<>();
+  private final Map<String, BlockChecksums> blocks = new HashMap<>();
   private final Map<String, BlockFile> opened = new HashMap<>();
   private @Nullable JsonNode metadata;
 
@@ -38,11 +39,13 @@ public final class IndexOutput implements AutoCloseable {
     this.stem = stem;
   }
 
-  /** Adds the file with an extension that the format has declared. */
+  /** Adds the file with an extension that the format has declared, and verifies the file. */
   public void write(String extension, FileContent content) {
     String name = IndexInput.name(stem, extension);
     content.writeTo(directory, name, owner);
-    files.put(name, FileChecksum.ofFramed(directory, name));
+    FileChecksum checksum = FileChecksum.inFooter(directory, name);
+    blocks.put(name, BlockChecksums.ofFramed(directory, name, checksum));
+    files.put(name, checksum);
   }
 
   /** Begins a scratch file, which the caller closes. The suffix tells it from others. */
@@ -60,8 +63,7 @@ public final class IndexOutput implements AutoCloseable {
   }
 
   private BlockFile open(String name) {
-    BlockChecksums checksums =
-        BlockChecksums.ofFramed(directory, name, Objects.requireNonNull(files.get(name), name));
+    BlockChecksums checksums = Objects.requireNonNull(blocks.get(name), name);
     return BlockFile.open(
         directory, name, checksums, MemoryBudget.shared().blockCache(), damage -> damage);
   }
@@ -85,5 +87,10 @@ public final class IndexOutput implements AutoCloseable {
   /** Length and checksum of each file that was written, by name. */
   public Map<String, FileChecksum> files() {
     return Map.copyOf(files);
+  }
+
+  /** The block checksums of each file that was written, by name. */
+  public Map<String, BlockChecksums> blockChecksums() {
+    return Map.copyOf(blocks);
   }
 }

@@ -52,7 +52,7 @@ public final class BlockChecksums {
       StorageDirectory directory, String name, FileChecksum expected) {
     BlockChecksums checksums =
         compute(directory, name, expected, FileFooter.LENGTH - FileFooter.CHECKSUM_OFFSET);
-    expected.requireInFooter(directory, name);
+    expected.requireEqual(FileChecksum.inFooter(directory, name), directory, name);
     return checksums;
   }
 

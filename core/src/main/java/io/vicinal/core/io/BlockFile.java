@@ -177,6 +177,11 @@ public final class BlockFile implements ReadableFile {
     return !checksums.isStored();
   }
 
+  /** The checksums by which the blocks are verified. */
+  public BlockChecksums checksums() {
+    return checksums;
+  }
+
   @Override
   public void read(long position, ByteBuffer target) {
     if (position < 0 || target.remaining() > length() - position) {

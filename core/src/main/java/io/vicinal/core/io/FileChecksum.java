@@ -65,12 +65,13 @@ public record FileChecksum(long length, int crc32c) {
   /** As {@link #verify}, for a framed file, whose footer must have this checksum too. */
   public void verifyFramed(StorageDirectory directory, String name) {
     requireEqual(ofFramed(directory, name), directory, name);
-    requireInFooter(directory, name);
+    requireEqual(inFooter(directory, name), directory, name);
   }
 
-  void requireInFooter(StorageDirectory directory, String name) {
+  /** The length of a framed file and the checksum in its footer. The content is not read. */
+  public static FileChecksum inFooter(StorageDirectory directory, String name) {
     try (ReadableFile file = directory.open(name)) {
-      requireEqual(new FileChecksum(length, FileFooter.read(file).checksum()), directory, name);
+      return new FileChecksum(file.length(), FileFooter.read(file).checksum());
     }
   }
 

@@ -10,6 +10,7 @@ import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.rows.Rows;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import org.apache.arrow.memory.BufferAllocator;
 import org.jspecify.annotations.Nullable;
 
@@ -56,21 +57,22 @@ public final class SegmentAssembly implements AutoCloseable {
   }
 
   /**
-   * Makes the segment durable, and upgrades it if that is due. Only an upgrade verifies its files.
+   * Makes the segment durable, and upgrades it to version 2 where needed. Only an upgrade verifies
+   * its files.
    *
    * @param schema the version that it was built in
    * @return length and checksum of its descriptor
    * @throws DamagedFileException if there is no descriptor
    */
   public FileChecksum finish(
-      SegmentUpgrade upgrade, SchemaVersion schema, BufferAllocator allocator) {
+      SegmentVersions segmentVersions, SchemaVersion schema, BufferAllocator allocator) {
     endFile();
     SegmentDescriptor descriptor = SegmentDescriptor.read(directory).withId(id);
-    if (upgrade.isDue(descriptor, schema)) {
+    if (segmentVersions.needsVersion2(descriptor, schema)) {
       SegmentFiles files = new SegmentFiles(directory, descriptor, schema);
       Rows rows = files.rows(allocator);
       try {
-        descriptor = upgrade.apply(files, rows, BuildOptions.onCaller(() -> {}));
+        descriptor = Version2Files.write(files, rows, Map.of(), BuildOptions.onCaller(() -> {}));
       } finally {
         rows.release();
       }

@@ -85,7 +85,7 @@ final class SegmentInputs implements AutoCloseable {
               : descriptor.blockChecksums(directory, name);
       Function<DamagedFileException, VicinalException> current = damage -> report.apply(damage);
       file =
-          hasDiskIndex && descriptor.checksum(name).length() >= SegmentUpgrade.LEAST_BYTES
+          hasDiskIndex && descriptor.checksum(name).length() >= SegmentVersions.LEAST_BYTES
               ? BlockFile.openPositional(directory, name, checksums, cache, current)
               : BlockFile.open(directory, name, checksums, cache, current);
       files.put(name, file);

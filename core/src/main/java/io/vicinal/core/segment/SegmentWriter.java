@@ -12,6 +12,7 @@ import io.vicinal.core.index.IndexFormat;
 import io.vicinal.core.index.IndexOutput;
 import io.vicinal.core.index.IndexPart;
 import io.vicinal.core.index.VectorIndex;
+import io.vicinal.core.io.BlockChecksums;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.memory.BlockCache;
@@ -38,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes sealed segments: the rows, their indexes, and last the descriptor that says what the
  * others are. A segment counts once a manifest names it; until then its directory is an orphan.
+ *
+ * <p>Each file is read back once after it is written. That pass verifies the file and yields the
+ * block checksums that version 2 stores.
  */
 public final class SegmentWriter {
   private final StorageDirectory parent;
@@ -45,7 +49,7 @@ public final class SegmentWriter {
   private final CollectionSchema schema;
   private final BufferAllocator allocator;
   private final BuildOptions options;
-  private final SegmentUpgrade upgrade;
+  private final SegmentVersions segmentVersions;
   private final BlockCache cache;
 
   /** Writes the index of a vector field, which may have been built before or be merged. */
@@ -83,14 +87,14 @@ public final class SegmentWriter {
       SchemaVersion version,
       BufferAllocator allocator,
       BuildOptions options,
-      SegmentUpgrade upgrade,
+      SegmentVersions segmentVersions,
       BlockCache cache) {
     this.parent = parent;
     this.version = version;
     this.schema = version.schema();
     this.allocator = allocator;
     this.options = options;
-    this.upgrade = upgrade;
+    this.segmentVersions = segmentVersions;
     this.cache = cache;
   }
 
@@ -100,7 +104,7 @@ public final class SegmentWriter {
    * @param id the number of the segment; what an interrupted attempt left under it is deleted
    * @param chunks the rows, in the columns of {@link SegmentSchema}
    * @param exists which rows get a key: those that were not deleted before
-   * @param texts none unless the segment may be {@linkplain SegmentUpgrade upgraded}
+   * @param texts none unless {@link SegmentVersions} allows version 2, which a text index needs
    */
   public SealedSegment write(
       long id,
@@ -148,8 +152,9 @@ public final class SegmentWriter {
       KeyColumn ids = new KeyColumn(schema.idType(), rows, exists);
       int keys = IndexFormats.KEYS.write(ids, options, outputs.keys).size();
       descriptor = outputs.describe(rows.count(), keys, SequenceRange.of(rows));
-      if (upgrade.isDue(descriptor, version) || !texts.indexes().isEmpty()) {
-        descriptor = upgrade.apply(new SegmentFiles(directory, descriptor, version), rows, options);
+      if (segmentVersions.needsVersion2(descriptor, version) || !texts.indexes().isEmpty()) {
+        SegmentFiles files = new SegmentFiles(directory, descriptor, version);
+        descriptor = Version2Files.write(files, rows, outputs.blockChecksums(), options);
       }
     } finally {
       outputs.close();
@@ -214,6 +219,7 @@ public final class SegmentWriter {
     private final FileChecksum rowsFile;
     private final UUID owner = UUID.randomUUID();
     private final IndexOutput keys;
+    private final SegmentInputs inputs;
     private final Map<String, IndexOutput> byField = new LinkedHashMap<>();
 
     Outputs(StorageDirectory directory, long id, FileChecksum rowsFile) {
@@ -221,6 +227,8 @@ public final class SegmentWriter {
       this.id = id;
       this.rowsFile = rowsFile;
       this.keys = new IndexOutput(directory, owner, KeyFormat.STEM);
+      SegmentDescriptor onlyRows = describe(0, 0, new SequenceRange(0, 0));
+      this.inputs = SegmentInputs.whole(new SegmentFiles(directory, onlyRows, version), cache);
     }
 
     IndexOutput of(TableColumn field) {
@@ -235,9 +243,14 @@ public final class SegmentWriter {
 
     /** Verifies and maps the rows, before anything else is known of the segment. */
     Rows openRows() {
-      SegmentFiles files =
-          new SegmentFiles(directory, describe(0, 0, new SequenceRange(0, 0)), version);
-      return SegmentInputs.whole(files, cache).rows(schema, allocator);
+      return inputs.rows(schema, allocator);
+    }
+
+    Map<String, BlockChecksums> blockChecksums() {
+      Map<String, BlockChecksums> blocks = new HashMap<>(keys.blockChecksums());
+      blocks.put(RowsFile.FILE, inputs.file(RowsFile.FILE).checksums());
+      byField.values().forEach(output -> blocks.putAll(output.blockChecksums()));
+      return blocks;
     }
 
     SegmentDescriptor describe(int rows, int keyCount, SequenceRange sequences) {

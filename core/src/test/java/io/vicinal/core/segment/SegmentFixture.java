@@ -70,7 +70,7 @@ public final class SegmentFixture {
                 SchemaVersion.first(schema),
                 allocator,
                 BuildOptions.onCaller(() -> {}),
-                SegmentUpgrade.ALWAYS,
+                SegmentVersions.ALL,
                 MemoryBudget.shared().blockCache())
             .write(
                 id,

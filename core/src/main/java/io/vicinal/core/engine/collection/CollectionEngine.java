@@ -39,7 +39,7 @@ import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.manifest.ManifestStore;
 import io.vicinal.core.memory.BlockCache;
 import io.vicinal.core.memory.Demand;
-import io.vicinal.core.segment.SegmentUpgrade;
+import io.vicinal.core.segment.SegmentVersions;
 import io.vicinal.core.segment.SegmentWriter;
 import io.vicinal.core.transaction.LogTime;
 import io.vicinal.core.transaction.PendingCommit;
@@ -172,15 +172,16 @@ public final class CollectionEngine implements AutoCloseable {
       TailIndexer indexer =
           new TailIndexer(
               directory.location(), builders, lifetime, options.budget(), TailIndexer.FULL_TAIL);
-      SegmentUpgrade upgrade = options.segmentUpgrade();
+      SegmentVersions segmentVersions = options.segmentVersions();
       KnownSchemas known = new KnownSchemas(schemas);
-      IndexChoice indexes = new IndexChoice(options.budget(), upgrade.isAllowed(), known);
+      IndexChoice indexes =
+          new IndexChoice(options.budget(), segmentVersions.allowsVersion2(), known);
       EngineState state = EngineState.of(known, memory, indexer, saved, indexes, freed);
       BuildOptions building = BuildOptions.onCaller(lifetime::requireOpen);
       state.damage().whenFound(() -> DamageMark.write(directory));
       BlockCache blocks = options.budget().blockCache();
       Function<SchemaVersion, SegmentWriter> writer =
-          schema -> new SegmentWriter(directory, schema, memory, building, upgrade, blocks);
+          schema -> new SegmentWriter(directory, schema, memory, building, segmentVersions, blocks);
       Checkpoints checkpoints =
           new Checkpoints(directory, state, manifests, writer, options.deletionClock(), saved);
       SnapshotReader snapshots = new SnapshotReader(directory, manifests, state, memory);
@@ -188,11 +189,11 @@ public final class CollectionEngine implements AutoCloseable {
       StorageDirectory paced =
           options.mergePace().limit(DiskLevels.guard(directory, "compact"), lifetime::requireOpen);
       Function<SchemaVersion, SegmentWriter> merger =
-          schema -> new SegmentWriter(paced, schema, memory, building, upgrade, blocks);
+          schema -> new SegmentWriter(paced, schema, memory, building, segmentVersions, blocks);
       Compactor compactor =
           new Compactor(state, checkpoints, merger, memory, lifetime, directory.location());
       TransactionApplier steps =
-          new TransactionApplier(directory, state, checkpoints, upgrade, memory);
+          new TransactionApplier(directory, state, checkpoints, segmentVersions, memory);
       CollectionEngine engine =
           new CollectionEngine(steps, options, state, checkpoints, snapshots, compactor, lifetime);
       engine.maintenance.start();

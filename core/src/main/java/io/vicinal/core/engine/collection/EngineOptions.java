@@ -9,7 +9,7 @@ import io.vicinal.core.engine.search.FilterCache;
 import io.vicinal.core.engine.snapshot.SnapshotCache;
 import io.vicinal.core.io.WritePace;
 import io.vicinal.core.memory.MemoryBudget;
-import io.vicinal.core.segment.SegmentUpgrade;
+import io.vicinal.core.segment.SegmentVersions;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
@@ -29,7 +29,7 @@ import java.util.concurrent.Executor;
  * @param filterCache rows that passed recent filters
  * @param expiryClock by which the time of snapshots is over; it follows no brief jump ahead
  * @param keepsExpired whether somebody else deletes snapshots whose time is over
- * @param segmentUpgrade whether large segments get the format that is opened without reading it
+ * @param segmentVersions whether large segments get the format that is opened without reading it
  */
 public record EngineOptions(
     StorageOptions storage,
@@ -42,7 +42,7 @@ public record EngineOptions(
     FilterCache filterCache,
     InstantSource expiryClock,
     boolean keepsExpired,
-    SegmentUpgrade segmentUpgrade) {
+    SegmentVersions segmentVersions) {
   /** Refuses another number of threads. */
   public EngineOptions {
     if (buildThreads < 1 || buildThreads > 256) {
@@ -76,7 +76,7 @@ public record EngineOptions(
         new FilterCache(storage.filterBytes(), storage.budget()),
         new ExpiryClock(storage.clock()),
         false,
-        SegmentUpgrade.ALWAYS);
+        SegmentVersions.ALL);
   }
 
   /** Everything by the calling thread, as fast as the disk takes it: for tests and small tools. */
@@ -113,7 +113,7 @@ public record EngineOptions(
         filterCache,
         new ExpiryClock(other),
         keepsExpired,
-        segmentUpgrade);
+        segmentVersions);
   }
 
   /**
@@ -132,11 +132,11 @@ public record EngineOptions(
         filterCache,
         expiryClock,
         true,
-        segmentUpgrade);
+        segmentVersions);
   }
 
   /** These options with another rule for the format of segments. */
-  public EngineOptions with(SegmentUpgrade other) {
+  public EngineOptions with(SegmentVersions other) {
     return new EngineOptions(
         storage,
         buildThreads,
@@ -173,6 +173,6 @@ public record EngineOptions(
         filterCache,
         expiryClock,
         keepsExpired,
-        segmentUpgrade);
+        segmentVersions);
   }
 }

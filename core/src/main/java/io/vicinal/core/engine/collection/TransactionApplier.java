@@ -12,7 +12,7 @@ import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.SegmentAssembly;
-import io.vicinal.core.segment.SegmentUpgrade;
+import io.vicinal.core.segment.SegmentVersions;
 import io.vicinal.core.transaction.CommitDecision;
 import io.vicinal.core.transaction.Conflict;
 import io.vicinal.core.transaction.DocumentRules;
@@ -43,7 +43,7 @@ final class TransactionApplier {
 
   private final EngineState state;
   private final Checkpoints checkpoints;
-  private final SegmentUpgrade upgrade;
+  private final SegmentVersions segmentVersions;
   private final BufferAllocator allocator;
 
   /**
@@ -56,9 +56,9 @@ final class TransactionApplier {
       StorageDirectory directory,
       EngineState state,
       Checkpoints checkpoints,
-      SegmentUpgrade upgrade,
+      SegmentVersions segmentVersions,
       BufferAllocator allocator) {
-    this.upgrade = upgrade;
+    this.segmentVersions = segmentVersions;
     this.checkpoints = checkpoints;
     this.directory = directory;
 
@@ -208,7 +208,7 @@ final class TransactionApplier {
       return SealedSegment.open(
           directory,
           id,
-          assembly.finish(upgrade, schemas.version(part.header().schemaId()), allocator),
+          assembly.finish(segmentVersions, schemas.version(part.header().schemaId()), allocator),
           schemas,
           allocator,
           state.budget());
