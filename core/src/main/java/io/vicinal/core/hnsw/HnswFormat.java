@@ -6,6 +6,12 @@ import io.vicinal.api.IndexType;
 import io.vicinal.api.Quantization;
 import io.vicinal.api.Storage;
 import io.vicinal.api.VectorField;
+import io.vicinal.core.hnsw.calibration.CalibrationJson;
+import io.vicinal.core.hnsw.calibration.RecallCalibration;
+import io.vicinal.core.hnsw.calibration.RecallCalibrator;
+import io.vicinal.core.hnsw.graph.HnswGraph;
+import io.vicinal.core.hnsw.graph.HnswGraphFile;
+import io.vicinal.core.hnsw.graph.HnswVerifier;
 import io.vicinal.core.index.BuildMemory;
 import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.DenseColumn;
@@ -19,6 +25,9 @@ import io.vicinal.core.index.VectorIndexFormat;
 import io.vicinal.core.index.VerifyOptions;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.memory.Residency;
+import io.vicinal.core.quantization.CodesFile;
+import io.vicinal.core.quantization.CodesVerifier;
+import io.vicinal.core.quantization.QuantizedVectors;
 import io.vicinal.core.vector.IndexVectors;
 import io.vicinal.core.vector.SharedWork;
 import io.vicinal.core.vector.TablePlace;
@@ -111,8 +120,11 @@ public final class HnswFormat implements VectorIndexFormat {
   /** Quantizes, calibrates and writes an index. The one returned has no room for more rows. */
   static HnswIndex store(
       HnswIndex index, DenseColumn column, BuildOptions options, IndexOutput output) {
+    index.requireLinked();
     output.write(
-        GRAPH, (directory, name, owner) -> HnswFiles.writeGraph(index, directory, name, owner));
+        GRAPH,
+        (directory, name, owner) ->
+            HnswGraphFile.write(index.graph(), index.vectors(), directory, name, owner));
     if (options.memory() != BuildMemory.FRUGAL) {
       index.quantize(column.field(), options.beforeRow());
     }
@@ -123,9 +135,12 @@ public final class HnswFormat implements VectorIndexFormat {
               .put(VECTORS, column.size())
               .put(DUPLICATES, index.graph().hasCopies()));
     }
-    if (index.isQuantized()) {
+    QuantizedVectors codes = index.codes();
+    if (codes != null) {
       output.write(
-          CODES, (directory, name, owner) -> HnswFiles.writeCodes(index, directory, name, owner));
+          CODES,
+          (directory, name, owner) ->
+              CodesFile.write(codes, index.vectors(), directory, name, owner));
     }
     return column.field().storage() == Storage.MAPPED || index.isMapped()
         ? index.mapped(column.vectors())
@@ -201,13 +216,17 @@ public final class HnswFormat implements VectorIndexFormat {
         && input.metadata().filter(HnswFormat::excludesDuplicates).isPresent()) {
       faults.add(new IndexFault(graph, "it has duplicate vectors, and its metadata says not"));
     }
-    HnswFaults.ofGraph(index).forEach(fault -> faults.add(new IndexFault(graph, fault)));
-    int lost = HnswFaults.unreachable(index, options.mustFind());
+    HnswVerifier.faults(index.graph(), index.size())
+        .forEach(fault -> faults.add(new IndexFault(graph, fault)));
+    int lost = HnswVerifier.unreachable(index.graph(), index.size(), options.mustFind());
     if (lost > 0) {
       faults.add(new IndexFault(graph, lost + " live rows cannot be reached", lost));
     }
-    HnswFaults.ofCodes(index, options.sample())
-        .forEach(fault -> faults.add(new IndexFault(input.name(CODES), fault)));
+    QuantizedVectors codes = index.codes();
+    if (codes != null) {
+      CodesVerifier.faults(codes, index.vectors(), options.sample())
+          .forEach(fault -> faults.add(new IndexFault(input.name(CODES), fault)));
+    }
     return faults;
   }
 }

@@ -12,12 +12,22 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.exact.ExactSearch;
 import io.vicinal.core.exact.QuantizedTail;
+import io.vicinal.core.hnsw.calibration.QuantizationChoice;
+import io.vicinal.core.hnsw.calibration.RankProfile;
+import io.vicinal.core.hnsw.calibration.RecallCalibration;
+import io.vicinal.core.hnsw.calibration.RecallCalibrator;
+import io.vicinal.core.hnsw.graph.HnswGraph;
+import io.vicinal.core.hnsw.search.GraphSearcher;
+import io.vicinal.core.hnsw.search.HnswSearch;
+import io.vicinal.core.hnsw.search.IndexView;
+import io.vicinal.core.hnsw.search.Scratch;
 import io.vicinal.core.index.FilterMatches;
 import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.PreparedFilter;
 import io.vicinal.core.index.SearchForecast;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.io.BlockFile;
+import io.vicinal.core.quantization.CodeShape;
 import io.vicinal.core.quantization.CodesFile;
 import io.vicinal.core.quantization.QuantizedVectors;
 import io.vicinal.core.vector.HeapVectors;
@@ -30,6 +40,8 @@ import io.vicinal.core.vector.SearchPlan;
 import io.vicinal.core.vector.Selectivity;
 import io.vicinal.core.vector.TablePlace;
 import io.vicinal.core.vector.VectorSource;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.UUID;
@@ -51,7 +63,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread safe, unless a method says otherwise. A search allocates only its result, and a little
  * more if it filters duplicate vectors.
  */
-public final class HnswIndex implements VectorIndex {
+public final class HnswIndex implements VectorIndex, IndexView {
   /** Neighbours whose recall is reported. */
   static final int STATISTICS_K = 10;
 
@@ -90,8 +102,8 @@ public final class HnswIndex implements VectorIndex {
     int degree = Math.max(parameters.maxM(), parameters.maxM0());
     this.scratches = new Scratch.Pool(ScratchPool.sharedSlots(), degree, vectors);
     this.exact = new ExactSearch(vectors, tailCodes);
-    this.search = new HnswSearch(this, vectors, graph, searcher, scratches, tailCodes);
-    this.calibrator = new RecallCalibrator(this, vectors, graph, searcher, scratches);
+    this.search = new HnswSearch(this, searcher, scratches, tailCodes);
+    this.calibrator = new RecallCalibrator(this, search, searcher, scratches);
   }
 
   /**
@@ -115,8 +127,9 @@ public final class HnswIndex implements VectorIndex {
     return scratches;
   }
 
-  HnswSearch graphSearch() {
-    return search;
+  @Override
+  public float slack(int k, int ef) {
+    return calibration().slack(k, ef);
   }
 
   @Override
@@ -163,13 +176,13 @@ public final class HnswIndex implements VectorIndex {
     return graph.parameters();
   }
 
-  /** The graph, for verification and storage. */
-  HnswGraph graph() {
+  @Override
+  public HnswGraph graph() {
     return graph;
   }
 
-  /** The vectors, for verification. */
-  IndexVectors vectors() {
+  @Override
+  public IndexVectors vectors() {
     return vectors;
   }
 
@@ -206,7 +219,7 @@ public final class HnswIndex implements VectorIndex {
     return graph.size();
   }
 
-  /** The rows below this ordinal are in the graph; those from it on are the <em>tail</em>. */
+  @Override
   public int linked() {
     return linked.get();
   }
@@ -229,8 +242,8 @@ public final class HnswIndex implements VectorIndex {
     return builtOn;
   }
 
-  /** What searches walk on, if not on vectors. */
-  @Nullable QuantizedVectors codes() {
+  @Override
+  public @Nullable QuantizedVectors codes() {
     return codes;
   }
 
@@ -262,7 +275,9 @@ public final class HnswIndex implements VectorIndex {
 
   private void quantize(String field, Quantization wanted, Runnable beforeRow) {
     requireLinked();
-    codes = new QuantizationChoice(field, wanted, this, searcher, scratches, beforeRow).choose();
+    codes =
+        new QuantizationChoice(field, wanted, this, builtOn, searcher, scratches, beforeRow)
+            .choose();
     buildOn(codes);
     calibrator.forget();
   }
@@ -312,7 +327,13 @@ public final class HnswIndex implements VectorIndex {
 
   @Override
   public SearchForecast forecast(IndexEffort effort, int k, OptionalInt accepted) {
-    return SearchPlanner.forecast(this, effort, k, accepted);
+    Optional<CodeShape> shape = Optional.ofNullable(codes).map(each -> each.coder().shape());
+    OptionalInt ef = ef(effort, k);
+    if (ef.isEmpty()) {
+      return new SearchForecast(Map.of(), ef, OptionalDouble.empty(), shape);
+    }
+    Map<SearchPlan, Double> costs = search.costs(effort.asked(), ef.getAsInt(), accepted);
+    return new SearchForecast(costs, ef, calibration().recall(k, ef.getAsInt()), shape);
   }
 
   @Override
@@ -351,13 +372,14 @@ public final class HnswIndex implements VectorIndex {
   /** As above, where the caller knows about how many rows are accepted. */
   public IndexResult search(
       float[] query, int k, int ef, @Nullable IntPredicate accept, int estimatedAccepted) {
-    SearchPlan plan = search.plan(search.ef(k, ef), accept, estimatedAccepted, false);
+    SearchPlan plan = search.plan(search.ef(k, ef), accept, estimatedAccepted);
     vectors.checkSearch(query, k);
     return search.by(plan, query, k, RowOrder.BY_ORDINAL, ef, accept, estimatedAccepted);
   }
 
-  /** As above, by the given plan. */
-  IndexResult search(float[] query, int k, int ef, @Nullable IntPredicate accept, SearchPlan plan) {
+  /** Searches by the given plan instead of the cheapest one. */
+  public IndexResult search(
+      float[] query, int k, int ef, @Nullable IntPredicate accept, SearchPlan plan) {
     vectors.checkSearch(query, k);
     return search.by(plan, query, k, RowOrder.BY_ORDINAL, ef, accept, estimateAccepted(accept));
   }
@@ -407,8 +429,10 @@ public final class HnswIndex implements VectorIndex {
     }
     vectors.checkSearch(query, k);
     int ef = calibrated.getAsInt();
-    boolean tried = effort.asked() instanceof SearchEffort.RecallTarget;
-    SearchPlan plan = search.plan(ef, accept, estimatedAccepted, tried);
+    SearchPlan plan =
+        effort.asked() instanceof SearchEffort.RecallTarget
+            ? search.planForRecall(ef, accept, estimatedAccepted)
+            : search.plan(ef, accept, estimatedAccepted);
     return search.by(plan, query, k, ties, ef, accept, estimatedAccepted);
   }
 

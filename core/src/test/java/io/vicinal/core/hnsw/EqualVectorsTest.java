@@ -17,7 +17,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -58,8 +57,8 @@ class EqualVectorsTest {
     for (int i = before; i < before + others; i++) {
       base[i] = source.next();
     }
-    HnswIndex index = HnswIndexTest.indexOf(PARAMETERS, metric, base);
-    HnswIndexTest.assertSound(index);
+    HnswIndex index = HnswFixture.indexOf(PARAMETERS, metric, base);
+    HnswFixture.assertSound(index);
     assertFound(index, base, before, others);
     index.quantize("v", Quantization.of(Scheme.SQ8));
     assertThat(index.isQuantized()).isTrue();
@@ -71,15 +70,14 @@ class EqualVectorsTest {
   void inHalfOfTheRowsCostNoRecall() {
     float[][] different = source.next(4000);
     float[][] queries = source.next(200);
-    double expected =
-        recall(HnswIndexTest.indexOf(PARAMETERS, Metric.EUCLIDEAN, different), queries);
+    double expected = recall(HnswFixture.indexOf(PARAMETERS, Metric.EUCLIDEAN, different), queries);
     float[][] base = Arrays.copyOf(different, 2 * different.length);
     for (int i = 0; i < different.length; i++) {
       // Some twice or thrice, some hundreds of times.
       base[different.length + i] = different[i % 2 == 0 ? i : i % 7];
     }
-    HnswIndex index = HnswIndexTest.indexOf(PARAMETERS, Metric.EUCLIDEAN, base);
-    HnswIndexTest.assertSound(index);
+    HnswIndex index = HnswFixture.indexOf(PARAMETERS, Metric.EUCLIDEAN, base);
+    HnswFixture.assertSound(index);
     assertThat(recall(index, queries)).as("recall, seed %d", SEED).isGreaterThan(expected - 0.01);
     index.calibrate(base.length, () -> {});
     assertThat(recall(index, queries)).as("recall, seed %d", SEED).isGreaterThan(expected - 0.01);
@@ -89,12 +87,12 @@ class EqualVectorsTest {
   void aPairDoesNotEndSearchesForTheNearestEarly() {
     float[][] base = source.next(5000);
     base[1] = base[0];
-    HnswIndex index = HnswIndexTest.indexOf(PARAMETERS, Metric.EUCLIDEAN, base);
+    HnswIndex index = HnswFixture.indexOf(PARAMETERS, Metric.EUCLIDEAN, base);
     IntPredicate accept = row -> row % 10 == 0;
     double recall = 0;
     for (float[] query : source.next(300)) {
       IndexResult found = index.search(query, 1, EF, accept, SearchPlan.FILTERED_WALK);
-      recall += HnswIndexTest.recall(found, index.exact().nearest(query, 1, accept)) / 300;
+      recall += HnswFixture.recall(found, index.exact().nearest(query, 1, accept)) / 300;
     }
     assertThat(recall).as("recall, seed %d", SEED).isGreaterThan(0.995);
   }
@@ -103,8 +101,7 @@ class EqualVectorsTest {
     double recall = 0;
     for (float[] query : queries) {
       IndexResult found = index.search(query, 10, 32, null, SearchPlan.GRAPH_WALK);
-      recall +=
-          HnswIndexTest.recall(found, index.exact().nearest(query, 10, null)) / queries.length;
+      recall += HnswFixture.recall(found, index.exact().nearest(query, 10, null)) / queries.length;
     }
     return recall;
   }
@@ -141,7 +138,7 @@ class EqualVectorsTest {
   @Test
   void endAWalkWhenAFilterAcceptsNoOthers() {
     float[][] base = base(1, 2000, 4000);
-    HnswIndex index = HnswIndexTest.indexOf(PARAMETERS, Metric.EUCLIDEAN, base);
+    HnswIndex index = HnswFixture.indexOf(PARAMETERS, Metric.EUCLIDEAN, base);
     IndexResult found = index.search(base[0], 10, EF, row -> row < 2000, SearchPlan.FILTERED_WALK);
     assertThat(found.ordinals()).isEqualTo(IntStream.range(0, 10).toArray());
     assertThat(found.distanceComputations()).isLessThan(2000);
@@ -152,7 +149,7 @@ class EqualVectorsTest {
   @EnumSource(names = {"FILTERED_WALK", "TWO_HOP_WALK"})
   void areScannedWhereAFilterRejectsMostOfThem(SearchPlan plan) {
     float[][] base = base(1, 4000, 1000);
-    HnswIndex index = HnswIndexTest.indexOf(PARAMETERS, Metric.EUCLIDEAN, base);
+    HnswIndex index = HnswFixture.indexOf(PARAMETERS, Metric.EUCLIDEAN, base);
     IntPredicate accept = row -> row == 3999 || row >= 4000;
     for (int k : new int[] {1, 10}) {
       IndexResult found = index.search(base[0], k, EF, accept, plan);
@@ -162,28 +159,17 @@ class EqualVectorsTest {
   }
 
   @Test
-  void areLookedAtByASearchUpToALimit() {
-    HnswGraph graph = groups(1, 1000, 0).graph();
-    AtomicInteger tested = new AtomicInteger();
-    AcceptedDuplicates copies =
-        new AcceptedDuplicates(graph, row -> tested.incrementAndGet() < 0, 100);
-    assertThat(copies.test(0)).isTrue();
-    assertThat(copies.isSpent()).isTrue();
-    assertThat(tested).hasValueLessThan(105);
-  }
-
-  @Test
   void areFoundInAnIndexThatWasStoredAndInOneThatGrowsOn() {
     float[][] base = base(3, 1000, 200);
-    HnswIndex index = HnswIndexTest.indexOf(PARAMETERS, Metric.EUCLIDEAN, base);
+    HnswIndex index = HnswFixture.indexOf(PARAMETERS, Metric.EUCLIDEAN, base);
     FaultyDirectory directory = FaultyDirectory.create();
     UUID owner = new UUID(1, 2);
-    HnswFiles.writeGraph(index, directory, "v.hnsw", owner);
+    HnswFixture.writeGraph(index, directory, "v.hnsw", owner);
     for (Storage storage : Storage.values()) {
       VectorField field =
           new VectorField("v", DIMENSION, Metric.EUCLIDEAN, PARAMETERS).with(storage);
-      HnswIndex read = HnswIndexTest.open(directory, owner, field, base);
-      HnswIndexTest.assertSound(read);
+      HnswIndex read = HnswFixture.open(directory, owner, field, base);
+      HnswFixture.assertSound(read);
       for (float[] query : source.next(10)) {
         assertThat(read.search(query, 1500, EF, null, SearchPlan.GRAPH_WALK).ordinals())
             .isEqualTo(index.exact().nearest(query, 1500, null).ordinals());
@@ -201,7 +187,7 @@ class EqualVectorsTest {
         HnswBuilder.create(Metric.EUCLIDEAN, DIMENSION, PARAMETERS, SEED, base.length);
     HnswIndex index = builder.index();
     builder.addAll(VectorSource.of(base), base.length, ForkJoinPool.commonPool(), 4);
-    HnswIndexTest.assertSound(index);
+    HnswFixture.assertSound(index);
     IndexResult found = index.search(base[0], base.length, EF, null, SearchPlan.GRAPH_WALK);
     assertThat(found.ordinals())
         .isEqualTo(index.exact().nearest(base[0], base.length, null).ordinals());
@@ -217,15 +203,15 @@ class EqualVectorsTest {
   void areFoundInNarrowGraphs(int maxM0) {
     float[][] base = base(2, 500, 100);
     HnswIndex index =
-        HnswIndexTest.indexOf(new HnswParameters(2, 50, 50, 2, maxM0, 1), Metric.EUCLIDEAN, base);
-    HnswIndexTest.assertSound(index);
+        HnswFixture.indexOf(new HnswParameters(2, 50, 50, 2, maxM0, 1), Metric.EUCLIDEAN, base);
+    HnswFixture.assertSound(index);
     IndexResult found = index.search(base[0], base.length, EF, null, SearchPlan.GRAPH_WALK);
     assertThat(found.ordinals())
         .isEqualTo(index.exact().nearest(base[0], base.length, null).ordinals());
   }
 
   private HnswIndex groups(int groups, int equal, int others) {
-    return HnswIndexTest.indexOf(PARAMETERS, Metric.EUCLIDEAN, base(groups, equal, others));
+    return HnswFixture.indexOf(PARAMETERS, Metric.EUCLIDEAN, base(groups, equal, others));
   }
 
   /** Groups of equal vectors, one after the other, and then others. */

@@ -6,6 +6,7 @@ import io.vicinal.api.HnswParameters;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Quantization;
 import io.vicinal.api.Quantization.Scheme;
+import io.vicinal.core.hnsw.calibration.QuantizationChoice;
 import io.vicinal.core.vector.ClusteredVectors;
 import java.util.Arrays;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,11 +36,11 @@ class ExtremeVectorsTest {
   }
 
   private static void assertFinds(Scheme scheme, float[][] base, float[][] queries) {
-    HnswIndex index = HnswIndexTest.indexOf(HnswParameters.of(8, 40, 40), Metric.EUCLIDEAN, base);
+    HnswIndex index = HnswFixture.indexOf(HnswParameters.of(8, 40, 40), Metric.EUCLIDEAN, base);
     index.quantize("v", Quantization.of(scheme));
     index.profile();
 
-    HnswIndexTest.assertSound(index);
+    HnswFixture.assertSound(index);
     assertThat(QuantizedIndexTest.recall(index, queries))
         .as("recall, seed %d", SEED)
         .isGreaterThan(0.95);

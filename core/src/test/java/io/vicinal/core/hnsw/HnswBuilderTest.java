@@ -11,6 +11,8 @@ import io.vicinal.api.Quantization.Scheme;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.distance.MetricDistance;
+import io.vicinal.core.hnsw.build.InsertionQuantization;
+import io.vicinal.core.hnsw.calibration.QuantizationChoice;
 import io.vicinal.core.quantization.CodeShape;
 import io.vicinal.core.quantization.CoderTraining;
 import io.vicinal.core.quantization.QuantizedVectors;
@@ -38,12 +40,12 @@ class HnswBuilderTest {
   void findsWhatAnIndexBuiltOnVectorsFinds(Metric metric, int threads) {
     float[][] base = source.next(ROWS);
     float[][] queries = source.next(100);
-    HnswIndex onVectors = HnswIndexTest.indexOf(PARAMETERS, metric, base);
+    HnswIndex onVectors = HnswFixture.indexOf(PARAMETERS, metric, base);
     HnswBuilder onCodesBuilder = builder(field(metric, Scheme.NONE), ROWS);
     HnswIndex onCodes = addAll(onCodesBuilder, base, threads);
 
     assertThat(onCodes.memory().codes()).as("codes that inserts walked on").isPositive();
-    HnswIndexTest.assertSound(onCodes);
+    HnswFixture.assertSound(onCodes);
     assertThat(QuantizedIndexTest.recall(onCodes, queries))
         .as("recall, seed %d", SEED)
         .isGreaterThan(QuantizedIndexTest.recall(onVectors, queries) - 0.01);
@@ -79,7 +81,7 @@ class HnswBuilderTest {
     assertThat(builtOn.coder().shape().isOnAxes()).isTrue();
     index.quantize("v", Quantization.AUTO);
     assertThat(index.codes()).isSameAs(builtOn);
-    assertThat(HnswFaults.ofCodes(index, ROWS)).isEmpty();
+    assertThat(HnswFixture.codeFaults(index, ROWS)).isEmpty();
     index.quantize("v", Quantization.of(Scheme.NONE));
     assertThat(index.memory().codes()).isZero();
   }

@@ -66,7 +66,7 @@ class HnswConcurrencyTest {
       searcher.get();
     }
     assertThat(index.size()).isEqualTo(base.length);
-    HnswIndexTest.assertSound(index);
+    HnswFixture.assertSound(index);
     assertRecall(index);
   }
 
@@ -80,7 +80,7 @@ class HnswConcurrencyTest {
         HnswBuilder.create(Metric.EUCLIDEAN, DIMENSION, PARAMETERS, SEED, base.length);
     HnswIndex index = builder.index();
     builder.addAll(VectorSource.of(base), base.length, threads, 4);
-    HnswIndexTest.assertSound(index);
+    HnswFixture.assertSound(index);
     float[] stored = new float[DIMENSION];
     for (int row = 0; row < base.length; row += 7) {
       index.vector(row, stored);
@@ -104,7 +104,7 @@ class HnswConcurrencyTest {
     assertThat(waiting).hasSize(3);
     waiting.forEach(Runnable::run);
     assertThat(index.size()).isEqualTo(base.length);
-    HnswIndexTest.assertSound(index);
+    HnswFixture.assertSound(index);
   }
 
   private static void searchWhile(AtomicBoolean adding, HnswIndex index) {
@@ -130,7 +130,7 @@ class HnswConcurrencyTest {
     double recall = 0;
     for (float[] query : ClusteredVectors.of(SEED, DIMENSION, 4).next(100)) {
       IndexResult found = index.search(query, 10, 100, null, SearchPlan.GRAPH_WALK);
-      recall += HnswIndexTest.recall(found, index.exact().nearest(query, 10, null)) / 100;
+      recall += HnswFixture.recall(found, index.exact().nearest(query, 10, null)) / 100;
     }
     assertThat(recall).isGreaterThanOrEqualTo(0.95);
   }

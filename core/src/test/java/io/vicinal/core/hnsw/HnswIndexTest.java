@@ -1,5 +1,12 @@
 package io.vicinal.core.hnsw;
 
+import static io.vicinal.core.hnsw.HnswFixture.PARAMETERS;
+import static io.vicinal.core.hnsw.HnswFixture.SEED;
+import static io.vicinal.core.hnsw.HnswFixture.assertSound;
+import static io.vicinal.core.hnsw.HnswFixture.builderOf;
+import static io.vicinal.core.hnsw.HnswFixture.indexOf;
+import static io.vicinal.core.hnsw.HnswFixture.recall;
+import static io.vicinal.core.hnsw.HnswFixture.treeDepth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
@@ -7,26 +14,16 @@ import static org.assertj.core.api.Assertions.within;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.HnswParameters;
 import io.vicinal.api.Metric;
-import io.vicinal.api.Storage;
-import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
-import io.vicinal.core.index.DenseColumn;
-import io.vicinal.core.index.IndexInput;
-import io.vicinal.core.io.BlockFiles;
-import io.vicinal.core.io.StorageDirectory;
-import io.vicinal.core.memory.Residency;
+import io.vicinal.core.hnsw.graph.HnswGraph;
 import io.vicinal.core.vector.ClusteredVectors;
 import io.vicinal.core.vector.IndexResult;
-import io.vicinal.core.vector.IntTable;
 import io.vicinal.core.vector.SearchPlan;
 import io.vicinal.core.vector.VectorSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -37,8 +34,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class HnswIndexTest {
-  private static final long SEED = 20_240_611;
-  private static final HnswParameters PARAMETERS = HnswParameters.of(16, 100, 100);
 
   @ParameterizedTest
   @EnumSource(Metric.class)
@@ -197,19 +192,6 @@ class HnswIndexTest {
     assertThat(treeDepth(index)).isLessThan(20);
   }
 
-  /** The length of the longest way from a node up to the root of the parent tree. */
-  static int treeDepth(HnswIndex index) {
-    int depth = 0;
-    for (int node = 0; node < index.size(); node++) {
-      int length = 0;
-      for (int at = node; at != IntTable.NONE; at = index.graph().parent(at)) {
-        length++;
-      }
-      depth = Math.max(depth, length);
-    }
-    return depth;
-  }
-
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 20, 300, 2999, 3000})
   void filteredSearchReturnsKRowsWheneverKAreAcceptedAndNoOthers(int accepted) {
@@ -287,38 +269,6 @@ class HnswIndexTest {
     builder.addAll(VectorSource.of(vectors), vectors.length, Runnable::run, 1);
   }
 
-  static HnswIndex indexOf(Metric metric, float[]... base) {
-    return indexOf(PARAMETERS, metric, base);
-  }
-
-  static HnswIndex indexOf(HnswParameters parameters, Metric metric, float[]... base) {
-    return builderOf(parameters, metric, base).index();
-  }
-
-  static HnswBuilder builderOf(HnswParameters parameters, Metric metric, float[]... base) {
-    HnswBuilder builder = HnswBuilder.create(metric, base[0].length, parameters, SEED, 0);
-    for (float[] vector : base) {
-      builder.add(vector);
-    }
-    return builder;
-  }
-
-  static void assertSound(HnswIndex index) {
-    assertThat(HnswVerifier.faults(index.graph(), index.size())).isEmpty();
-  }
-
-  /** The share of the true neighbours found; by distance, because ties are real. */
-  static double recall(IndexResult found, IndexResult truth) {
-    float last = truth.distance(truth.size() - 1);
-    int hits = 0;
-    for (int i = 0; i < Math.min(found.size(), truth.size()); i++) {
-      if (found.distance(i) <= last + 1e-5f * Math.abs(last)) {
-        hits++;
-      }
-    }
-    return hits / (double) truth.size();
-  }
-
   private static int[][] edges(HnswIndex index) {
     HnswGraph graph = index.graph();
     int[][] edges = new int[index.size()][graph.parameters().maxM0()];
@@ -337,20 +287,5 @@ class HnswIndexTest {
         .isInstanceOfSatisfying(
             VicinalException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_VECTOR))
         .hasMessageContaining(message);
-  }
-
-  /** Opens the index whose files in a directory begin with {@code v}. */
-  static HnswIndex open(StorageDirectory directory, UUID owner, VectorField field, float[][] rows) {
-
-    IndexInput input =
-        new IndexInput(
-            owner,
-            "v",
-            Set.copyOf(directory.list()),
-            name -> BlockFiles.open(directory, name),
-            Optional.empty());
-    Residency residency = field.storage() == Storage.MAPPED ? Residency.INDEX : Residency.ALL;
-    return new HnswFormat()
-        .open(new DenseColumn(field, rows.length, VectorSource.of(rows)), input, residency);
   }
 }

@@ -9,6 +9,11 @@ import io.vicinal.api.Quantization;
 import io.vicinal.api.Storage;
 import io.vicinal.api.VectorField;
 import io.vicinal.core.distance.MetricDistance;
+import io.vicinal.core.hnsw.graph.HnswGraph;
+import io.vicinal.core.hnsw.graph.HnswVerifier;
+import io.vicinal.core.hnsw.merge.GraphPart;
+import io.vicinal.core.hnsw.merge.OldNeighbors;
+import io.vicinal.core.hnsw.search.Scratch;
 import io.vicinal.core.index.IndexPart;
 import io.vicinal.core.vector.ClusteredVectors;
 import io.vicinal.core.vector.HeapVectors;
@@ -160,7 +165,7 @@ class HnswMergeTest {
     OldNeighbors neighbors = new OldNeighbors(old);
     Scratch scratch = new Scratch.Pool(1, PARAMETERS.maxM0(), vectors).borrow();
     int begun = 0;
-    int[] list = old.newList();
+    int[] list = new int[PARAMETERS.maxM0()];
     for (int node = 100; node < 1500; node++) {
       int near = neighbors.nearest(node, scratch);
       if (near != IntTable.NONE) {
@@ -198,7 +203,7 @@ class HnswMergeTest {
     float[][] rows = new float[4000][];
     Arrays.setAll(rows, row -> new float[] {row * 1e25f});
     Part merged = merge(field, 0.3, List.of(part(field, rows)));
-    assertThat(HnswIndexTest.treeDepth(merged.index)).isLessThan(40);
+    assertThat(HnswFixture.treeDepth(merged.index)).isLessThan(40);
   }
 
   /** With short lists and equal rows many nodes lose all that was near them. */
@@ -289,7 +294,7 @@ class HnswMergeTest {
     double sum = 0;
     for (float[] query : queries) {
       IndexResult found = index.search(query, K, EF, null, SearchPlan.GRAPH_WALK);
-      sum += HnswIndexTest.recall(found, index.exact().nearest(query, K, null));
+      sum += HnswFixture.recall(found, index.exact().nearest(query, K, null));
     }
     return sum / queries.length;
   }
@@ -370,7 +375,9 @@ class HnswMergeTest {
     }
     float[][] live = rows.toArray(float[][]::new);
     HnswIndex merged = HnswMerge.merge(field, indexes, VectorSource.of(live), () -> {});
-    assertThat(HnswFaults.ofGraph(merged)).as("-Dvicinal.seed=%d", SEED).isEmpty();
+    assertThat(HnswVerifier.faults(merged.graph(), merged.size()))
+        .as("-Dvicinal.seed=%d", SEED)
+        .isEmpty();
     return new Part(live, merged);
   }
 

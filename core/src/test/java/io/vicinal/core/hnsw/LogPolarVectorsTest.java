@@ -29,7 +29,7 @@ class LogPolarVectorsTest {
     double recall = 0;
     for (float[] query : vectors(50, dimension, positive)) {
       IndexResult found = index.search(query, K, EF, null, SearchPlan.GRAPH_WALK);
-      recall += HnswIndexTest.recall(found, index.exact().nearest(query, K, null)) / 50;
+      recall += HnswFixture.recall(found, index.exact().nearest(query, K, null)) / 50;
     }
     assertThat(recall).as("recall, seed %d", SEED).isGreaterThan(0.95);
   }
@@ -62,7 +62,7 @@ class LogPolarVectorsTest {
 
   private static HnswIndex index(float[][] rows) {
     HnswIndex index = builder(Metric.DOT, rows).index();
-    HnswIndexTest.assertSound(index);
+    HnswFixture.assertSound(index);
     return index;
   }
 

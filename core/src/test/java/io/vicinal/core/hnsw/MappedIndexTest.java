@@ -47,7 +47,7 @@ class MappedIndexTest {
   @ParameterizedTest
   @EnumSource(Metric.class)
   void findWhatIndexesInMemoryFindOnVectors(Metric metric) {
-    HnswIndex inMemory = HnswIndexTest.indexOf(PARAMETERS, metric, base);
+    HnswIndex inMemory = HnswFixture.indexOf(PARAMETERS, metric, base);
     assertAlike(inMemory.mapped(VectorSource.of(base)), inMemory);
     inMemory.profile();
     HnswIndex mapped = inMemory.mapped(VectorSource.of(base));
@@ -59,13 +59,13 @@ class MappedIndexTest {
   @CsvSource("COSINE")
   @FullRunSource({"EUCLIDEAN", "DOT"})
   void findWhatIndexesInMemoryFindOnCodes(Metric metric) {
-    HnswIndex inMemory = HnswIndexTest.indexOf(PARAMETERS, metric, base);
+    HnswIndex inMemory = HnswFixture.indexOf(PARAMETERS, metric, base);
     for (Scheme scheme : List.of(Scheme.AUTO, Scheme.SQ8, Scheme.RABITQ, Scheme.PQ)) {
       inMemory.quantize("v", new Quantization(scheme, 6));
       inMemory.profile();
       HnswIndex mapped = inMemory.mapped(VectorSource.of(base));
       assertThat(mapped.isQuantized()).isTrue();
-      assertThat(HnswFaults.ofCodes(mapped, ROWS)).isEmpty();
+      assertThat(HnswFixture.codeFaults(mapped, ROWS)).isEmpty();
       assertAlike(mapped, inMemory);
     }
   }
@@ -75,17 +75,17 @@ class MappedIndexTest {
       value = Metric.class,
       names = {"EUCLIDEAN", "COSINE", "DOT"})
   void areReadFromTheFilesOfAnIndexInMemory(Metric metric) {
-    HnswIndex written = HnswIndexTest.indexOf(PARAMETERS, metric, base);
+    HnswIndex written = HnswFixture.indexOf(PARAMETERS, metric, base);
     FaultyDirectory directory = FaultyDirectory.create();
-    HnswFiles.writeGraph(written, directory, "v.hnsw", OWNER);
+    HnswFixture.writeGraph(written, directory, "v.hnsw", OWNER);
     written.quantize("v", Quantization.AUTO);
     written.profile();
-    HnswFiles.writeCodes(written, directory, "v.codes", OWNER);
+    HnswFixture.writeCodes(written, directory, "v.codes", OWNER);
     VectorField field = new VectorField("v", DIMENSION, metric, PARAMETERS).with(Storage.MAPPED);
-    HnswIndex read = HnswIndexTest.open(directory, OWNER, field, base);
+    HnswIndex read = HnswFixture.open(directory, OWNER, field, base);
     read.profile();
-    assertThat(HnswFaults.ofGraph(read)).isEmpty();
-    assertThat(HnswFaults.ofCodes(read, ROWS)).isEmpty();
+    HnswFixture.assertSound(read);
+    assertThat(HnswFixture.codeFaults(read, ROWS)).isEmpty();
     assertAlike(read, written);
     IndexMemory built = written.mapped(VectorSource.of(base)).memory();
     assertThat(read.memory().vectors()).isEqualTo(built.vectors());
@@ -96,11 +96,11 @@ class MappedIndexTest {
 
   @Test
   void takeNoMemoryForVectorsButAFactorUnderCosine() {
-    HnswIndex euclidean = HnswIndexTest.indexOf(PARAMETERS, Metric.EUCLIDEAN, base);
+    HnswIndex euclidean = HnswFixture.indexOf(PARAMETERS, Metric.EUCLIDEAN, base);
     IndexMemory before = euclidean.memory();
     assertThat(euclidean.mapped(VectorSource.of(base)).memory().vectors()).isZero();
     assertThat(euclidean.memory()).isEqualTo(before);
-    HnswIndex cosine = HnswIndexTest.indexOf(PARAMETERS, Metric.COSINE, base);
+    HnswIndex cosine = HnswFixture.indexOf(PARAMETERS, Metric.COSINE, base);
     cosine.quantize("v", Quantization.of(Scheme.RABITQ));
     IndexMemory memory = cosine.mapped(VectorSource.of(base)).memory();
     assertThat(memory.vectors()).isEqualTo(8L * ROWS);
@@ -112,7 +112,7 @@ class MappedIndexTest {
 
   @Test
   void refuseRowsWithoutADirectionUnderCosine() {
-    HnswIndex index = HnswIndexTest.indexOf(PARAMETERS, Metric.COSINE, base[0], base[1]);
+    HnswIndex index = HnswFixture.indexOf(PARAMETERS, Metric.COSINE, base[0], base[1]);
     assertThatThrownBy(() -> index.mapped(VectorSource.of(base[0], new float[DIMENSION])))
         .isInstanceOfSatisfying(
             VicinalException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_VECTOR));

@@ -45,7 +45,7 @@ class QuantizedIndexTest {
       value = Metric.class,
       names = {"EUCLIDEAN", "COSINE", "DOT"})
   void findAboutWhatSearchesOnVectorsFindAndReportExactDistances(Metric metric) {
-    HnswIndex index = HnswIndexTest.indexOf(PARAMETERS, metric, source.next(3000));
+    HnswIndex index = HnswFixture.indexOf(PARAMETERS, metric, source.next(3000));
     float[][] queries = source.next(100);
     double before = recall(index, queries);
     index.quantize("v", Quantization.AUTO);
@@ -71,7 +71,7 @@ class QuantizedIndexTest {
     // Product codes take seconds to train, and ProductCoderTest has them under each metric.
     int tried = scheme == Scheme.PQ ? Sample.of(1, metrics.size()) : metrics.size();
     for (Metric metric : metrics.subList(0, tried)) {
-      HnswIndex index = HnswIndexTest.indexOf(PARAMETERS, metric, source.next(2500));
+      HnswIndex index = HnswFixture.indexOf(PARAMETERS, metric, source.next(2500));
       float[][] queries = source.next(60);
       double before = recall(index, queries);
       index.quantize("v", Quantization.of(scheme));
@@ -85,7 +85,7 @@ class QuantizedIndexTest {
   /** Estimates put some of the k nearest behind others, which a walk that kept k would lose. */
   @Test
   void asNarrowAsKFindMoreThanSearchesOnVectorsFind() {
-    HnswIndex index = HnswIndexTest.indexOf(PARAMETERS, Metric.EUCLIDEAN, source.next(3000));
+    HnswIndex index = HnswFixture.indexOf(PARAMETERS, Metric.EUCLIDEAN, source.next(3000));
     float[][] queries = source.next(200);
     double before = recall(index, queries, K);
     index.quantize("v", Quantization.AUTO);
@@ -95,7 +95,7 @@ class QuantizedIndexTest {
 
   @Test
   void ofPartsTakeLessMemoryThanOthers() {
-    HnswIndex index = HnswIndexTest.indexOf(PARAMETERS, Metric.EUCLIDEAN, source.next(2500));
+    HnswIndex index = HnswFixture.indexOf(PARAMETERS, Metric.EUCLIDEAN, source.next(2500));
     index.quantize("v", Quantization.of(Scheme.PQ));
     assertThat(codeBytes(index)).isLessThanOrEqualTo(32);
     index.quantize("v", Quantization.of(Scheme.SQ4));
@@ -106,7 +106,7 @@ class QuantizedIndexTest {
   @Test
   void ofPartsGiveWayToFourBitsWhereTheyLoseTooMuch() {
     HnswIndex index =
-        HnswIndexTest.indexOf(
+        HnswFixture.indexOf(
             HnswParameters.of(8, 60, 10),
             Metric.EUCLIDEAN,
             ClusteredVectors.of(SEED, 64, 1).next(2500));
@@ -124,7 +124,7 @@ class QuantizedIndexTest {
 
   @Test
   void areNotMadeWhereNoneAreWanted() {
-    HnswIndex index = HnswIndexTest.indexOf(PARAMETERS, Metric.EUCLIDEAN, source.next(2500));
+    HnswIndex index = HnswFixture.indexOf(PARAMETERS, Metric.EUCLIDEAN, source.next(2500));
     index.quantize("v", Quantization.of(Scheme.NONE));
     assertThat(index.isQuantized()).isFalse();
   }
@@ -136,14 +136,14 @@ class QuantizedIndexTest {
     for (int row = 0; row < base.length; row++) {
       base[row][0] = row % 2 == 0 ? 1e5f : -1e5f;
     }
-    HnswIndex index = HnswIndexTest.indexOf(PARAMETERS, Metric.EUCLIDEAN, base);
+    HnswIndex index = HnswFixture.indexOf(PARAMETERS, Metric.EUCLIDEAN, base);
     index.quantize("v", Quantization.of(Scheme.SQ7));
     assertThat(index.isQuantized()).isFalse();
   }
 
   @Test
   void returnOnlyWhatIsAccepted() {
-    HnswIndex index = HnswIndexTest.indexOf(PARAMETERS, Metric.COSINE, source.next(3000));
+    HnswIndex index = HnswFixture.indexOf(PARAMETERS, Metric.COSINE, source.next(3000));
     index.quantize("v", Quantization.AUTO);
     BitSet accepted = new BitSet();
     for (int row = 0; row < 3000; row += 5) {
@@ -156,7 +156,7 @@ class QuantizedIndexTest {
         IndexResult found = index.search(query, K, EF, accepted::get, plan);
         assertThat(Arrays.stream(found.ordinals())).allMatch(accepted::get);
         IndexResult truth = index.exact().nearest(query, K, accepted::get);
-        recall += HnswIndexTest.recall(found, truth) / queries.length;
+        recall += HnswFixture.recall(found, truth) / queries.length;
       }
       assertThat(recall).as("%s, seed %d", plan, SEED).isGreaterThan(0.9);
     }
@@ -167,7 +167,7 @@ class QuantizedIndexTest {
 
   @Test
   void seeRowsThatAreAddedLater() {
-    HnswBuilder builder = HnswIndexTest.builderOf(PARAMETERS, Metric.EUCLIDEAN, source.next(2500));
+    HnswBuilder builder = HnswFixture.builderOf(PARAMETERS, Metric.EUCLIDEAN, source.next(2500));
     HnswIndex index = builder.index();
     index.quantize("v", Quantization.AUTO);
     for (float[] vector : source.next(500)) {
@@ -176,17 +176,16 @@ class QuantizedIndexTest {
       assertThat(found.ordinal(0)).isEqualTo(row);
       assertThat(found.distance(0)).isZero();
     }
-    HnswIndexTest.assertSound(index);
+    HnswFixture.assertSound(index);
   }
 
   @Test
   void areNotMadeOfFewRowsOrForManhattan() {
-    HnswIndex few = HnswIndexTest.indexOf(PARAMETERS, Metric.EUCLIDEAN, source.next(500));
+    HnswIndex few = HnswFixture.indexOf(PARAMETERS, Metric.EUCLIDEAN, source.next(500));
     few.quantize("v", Quantization.AUTO);
     assertThat(few.isQuantized()).isFalse();
-    assertThatThrownBy(() -> HnswFiles.writeCodes(few, FaultyDirectory.create(), CODES, OWNER))
-        .isInstanceOf(IllegalStateException.class);
-    HnswIndex manhattan = HnswIndexTest.indexOf(PARAMETERS, Metric.MANHATTAN, source.next(2500));
+    assertThat(few.codes()).isNull();
+    HnswIndex manhattan = HnswFixture.indexOf(PARAMETERS, Metric.MANHATTAN, source.next(2500));
     manhattan.quantize("v", Quantization.AUTO);
     assertThat(manhattan.isQuantized()).isFalse();
   }
@@ -198,7 +197,7 @@ class QuantizedIndexTest {
     float[][] base = source.next(2500);
     for (VectorField field :
         List.of(small, small.with(Storage.MAPPED), small.with(Quantization.of(Scheme.SQ8)))) {
-      HnswIndex index = HnswIndexTest.indexOf(PARAMETERS, Metric.EUCLIDEAN, base);
+      HnswIndex index = HnswFixture.indexOf(PARAMETERS, Metric.EUCLIDEAN, base);
       index.quantize(field, () -> {});
       assertThat(index.isQuantized()).as("%s", field).isEqualTo(!field.equals(small));
     }
@@ -211,7 +210,7 @@ class QuantizedIndexTest {
     for (float[] vector : base) {
       vector[0] = 1;
     }
-    HnswIndex index = HnswIndexTest.indexOf(PARAMETERS, Metric.EUCLIDEAN, base);
+    HnswIndex index = HnswFixture.indexOf(PARAMETERS, Metric.EUCLIDEAN, base);
     index.quantize("v", Quantization.AUTO);
     IndexResult found = index.search(base[0], K, EF, null, SearchPlan.GRAPH_WALK);
     assertThat(found.size()).isEqualTo(K);
@@ -222,18 +221,18 @@ class QuantizedIndexTest {
   @Test
   void areStoredAndAnswerAsBefore() {
     float[][] base = source.next(2500);
-    HnswIndex original = HnswIndexTest.indexOf(PARAMETERS, Metric.DOT, base);
+    HnswIndex original = HnswFixture.indexOf(PARAMETERS, Metric.DOT, base);
     original.quantize("v", Quantization.AUTO);
     FaultyDirectory directory = FaultyDirectory.create();
-    HnswFiles.writeCodes(original, directory, CODES, OWNER);
-    HnswIndex copy = HnswIndexTest.indexOf(PARAMETERS, Metric.DOT, base);
+    HnswFixture.writeCodes(original, directory, CODES, OWNER);
+    HnswIndex copy = HnswFixture.indexOf(PARAMETERS, Metric.DOT, base);
     copy.readCodes(BlockFiles.open(directory, CODES), OWNER, Quantization.AUTO, TablePlace.HEAP);
     for (float[] query : source.next(50)) {
       IndexResult a = original.search(query, K, EF, null, SearchPlan.GRAPH_WALK);
       IndexResult b = copy.search(query, K, EF, null, SearchPlan.GRAPH_WALK);
       assertThat(b.ordinals()).isEqualTo(a.ordinals());
     }
-    HnswIndex other = HnswIndexTest.indexOf(PARAMETERS, Metric.EUCLIDEAN, base);
+    HnswIndex other = HnswFixture.indexOf(PARAMETERS, Metric.EUCLIDEAN, base);
     assertThatThrownBy(
             () ->
                 other.readCodes(
@@ -250,7 +249,7 @@ class QuantizedIndexTest {
     double recall = 0;
     for (float[] query : queries) {
       IndexResult found = index.search(query, K, ef, null, SearchPlan.GRAPH_WALK);
-      recall += HnswIndexTest.recall(found, index.exact().nearest(query, K, null)) / queries.length;
+      recall += HnswFixture.recall(found, index.exact().nearest(query, K, null)) / queries.length;
     }
     return recall;
   }

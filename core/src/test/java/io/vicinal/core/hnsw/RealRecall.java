@@ -33,7 +33,7 @@ final class RealRecall {
             metric, base[0].length, HnswParameters.of(16, 60, 64), SEED, base.length);
     HnswIndex index = builder.index();
     builder.addAll(VectorSource.of(base), base.length, Runnable::run, 1);
-    HnswIndexTest.assertSound(index);
+    HnswFixture.assertSound(index);
     double recall = 0;
     for (int i = 0; i < queries.length; i++) {
       IndexResult found = index.search(queries[i], 10, 100, null, SearchPlan.GRAPH_WALK);

@@ -29,8 +29,7 @@ class SearchAllocationTest {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   private final ClusteredVectors source = ClusteredVectors.of(SEED, 96, 20);
-  private final HnswIndex index =
-      HnswIndexTest.indexOf(PARAMETERS, Metric.COSINE, source.next(ROWS));
+  private final HnswIndex index = HnswFixture.indexOf(PARAMETERS, Metric.COSINE, source.next(ROWS));
   private final float[][] queries = source.next(20);
 
   /** Where results go, so that no compiler can leave them out. */

@@ -8,6 +8,7 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.SearchEffort;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.exact.QuantizedTail;
+import io.vicinal.core.hnsw.graph.HnswVerifier;
 import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.vector.ClusteredVectors;
 import io.vicinal.core.vector.HeapVectors;

@@ -41,7 +41,8 @@ class CodesWarningTest {
       vector[0] = row % 2 == 0 ? 1e5f : -1e5f;
       builder.add(vector);
     }
-    Logger logger = (Logger) LoggerFactory.getLogger("io.vicinal.core.hnsw.QuantizationChoice");
+    Logger logger =
+        (Logger) LoggerFactory.getLogger("io.vicinal.core.hnsw.calibration.QuantizationChoice");
     // Other tests set the level of all loggers.
     logger.setLevel(Level.WARN);
     events.start();

@@ -1,0 +1,225 @@
+package io.vicinal.core.hnsw.search;
+
+import io.vicinal.core.hnsw.graph.HnswGraph;
+import io.vicinal.core.vector.Candidates;
+import io.vicinal.core.vector.IndexVectors;
+import io.vicinal.core.vector.IntTable;
+import io.vicinal.core.vector.QueryRanks;
+import java.util.function.IntPredicate;
+
+/**
+ * Searches a graph: greedy descent through the upper layers, and the searches of one layer. Any
+ * thread; no locks. The results lie in the pool of the scratch, nearest first.
+ *
+ * <p>A query is a vector or its code ({@link QueryRanks}), and the ranks are exact or estimated.
+ *
+ * <p>Every walk first gathers the unseen neighbours of a node and then computes their distances:
+ * the loads of the lists do not wait for the arithmetic.
+ */
+public final class GraphSearcher {
+  /** The most that a walk within a multiple keeps for a hard query, as a multiple of ef. */
+  private static final int MOST_TIMES_EF = 4;
+
+  /** The least that it expands for an easy one, as a share of the ef. */
+  private static final int LEAST_SHARE = 4;
+
+  /** The part of what a walk for neighbours keeps that it expands, and the least of it. */
+  private static final double EXPANDED = 0.7;
+
+  private static final int LEAST_EXPANDED = 64;
+
+  private final HnswGraph graph;
+  private final IndexVectors vectors;
+
+  /** Creates a searcher of a graph over these vectors. */
+  public GraphSearcher(HnswGraph graph, IndexVectors vectors) {
+    this.graph = graph;
+    this.vectors = vectors;
+  }
+
+  /** Goes greedily from the entry down to the layer above {@code target}; returns the nearest. */
+  public int descend(QueryRanks query, long entry, int target, Scratch scratch) {
+    int nearest = HnswGraph.entryNode(entry);
+    float best = rank(query, nearest, scratch);
+    // What was seen is not nearer than the nearest, on whatever layer it is met again.
+    forgetSeen(scratch);
+    for (int level = HnswGraph.entryLevel(entry); level > target; level--) {
+      boolean improved = true;
+      while (improved) {
+        improved = false;
+        int count = unseenNeighbors(nearest, level, scratch);
+        rankBatch(query, count, scratch);
+        for (int i = 0; i < count; i++) {
+          if (scratch.ranks[i] < best) {
+            best = scratch.ranks[i];
+            nearest = scratch.batch[i];
+            improved = true;
+          }
+        }
+      }
+    }
+    return nearest;
+  }
+
+  /** Finds about the {@code ef} nearest nodes of the ground layer (algorithm 2 of the paper). */
+  public void search(QueryRanks query, int ef, Scratch scratch) {
+    scratch.pool.reset(ef);
+    expand(query, descend(query, graph.entry(), 0, scratch), 0, scratch);
+  }
+
+  /**
+   * Finds about {@code ef} near nodes of a layer for a node that is to be inserted. The farthest of
+   * them, which are rarely chosen for neighbours, are not expanded: that would cost a third of the
+   * work and was not seen in the recall of any graph.
+   */
+  public void walkForNeighbors(QueryRanks query, int start, int level, int ef, Scratch scratch) {
+    scratch.pool.reset(ef);
+    scratch.pool.expandAtMost(Math.max(LEAST_EXPANDED, (int) Math.ceil(EXPANDED * ef)));
+    expand(query, start, level, scratch);
+  }
+
+  /**
+   * Finds nodes of the ground layer, about as many as a walk with that {@code ef}, but expands
+   * those that are not farther than {@code slack} times the rank of the k-th; see {@code
+   * RankProfile}.
+   *
+   * @param slack infinite for a walk of that ef
+   */
+  void walkWithin(QueryRanks query, int start, int k, int ef, float slack, Scratch scratch) {
+    limit(query, k, ef, slack, scratch.pool);
+    expand(query, start, 0, scratch);
+  }
+
+  private void limit(QueryRanks query, int k, int ef, float slack, CandidatePool pool) {
+    if (slack == Float.POSITIVE_INFINITY) {
+      pool.reset(ef);
+    } else {
+      pool.reset(Math.min(MOST_TIMES_EF * ef, vectors.size()));
+      pool.within(slack, query.origin(), k, Math.max(k, ef / LEAST_SHARE));
+    }
+  }
+
+  private void expand(QueryRanks query, int start, int level, Scratch scratch) {
+    CandidatePool pool = scratch.pool;
+    begin(scratch, start);
+    pool.offer(Candidates.of(rank(query, start, scratch), start));
+    for (int node = pool.expandNearest(); node != IntTable.NONE; node = pool.expandNearest()) {
+      int count = unseenNeighbors(node, level, scratch);
+      touchList(pool.nearestUnexpanded(), level, scratch);
+      rankBatch(query, count, scratch);
+      float limit = pool.limit();
+      for (int i = 0; i < count; i++) {
+        if (scratch.ranks[i] > limit) {
+          continue;
+        }
+        pool.offer(Candidates.of(scratch.ranks[i], scratch.batch[i]));
+      }
+    }
+  }
+
+  /**
+   * Finds accepted nodes of the ground layer as {@link #walkWithin} finds nodes. Where too few are
+   * accepted it visits all that it can reach; but not where k copies of one node are, which are as
+   * good as k nodes.
+   *
+   * <p>It walks through all nodes, unless the {@link TwoHops} of the scratch are in use. Then it
+   * computes distances to matches only, and has too few results where they are too far apart.
+   */
+  void walkAccepted(
+      QueryRanks query,
+      int start,
+      int k,
+      int ef,
+      float slack,
+      IntPredicate accept,
+      Scratch scratch) {
+    CandidatePool pool = scratch.pool;
+    CandidateHeap frontier = scratch.frontier;
+    TwoHops hops = scratch.twoHops;
+    limit(query, k, ef, slack, pool);
+    frontier.clear();
+    begin(scratch, start);
+    scratch.batch[0] = start;
+    int count = 1;
+    int expanded = 0;
+    float kth = Float.POSITIVE_INFINITY;
+    while (true) {
+      rankBatch(query, count, scratch);
+      float limit = pool.limit();
+      for (int i = 0; i < count; i++) {
+        int node = scratch.batch[i];
+        long candidate = Candidates.of(scratch.ranks[i], node);
+        // Kept where either is no number, as in a walk without a filter.
+        if (!(scratch.ranks[i] > limit) && candidate < pool.threshold()) {
+          frontier.push(candidate);
+          if (accept.test(node)) {
+            pool.offer(candidate);
+            kth = isAsGoodAs(k, node, accept) ? Math.min(kth, scratch.ranks[i]) : kth;
+          }
+        }
+      }
+      if (frontier.isEmpty()) {
+        return;
+      }
+      long nearest = frontier.pop();
+      float farthest = expanded++ < ef ? pool.limit() : Math.min(kth, pool.limit());
+      if (nearest > pool.threshold() || Candidates.rank(nearest) > farthest) {
+        return;
+      }
+      if (!hops.isInUse()) {
+        count = unseenNeighbors(Candidates.node(nearest), 0, scratch);
+        touchList(frontier.nearestNode(), 0, scratch);
+      } else {
+        count = hops.unseen(graph, Candidates.node(nearest), scratch);
+        hops.touch(frontier.nearestNode(), scratch);
+      }
+    }
+  }
+
+  /** Whether a node has copies, and k of them and itself are accepted. */
+  private boolean isAsGoodAs(int k, int node, IntPredicate accept) {
+    return accept instanceof AcceptedDuplicates copies
+        && graph.hasCopies(node)
+        && copies.hasAccepted(node, k);
+  }
+
+  private void begin(Scratch scratch, int start) {
+    forgetSeen(scratch);
+    scratch.visited.add(start);
+  }
+
+  private void forgetSeen(Scratch scratch) {
+    scratch.visited.clear(vectors.size());
+    for (int node : scratch.hidden) {
+      scratch.visited.add(node);
+    }
+  }
+
+  /** Loads of a list what lies in other cache lines, without waiting for it; likely the next. */
+  private void touchList(int node, int level, Scratch scratch) {
+    if (node != IntTable.NONE && !graph.links(level).isMapped()) {
+      IntTable links = graph.links(level);
+      int row = graph.row(node, level);
+      int[] chunk = links.chunk(row);
+      int start = links.offset(row);
+      scratch.touched += chunk[start] + chunk[start + links.width() / 2];
+    }
+  }
+
+  private int unseenNeighbors(int node, int level, Scratch scratch) {
+    IntTable links = graph.links(level);
+    int row = graph.row(node, level);
+    return scratch.visited.addAll(
+        links.chunk(row, scratch.links), links.offset(row), links.width(), scratch.batch, 0);
+  }
+
+  private void rankBatch(QueryRanks query, int count, Scratch scratch) {
+    query.ranks(scratch.batch, count, scratch.ranks);
+    scratch.distances += count;
+  }
+
+  private float rank(QueryRanks query, int node, Scratch scratch) {
+    scratch.distances++;
+    return query.rank(node);
+  }
+}

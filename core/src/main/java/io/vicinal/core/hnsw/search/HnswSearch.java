@@ -1,0 +1,246 @@
+package io.vicinal.core.hnsw.search;
+
+import io.vicinal.api.SearchEffort;
+import io.vicinal.core.distance.RowOrder;
+import io.vicinal.core.exact.NearestSelection;
+import io.vicinal.core.exact.QuantizedTail;
+import io.vicinal.core.hnsw.graph.HnswGraph;
+import io.vicinal.core.index.PreparedFilter;
+import io.vicinal.core.quantization.QuantizedVectors;
+import io.vicinal.core.vector.IndexResult;
+import io.vicinal.core.vector.IndexVectors;
+import io.vicinal.core.vector.MarkedRows;
+import io.vicinal.core.vector.QueryRanks;
+import io.vicinal.core.vector.SearchPlan;
+import io.vicinal.core.vector.Selectivity;
+import io.vicinal.core.vector.VectorQuery;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Plans and runs the searches of one index. The caller validates the queries. Thread safe.
+ *
+ * <p>A search covers each row once, while rows are appended and linked:
+ *
+ * <ol>
+ *   <li>It reads where the tail begins, and then where it ends. The rows before it are reachable in
+ *       the graph from then on.
+ *   <li>It walks the graph, where it may also meet rows of the tail that are being linked.
+ *   <li>It scans the tail, and of what the walk found it keeps the rows outside the tail only.
+ * </ol>
+ */
+public final class HnswSearch {
+  /** A walk on codes keeps one more than k for each of so many, up to {@link #MOST_SPARE}. */
+  private static final int EACH_SPARE = 5;
+
+  private static final int MOST_SPARE = 64;
+
+  /** So many copies that are as near as the last row a walk puts in order; more take long. */
+  private static final int MOST_TIED = 1000;
+
+  private final IndexView index;
+
+  /** Stands for the graph in the filter cache, which must not keep it alive. */
+  private final Object identity = new Object();
+
+  private final IndexVectors vectors;
+  private final HnswGraph graph;
+  private final GraphSearcher walk;
+  private final Duplicates copies;
+  private final @Nullable QuantizedTail tail;
+  private final Scratch.Pool scratches;
+
+  /** Creates the search of an index, whose vectors and graph must exist already. */
+  public HnswSearch(
+      IndexView index, GraphSearcher walk, Scratch.Pool scratches, @Nullable QuantizedTail tail) {
+    this.index = index;
+    this.vectors = index.vectors();
+    this.graph = index.graph();
+    this.walk = walk;
+    this.copies = new Duplicates(graph);
+    this.scratches = scratches;
+    this.tail = tail;
+  }
+
+  /**
+   * How wide a walk for k neighbours is that is asked for an ef: k at least, and on codes a little
+   * more, as estimates put some of the k nearest behind others.
+   */
+  public int ef(int k, int ef) {
+    int spare = index.codes() != null ? Math.min(MOST_SPARE, (k - 1) / EACH_SPARE + 1) : 0;
+    return Math.max(ef, (int) Math.min(Integer.MAX_VALUE, (long) k + spare));
+  }
+
+  /**
+   * The cheapest plan of a search of that ef, for the rows that are linked.
+   *
+   * @param accepted about how many rows are accepted, if there is a filter
+   */
+  public SearchPlan plan(int ef, @Nullable IntPredicate accept, int accepted) {
+    int rows = index.linked();
+    int known = acceptedInGraph(rows, accept, accepted);
+    return SearchPlanner.plan(rows, known, ef, graph.parameters().maxM0(), scanCost());
+  }
+
+  /** As {@link #plan}, among the plans that skip no nodes and so have the calibrated recall. */
+  public SearchPlan planForRecall(int ef, @Nullable IntPredicate accept, int accepted) {
+    int rows = index.linked();
+    int known = acceptedInGraph(rows, accept, accepted);
+    return SearchPlanner.planThrough(rows, known, ef, graph.parameters().maxM0(), scanCost());
+  }
+
+  private int acceptedInGraph(int rows, @Nullable IntPredicate accept, int accepted) {
+    if (accept == null) {
+      return rows;
+    }
+    int known = Math.min(accepted, rows - 1);
+    // The accepted rows may be the newest ones, and none of them linked.
+    return rows < vectors.size() ? Math.min(known, Selectivity.accepted(rows, accept)) : known;
+  }
+
+  private double scanCost() {
+    return SearchPlanner.scan(vectors.dimension(), index.codes() != null);
+  }
+
+  /** The estimated cost of each plan that a search considers, including the scan of the tail. */
+  public Map<SearchPlan, Double> costs(SearchEffort effort, int ef, OptionalInt accepted) {
+    int linked = index.linked();
+    int rows = Math.max(1, vectors.size());
+    int matching = Math.min(accepted.orElse(rows), rows);
+    // Assumes that the accepted rows are spread evenly.
+    int inGraph = (int) ((long) matching * linked / rows);
+    int known = accepted.isEmpty() ? linked : Math.max(0, Math.min(inGraph, linked - 1));
+    double scan = scanCost();
+    Map<SearchPlan, Double> costs =
+        SearchPlanner.costs(linked, known, ef, graph.parameters().maxM0(), scan);
+    costs.replaceAll((plan, cost) -> cost + scan * (matching - inGraph));
+    if (effort instanceof SearchEffort.RecallTarget) {
+      costs.remove(SearchPlan.TWO_HOP_WALK);
+    }
+    return costs;
+  }
+
+  /**
+   * Searches for the k nearest rows. Which of those that are as near as the last of them, the order
+   * says: of all where all are compared, and of copies, and whatever else it came by, after a walk.
+   *
+   * @param accepted about how many rows the filter accepts
+   */
+  public IndexResult by(
+      SearchPlan plan,
+      float[] query,
+      int k,
+      RowOrder ties,
+      int ef,
+      @Nullable IntPredicate filter,
+      int accepted) {
+    IntPredicate accept = filter instanceof PreparedFilter prepared ? prepared.live() : filter;
+    int linked = index.linked();
+    if (plan == SearchPlan.EXACT_SCAN || linked == 0) {
+      return index.exact().nearest(query, k, ties, accept);
+    }
+    Scratch scratch = scratches.borrow();
+    vectors.prepare(query, scratch.prepared);
+    // No more than size() are found: the bounds are for memory.
+    int size = vectors.size();
+    AcceptedDuplicates any = orCopy(accept, accepted);
+    IntPredicate nodes = any == null ? accept : any;
+    if (plan == SearchPlan.TWO_HOP_WALK && nodes != null) {
+      beginTwoHops(filter, nodes, scratch);
+    }
+    CandidatePool nearest =
+        walkOriginals(Math.min(k, size), Math.min(ef(k, ef), size), nodes, scratch);
+    if (graph.hasCopies()) {
+      nearest = withCopies(nearest, Math.min(k, size), any, scratch);
+    }
+    NearestSelection selection =
+        scratch.selection.begin(
+            scratch.prepared, k, ties, scratch.distances, scratch.distancesOfCodes);
+    IndexResult result;
+    if (accept != null && nearest.size() < Math.min(k, size)) {
+      result = selection.nearest(0, vectors.size(), tail, accept);
+    } else {
+      selection.among(plan, nearest.sorted(), nearest.size());
+      result = linked < size ? selection.nearest(linked, size, tail, accept) : selection.nearest();
+    }
+    scratches.giveBack(scratch);
+    return result;
+  }
+
+  /** Accepts the nodes of accepted copies too; null without a filter or without copies. */
+  private @Nullable AcceptedDuplicates orCopy(@Nullable IntPredicate accept, int accepted) {
+    if (accept == null || !graph.hasCopies()) {
+      return null;
+    }
+    // To reject so many copies takes as long as a scan: each lies elsewhere in memory.
+    int most = (int) SearchPlanner.filteredScan(vectors.size(), accepted, scanCost());
+    return new AcceptedDuplicates(graph, accept, most);
+  }
+
+  /** A walk goes through the deleted matches of a filter too, so its lists outlast deletes. */
+  private void beginTwoHops(@Nullable IntPredicate filter, IntPredicate nodes, Scratch scratch) {
+    if (!(filter instanceof PreparedFilter prepared)) {
+      scratch.twoHops.begin(nodes, null);
+      return;
+    }
+    MarkedRows matches = prepared.matches().ordinals();
+    int count = matches.count();
+    boolean noneIsDeleted = count == prepared.count();
+    IntPredicate through =
+        noneIsDeleted ? nodes : Objects.requireNonNullElse(orCopy(matches, count), matches);
+    int rows = vectors.size();
+    int length = graph.parameters().maxM0();
+    Optional<TwoHopLists> kept =
+        prepared
+            .matches()
+            .derived(
+                identity,
+                TwoHopLists.class,
+                TwoHopLists.bytes(count, rows, length),
+                () -> new TwoHopLists(matches, rows, length));
+    scratch.twoHops.begin(through, kept.orElse(null));
+  }
+
+  /**
+   * The k nearest of some originals and their copies, and at most {@value #MOST_TIED} more that are
+   * as near as the last; none if a filter rejects so many copies that a scan takes less.
+   */
+  private CandidatePool withCopies(
+      CandidatePool originals, int k, @Nullable AcceptedDuplicates accept, Scratch scratch) {
+    CandidatePool rows = copies.spread(originals, k, MOST_TIED, accept, scratch);
+    if (accept != null && accept.isSpent()) {
+      rows.reset(k);
+    }
+    return rows;
+  }
+
+  /** Walks for the prepared query of a scratch. Returns the k nearest originals, or more. */
+  public CandidatePool walkOriginals(
+      int k, int ef, @Nullable IntPredicate accept, Scratch scratch) {
+    QuantizedVectors coded = index.codes();
+    VectorQuery vector = scratch.vectorQuery.set(scratch.prepared, 0);
+    if (coded == null) {
+      walk(vector, k, ef, accept, scratch);
+      return scratch.pool;
+    }
+    QueryRanks query = scratch.codedQuery(coded).set(scratch.prepared, 0);
+    walk(query, k, ef, accept, scratch);
+    scratch.distancesOfCodes = scratch.distances;
+    return scratch.rerank(vector, k, ef, coded);
+  }
+
+  private void walk(
+      QueryRanks query, int k, int ef, @Nullable IntPredicate accept, Scratch scratch) {
+    int start = walk.descend(query, graph.entry(), 0, scratch);
+    float slack = index.slack(k, ef);
+    if (accept == null) {
+      walk.walkWithin(query, start, k, ef, slack, scratch);
+    } else {
+      walk.walkAccepted(query, start, k, ef, slack, accept, scratch);
+    }
+  }
+}
