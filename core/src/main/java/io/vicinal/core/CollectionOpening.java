@@ -29,9 +29,9 @@ record CollectionOpening(
               home.log(), entry.uuid(), engine.durableSequence(), options.log(), timer);
       engine.countLog(home::logBytes);
       LoggedWrites writes = recover(entry, engine, log);
-      CollectionUpkeep upkeep =
-          new CollectionUpkeep(entry.spec().name(), engine, writes, memory, options);
-      return new EmbeddedCollection(entry, engine, writes, upkeep, memory);
+      CollectionMaintenance maintenance =
+          new CollectionMaintenance(entry.spec().name(), engine, writes, memory, options);
+      return new EmbeddedCollection(entry, engine, writes, maintenance, memory);
     } catch (RuntimeException | Error e) {
       engine.close();
       throw e;

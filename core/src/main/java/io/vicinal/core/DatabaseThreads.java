@@ -28,7 +28,7 @@ final class DatabaseThreads implements AutoCloseable {
   private final Executor sealers;
   private final Executor mergers;
   private final SyncTimer timer;
-  private final Optional<ScheduledExecutorService> upkeep;
+  private final Optional<ScheduledExecutorService> maintenance;
   private final List<ExecutorService> owned;
 
   private DatabaseThreads(
@@ -37,14 +37,14 @@ final class DatabaseThreads implements AutoCloseable {
       Executor sealers,
       Executor mergers,
       SyncTimer timer,
-      Optional<ScheduledExecutorService> upkeep,
+      Optional<ScheduledExecutorService> maintenance,
       List<ExecutorService> owned) {
     this.buildThreads = buildThreads;
     this.builders = builders;
     this.sealers = sealers;
     this.mergers = mergers;
     this.timer = timer;
-    this.upkeep = upkeep;
+    this.maintenance = maintenance;
     this.owned = owned;
   }
 
@@ -88,7 +88,7 @@ final class DatabaseThreads implements AutoCloseable {
 
   /** Has the thread that seals run a task every second, which must not throw. */
   void repeat(Runnable task) {
-    upkeep.ifPresent(
+    maintenance.ifPresent(
         executor -> {
           // It ends with the executor; nobody waits for it.
           Future<?> unused = executor.scheduleWithFixedDelay(task, 1, 1, TimeUnit.SECONDS);

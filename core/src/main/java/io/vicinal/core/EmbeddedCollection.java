@@ -61,7 +61,7 @@ public final class EmbeddedCollection implements VectorCollection {
   private final CollectionEngine engine;
   private final CollectionReader reader;
   private final LoggedWrites writes;
-  private final CollectionUpkeep upkeep;
+  private final CollectionMaintenance maintenance;
 
   private final DatabaseMemory memory;
 
@@ -72,7 +72,7 @@ public final class EmbeddedCollection implements VectorCollection {
       CatalogEntry entry,
       CollectionEngine engine,
       LoggedWrites writes,
-      CollectionUpkeep upkeep,
+      CollectionMaintenance maintenance,
       DatabaseMemory memory) {
     this.entry = entry;
     this.spec = entry.spec();
@@ -81,7 +81,7 @@ public final class EmbeddedCollection implements VectorCollection {
     this.engine = engine;
     this.reader = engine.reader();
     this.writes = writes;
-    this.upkeep = upkeep;
+    this.maintenance = maintenance;
     this.memory = memory;
     this.snapshotChanges = new ReentrantLock();
   }
@@ -104,7 +104,7 @@ public final class EmbeddedCollection implements VectorCollection {
             .orElseGet(() -> same.engine.reader().as(schemas.version(schemaId)));
     this.spec = entry.spec().withSchema(reader.schema());
     this.writes = same.writes;
-    this.upkeep = same.upkeep;
+    this.maintenance = same.maintenance;
     this.memory = same.memory;
     this.snapshotChanges = same.snapshotChanges;
   }
@@ -389,8 +389,8 @@ public final class EmbeddedCollection implements VectorCollection {
     return engine.maintenance().purge().snapshotsWithOwnValues().stream().sorted().toList();
   }
 
-  CollectionUpkeep upkeep() {
-    return upkeep;
+  CollectionMaintenance maintenance() {
+    return maintenance;
   }
 
   CollectionEngine engine() {

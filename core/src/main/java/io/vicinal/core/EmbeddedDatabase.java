@@ -500,7 +500,8 @@ public final class EmbeddedDatabase implements VectorDatabase {
     }
     threads.repeat(
         () -> expiry.run(collections.values().stream().map(open -> open.entry().spec())));
-    threads.repeat(() -> collections.values().forEach(open -> open.collection().upkeep().run()));
+    threads.repeat(
+        () -> collections.values().forEach(open -> open.collection().maintenance().run()));
   }
 
   private void openCollection(CatalogEntry entry) {

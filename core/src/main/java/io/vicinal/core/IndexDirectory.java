@@ -46,7 +46,7 @@ public final class IndexDirectory implements AutoCloseable {
 
   /** The number that Spark's {@code versionAsOf} takes. */
   public long version() {
-    return version.edition().number();
+    return version.versionId().number();
   }
 
   /** The key and fields of the records. */

@@ -199,7 +199,7 @@ class PurgeTest {
     reopen();
     assertThat(Erasure.tracesIn(data)).containsKey("text");
 
-    books().upkeep().run();
+    books().maintenance().run();
 
     assertThat(Erasure.tracesIn(data)).isEmpty();
   }
@@ -208,16 +208,16 @@ class PurgeTest {
   void purgesByItselfAfterHalfOfItsTimeAndOnlyAfterChanges() {
     fill(Erasure.SCHEMA);
     purgeWithin("P2D");
-    books().upkeep().run();
+    books().maintenance().run();
     erase();
     clock.advance(Duration.ofHours(23));
-    books().upkeep().run();
+    books().maintenance().run();
     reopen();
-    books().upkeep().run();
+    books().maintenance().run();
     assertThat(Erasure.tracesIn(data)).containsKey("text");
 
     clock.advance(Duration.ofHours(1));
-    books().upkeep().run();
+    books().maintenance().run();
 
     assertThat(Erasure.tracesIn(data)).isEmpty();
     clock.advance(Duration.ofDays(5));

@@ -156,7 +156,7 @@ class SpaceRecoveryTest {
   private void pass(int seconds) {
     for (int second = 0; second < seconds; second++) {
       clock.advance(Duration.ofSeconds(1));
-      points.upkeep().run();
+      points.maintenance().run();
     }
   }
 

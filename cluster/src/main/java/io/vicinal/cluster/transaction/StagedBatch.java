@@ -13,8 +13,8 @@ import io.vicinal.core.engine.write.WriteGuard;
 import io.vicinal.core.key.KeyShards;
 import io.vicinal.core.key.Keys;
 import io.vicinal.core.key.ShardKeys;
-import io.vicinal.core.rows.ChunkBuilder;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
+import io.vicinal.core.rows.RowGroupBuilder;
 import io.vicinal.core.transaction.StagedBatchHeader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -182,11 +182,11 @@ record StagedBatch(
 
   private static ByteBuffer message(
       VectorSchemaRoot batch, BitSet rows, BufferAllocator allocator) {
-    RowChunk chunk = ChunkBuilder.copy(batch, rows, allocator);
+    RowGroup rowGroup = RowGroupBuilder.copy(batch, rows, allocator);
     try {
-      return BatchMessages.encode(chunk.columns());
+      return BatchMessages.encode(rowGroup.columns());
     } finally {
-      chunk.release();
+      rowGroup.release();
     }
   }
 

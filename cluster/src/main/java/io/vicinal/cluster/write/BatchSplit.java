@@ -3,8 +3,8 @@ package io.vicinal.cluster.write;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.core.key.KeyShards;
 import io.vicinal.core.key.ShardKeys;
-import io.vicinal.core.rows.ChunkBuilder;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
+import io.vicinal.core.rows.RowGroupBuilder;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntToLongFunction;
@@ -16,7 +16,7 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  *
  * @param parts the rows of each shard that has any; released by {@link #close}
  */
-public record BatchSplit(Map<Integer, RowChunk> parts) implements AutoCloseable {
+public record BatchSplit(Map<Integer, RowGroup> parts) implements AutoCloseable {
   /** Divides a batch, whose rows are copied. Its ids must decide their shards. */
   public static BatchSplit of(
       VectorSchemaRoot batch, CollectionSpec spec, BufferAllocator allocator) {
@@ -28,7 +28,7 @@ public record BatchSplit(Map<Integer, RowChunk> parts) implements AutoCloseable 
       places[row] = KeyShards.of(keys.applyAsLong(row), spec.shards());
       counts[places[row]]++;
     }
-    Map<Integer, ChunkBuilder> builders = new TreeMap<>();
+    Map<Integer, RowGroupBuilder> builders = new TreeMap<>();
     try {
       for (int from = 0, to; from < rows; from = to) {
         int shard = places[from];
@@ -39,28 +39,29 @@ public record BatchSplit(Map<Integer, RowChunk> parts) implements AutoCloseable 
         builders
             .computeIfAbsent(
                 shard,
-                each -> ChunkBuilder.forRowsOf(batch, batch.getSchema(), counts[each], allocator))
+                each ->
+                    RowGroupBuilder.forRowsOf(batch, batch.getSchema(), counts[each], allocator))
             .append(batch, from, to - from);
       }
       return finish(builders);
     } finally {
-      builders.values().forEach(ChunkBuilder::close);
+      builders.values().forEach(RowGroupBuilder::close);
     }
   }
 
-  private static BatchSplit finish(Map<Integer, ChunkBuilder> builders) {
-    Map<Integer, RowChunk> parts = new TreeMap<>();
+  private static BatchSplit finish(Map<Integer, RowGroupBuilder> builders) {
+    Map<Integer, RowGroup> parts = new TreeMap<>();
     try {
       builders.forEach((shard, builder) -> parts.put(shard, builder.finish()));
       return new BatchSplit(parts);
     } catch (RuntimeException | Error e) {
-      parts.values().forEach(RowChunk::release);
+      parts.values().forEach(RowGroup::release);
       throw e;
     }
   }
 
   @Override
   public void close() {
-    parts.values().forEach(RowChunk::release);
+    parts.values().forEach(RowGroup::release);
   }
 }

@@ -9,13 +9,14 @@ import java.util.List;
 
 /** The decrypted chunks of a file as one stream, which downloads ahead. For one thread. */
 final class ChunkStream extends InputStream {
-  private final ChunkPool pool;
+  private final BackupChunkStore chunkStore;
   private final Iterator<String> chunks;
   private final RequestWindow<ByteBuffer> requests;
   private ByteBuffer current = ByteBuffer.allocate(0);
 
-  ChunkStream(ChunkPool pool, List<String> chunks, RequestWindow<ByteBuffer> requests) {
-    this.pool = pool;
+  ChunkStream(
+      BackupChunkStore chunkStore, List<String> chunks, RequestWindow<ByteBuffer> requests) {
+    this.chunkStore = chunkStore;
     this.chunks = chunks.iterator();
     this.requests = requests;
   }
@@ -39,7 +40,7 @@ final class ChunkStream extends InputStream {
   private boolean advance() {
     while (!current.hasRemaining()) {
       while (chunks.hasNext() && !requests.isFull()) {
-        String key = pool.key(chunks.next());
+        String key = chunkStore.key(chunks.next());
         requests.submit(() -> download(key));
       }
       if (requests.isEmpty()) {
@@ -51,10 +52,10 @@ final class ChunkStream extends InputStream {
   }
 
   private ByteBuffer download(String key) {
-    ObjectStore store = pool.objects().store();
+    ObjectStore store = chunkStore.objects().store();
     return store
         .get(key)
-        .map(stored -> pool.objects().decrypt(key, stored))
+        .map(stored -> chunkStore.objects().decrypt(key, stored))
         .orElseThrow(
             () -> new DamagedFileException(store.location(key), 0, "a chunk", "no object"));
   }

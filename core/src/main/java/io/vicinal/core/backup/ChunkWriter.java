@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Uploads the chunks of one backup that its {@link ChunkPool} lacks. For one thread. */
+/** Uploads the chunks of one backup that its {@link BackupChunkStore} lacks. For one thread. */
 final class ChunkWriter implements BackupRepository.Writer {
-  private final ChunkPool pool;
+  private final BackupChunkStore chunkStore;
   private final EncryptedObjects objects;
   private final Compression compression;
   private final FileCopy copier;
@@ -36,13 +36,13 @@ final class ChunkWriter implements BackupRepository.Writer {
    * @param release deletes the marker of that key, now or when the store answers again
    */
   ChunkWriter(
-      ChunkPool pool,
+      BackupChunkStore chunkStore,
       Compression compression,
       FileCopy copier,
       Executor executor,
       Consumer<String> release) {
-    this.pool = pool;
-    this.objects = pool.objects();
+    this.chunkStore = chunkStore;
+    this.objects = chunkStore.objects();
     this.compression = compression;
     this.copier = copier;
     this.requests = new RequestWindow<>(executor, copier::checkStopped);
@@ -51,7 +51,7 @@ final class ChunkWriter implements BackupRepository.Writer {
 
   ChunkWriter begin() {
     try {
-      chunksByContent.putAll(pool.beginUpload(upload));
+      chunksByContent.putAll(chunkStore.beginUpload(upload));
       return this;
     } catch (RuntimeException e) {
       abort();
@@ -83,10 +83,10 @@ final class ChunkWriter implements BackupRepository.Writer {
   /** Starts to upload a copy of the bytes; returns the name of the chunk. */
   private String send(String content, ByteBuffer bytes) {
     String chunk = ObjectLayout.chunkName(content, upload);
-    ByteBuffer stored = objects.encrypt(pool.key(chunk), compression.copyOf(bytes));
+    ByteBuffer stored = objects.encrypt(chunkStore.key(chunk), compression.copyOf(bytes));
     requests.submit(
         () -> {
-          objects.store().put(pool.key(chunk), stored);
+          objects.store().put(chunkStore.key(chunk), stored);
           copier.progress().addSent(stored.remaining());
           return chunk;
         });
@@ -102,9 +102,9 @@ final class ChunkWriter implements BackupRepository.Writer {
   @Override
   public void commit(Backup backup) {
     requests.awaitAll();
-    Set<String> stored = pool.names();
+    Set<String> stored = chunkStore.names();
     boolean whole = backup.files().stream().allMatch(file -> stored.containsAll(file.chunks()));
-    if (!whole || !pool.isRunning(upload)) {
+    if (!whole || !chunkStore.isRunning(upload)) {
       throw chunksLost(backup);
     }
     copier.checkStopped();
@@ -115,14 +115,14 @@ final class ChunkWriter implements BackupRepository.Writer {
       objects.store().delete(document);
       throw chunksLost(backup);
     }
-    release.accept(pool.marker(upload));
+    release.accept(chunkStore.marker(upload));
   }
 
-  /** U4 and U5 of {@link ChunkPool}. */
+  /** U4 and U5 of {@link BackupChunkStore}. */
   private boolean publish(String document, Backup backup) {
     try {
       objects.writeDocument(document, backup.toJson());
-      return pool.isRunning(upload);
+      return chunkStore.isRunning(upload);
     } catch (VicinalException e) {
       throw new VicinalException(
           ErrorCode.UNKNOWN_OUTCOME,
@@ -156,7 +156,7 @@ final class ChunkWriter implements BackupRepository.Writer {
   public void abort() {
     requests.close();
     if (!documentSent) {
-      release.accept(pool.marker(upload));
+      release.accept(chunkStore.marker(upload));
     }
   }
 }

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Backups in an object store, which all nodes of a cluster use at once. Each is a document that
- * names chunks in the {@link ChunkPool} of its collection.
+ * names chunks in the {@link BackupChunkStore} of its collection.
  */
 final class ObjectRepository implements BackupRepository {
   private static final Logger logger = LoggerFactory.getLogger(ObjectRepository.class);
@@ -137,8 +137,8 @@ final class ObjectRepository implements BackupRepository {
   public Writer begin(SnapshotAddress address, Compression compression, FileCopy copier) {
     ChunkWriter.requireAbsent(store, address);
     objects.prepareWrites();
-    ChunkPool pool = new ChunkPool(objects, address.collection());
-    return new ChunkWriter(pool, compression, copier, executor, this::release).begin();
+    BackupChunkStore chunkStore = new BackupChunkStore(objects, address.collection());
+    return new ChunkWriter(chunkStore, compression, copier, executor, this::release).begin();
   }
 
   private void release(String marker) {
@@ -159,27 +159,29 @@ final class ObjectRepository implements BackupRepository {
 
   @Override
   public void read(SnapshotAddress address, BackupFile file, OutputStream target, FileCopy copier) {
-    ChunkPool pool = new ChunkPool(objects, address.collection());
+    BackupChunkStore chunkStore = new BackupChunkStore(objects, address.collection());
     String location = file.path() + " of '" + address + "' in " + location();
     ChunkStream chunks =
-        new ChunkStream(pool, file.chunks(), new RequestWindow<>(executor, copier::checkStopped));
+        new ChunkStream(
+            chunkStore, file.chunks(), new RequestWindow<>(executor, copier::checkStopped));
     // Zstandard reads a sequence of frames as one, but an empty file has none.
     try (InputStream content = file.length() == 0 ? chunks : file.compression().reading(chunks)) {
       copier.read(content, file, target, location);
     } catch (IOException e) {
       throw retire(
-          pool,
+          chunkStore,
           file,
           new DamagedFileException(location, 0, "what was compressed", "" + e.getMessage(), e));
     } catch (DamagedFileException | UnsupportedFormatException e) {
-      throw retire(pool, file, e);
+      throw retire(chunkStore, file, e);
     }
   }
 
   /** Has the next backup upload a damaged file afresh. */
-  private static VicinalException retire(ChunkPool pool, BackupFile file, VicinalException damage) {
+  private static VicinalException retire(
+      BackupChunkStore chunkStore, BackupFile file, VicinalException damage) {
     try {
-      pool.retire(file.chunks());
+      chunkStore.retire(file.chunks());
     } catch (VicinalException e) {
       logger.warn("later backups may reuse the damaged {}: {}", file.path(), e.getMessage());
     }
@@ -207,7 +209,7 @@ final class ObjectRepository implements BackupRepository {
           Set<String> resumable =
               collections.contains(collection)
                   ? Set.of()
-                  : ChunkPool.uploadsSince(idleSince, chunks);
+                  : BackupChunkStore.uploadsSince(idleSince, chunks);
           List<Chunk> candidates =
               chunks.stream()
                   .filter(
@@ -217,7 +219,7 @@ final class ObjectRepository implements BackupRepository {
           if (!candidates.isEmpty()) {
             try (RequestWindow<String> requests =
                 new RequestWindow<>(executor, copier::checkStopped)) {
-              new ChunkPool(objects, collection)
+              new BackupChunkStore(objects, collection)
                   .collectGarbage(
                       chunks, candidates, () -> usedChunks(collection), idleSince, requests);
             } catch (DamagedFileException | UnsupportedFormatException e) {

@@ -12,7 +12,7 @@ import io.vicinal.core.engine.write.RowGatherer;
 import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.key.KeyShards;
 import io.vicinal.core.key.ShardKeys;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.List;
@@ -105,26 +105,26 @@ public final class SegmentBuilder implements AutoCloseable {
    *     ErrorCode#STORAGE_FAILURE}
    */
   public Path seal(Path parent, Executor executor, int threads) {
-    List<RowChunk> chunks = rows.finish();
-    if (chunks.isEmpty()) {
+    List<RowGroup> rowGroups = rows.finish();
+    if (rowGroups.isEmpty()) {
       throw SegmentRecords.none();
     }
     try {
       Path home = parent.resolve("shard-" + records.shard() + "-" + UUID.randomUUID());
       BuildOptions options = BuildOptions.onCaller(() -> {}).with(executor, threads);
-      return SegmentStyle.WHOLE.write(home, spec.schema(), chunks, options, allocator);
+      return SegmentLayout.WHOLE.write(home, spec.schema(), rowGroups, options, allocator);
     } finally {
-      chunks.forEach(RowChunk::release);
+      rowGroups.forEach(RowGroup::release);
     }
   }
 
   /** Writes the records, of which there are some, to a scratch file in place of a segment. */
   SpilledRows spill(Path folder) {
-    List<RowChunk> chunks = rows.finish();
+    List<RowGroup> rowGroups = rows.finish();
     try {
-      return SpilledRows.write(folder, records.shard(), chunks);
+      return SpilledRows.write(folder, records.shard(), rowGroups);
     } finally {
-      chunks.forEach(RowChunk::release);
+      rowGroups.forEach(RowGroup::release);
     }
   }
 

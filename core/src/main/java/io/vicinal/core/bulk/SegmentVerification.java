@@ -14,7 +14,7 @@ import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.key.KeyShards;
 import io.vicinal.core.key.ShardKeys;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.rows.SegmentSchema;
 import io.vicinal.core.segment.SealedSegment;
@@ -96,8 +96,8 @@ final class SegmentVerification {
   private static Map<Integer, RoaringBitmap> rowsByShard(Rows rows, CollectionSpec spec) {
     Map<Integer, RoaringBitmap> shards = new TreeMap<>();
     int next = 0;
-    for (RowChunk chunk : rows.chunks()) {
-      try (RowChunk open = chunk.open()) {
+    for (RowGroup rowGroup : rows.rowGroups()) {
+      try (RowGroup open = rowGroup.open()) {
         // A partial copy has only what is asked for by its name.
         open.columns().getFieldVectors().forEach(column -> open.column(column.getName()));
         IntToLongFunction keys = ShardKeys.of(spec.schema()).in(open.columns());
@@ -129,8 +129,8 @@ final class SegmentVerification {
       require(
           !SegmentSchema.lacksColumns(files.directory(), spec.schema()),
           SegmentFiles.ROWS + " lacks columns; expected all of " + spec.schema().fieldNames());
-      for (RowChunk chunk : rows.chunks()) {
-        try (RowChunk open = chunk.open()) {
+      for (RowGroup rowGroup : rows.rowGroups()) {
+        try (RowGroup open = rowGroup.open()) {
           admit(open, spec, records, allocator);
         }
       }
@@ -144,18 +144,18 @@ final class SegmentVerification {
   }
 
   private static void admit(
-      RowChunk chunk, CollectionSpec spec, SegmentRecords records, BufferAllocator allocator) {
-    require(chunk.rowCount() > 0, "a batch of " + SegmentFiles.ROWS + " has no rows");
-    requireExpandable(chunk, spec.schema());
+      RowGroup rowGroup, CollectionSpec spec, SegmentRecords records, BufferAllocator allocator) {
+    require(rowGroup.rowCount() > 0, "a batch of " + SegmentFiles.ROWS + " has no rows");
+    requireExpandable(rowGroup, spec.schema());
     // A partial copy has only what is asked for by its name.
-    chunk.columns().getFieldVectors().forEach(column -> chunk.column(column.getName()));
-    requireSoundBuffers(chunk);
+    rowGroup.columns().getFieldVectors().forEach(column -> rowGroup.column(column.getName()));
+    requireSoundBuffers(rowGroup);
     require(
-        SegmentSchema.sequenceNumbers(chunk.columns()).getNullCount() == 0,
+        SegmentSchema.sequenceNumbers(rowGroup.columns()).getNullCount() == 0,
         "a row has no " + SegmentSchema.SEQUENCE);
     try (VectorSchemaRoot batch =
-        WriteBatches.of(spec.schema()).conform(chunk.columns().removeVector(0), allocator)) {
-      requireUnconverted(chunk, batch, spec.schema());
+        WriteBatches.of(spec.schema()).conform(rowGroup.columns().removeVector(0), allocator)) {
+      requireUnconverted(rowGroup, batch, spec.schema());
       CheckedBatch checked = CheckedBatch.of(batch, spec.schema());
       records.admit(checked, checked.all());
     }
@@ -163,9 +163,9 @@ final class SegmentVerification {
 
   /** What is checked must be what is stored. A column that was moved, not copied, is empty now. */
   private static void requireUnconverted(
-      RowChunk chunk, VectorSchemaRoot batch, CollectionSchema schema) {
+      RowGroup rowGroup, VectorSchemaRoot batch, CollectionSchema schema) {
     for (Attribute attribute : schema.attributes()) {
-      FieldVector stored = chunk.column(attribute.name());
+      FieldVector stored = rowGroup.column(attribute.name());
       require(
           stored.getValueCount() == 0
               || VectorEqualsVisitor.vectorEquals(
@@ -176,19 +176,22 @@ final class SegmentVerification {
   }
 
   /** Mapping the file has compared the types; Arrow's own check of them refuses every map. */
-  private static void requireSoundBuffers(RowChunk chunk) {
-    for (FieldVector column : chunk.columns().getFieldVectors()) {
+  private static void requireSoundBuffers(RowGroup rowGroup) {
+    for (FieldVector column : rowGroup.columns().getFieldVectors()) {
       require(
-          column.getValueCount() == chunk.rowCount(),
+          column.getValueCount() == rowGroup.rowCount(),
           "column '%s' of %s has %s values; expected %s"
               .formatted(
-                  column.getName(), SegmentFiles.ROWS, column.getValueCount(), chunk.rowCount()));
+                  column.getName(),
+                  SegmentFiles.ROWS,
+                  column.getValueCount(),
+                  rowGroup.rowCount()));
       column.accept(new ValidateVectorBufferVisitor(), null);
     }
   }
 
   /** A null vector takes no room in the file, and that of a vector in a batch that is read. */
-  private static void requireExpandable(RowChunk chunk, CollectionSchema schema) {
+  private static void requireExpandable(RowGroup rowGroup, CollectionSchema schema) {
     long rowBytes =
         schema.vectorFields().stream()
             .filter(VectorField::nullable)
@@ -196,9 +199,9 @@ final class SegmentVerification {
             .sum();
     long mostRows = MOST_EXPANDED_BYTES / Math.max(1, rowBytes);
     require(
-        chunk.rowCount() <= mostRows,
+        rowGroup.rowCount() <= mostRows,
         "a batch of %s has %s rows; expected at most %s"
-            .formatted(SegmentFiles.ROWS, chunk.rowCount(), mostRows));
+            .formatted(SegmentFiles.ROWS, rowGroup.rowCount(), mostRows));
   }
 
   private static void requireIndexes(SegmentFiles files, Rows rows) {

@@ -3,7 +3,7 @@ package io.vicinal.core.bulk;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.io.FileSystemDirectory;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,16 +21,16 @@ import org.apache.arrow.vector.types.pojo.Schema;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads {@link SpilledRows} back, and deletes each file after its last chunk. A chunk is valid
- * until the next one is asked for. For one thread.
+ * Reads {@link SpilledRows} back, and deletes each file after its last row group. A row group is
+ * valid until the next one is asked for. For one thread.
  */
-final class SpillReader implements Iterator<RowChunk>, AutoCloseable {
+final class SpillReader implements Iterator<RowGroup>, AutoCloseable {
   private final Iterator<SpilledRows> spills;
   private final Schema columns;
   private final BufferAllocator allocator;
   private @Nullable ReadChannel input;
-  private int chunksLeft;
-  private @Nullable RowChunk handedOut;
+  private int groupsLeft;
+  private @Nullable RowGroup handedOut;
 
   SpillReader(List<SpilledRows> spills, Schema columns, BufferAllocator allocator) {
     this.spills = spills.iterator();
@@ -40,14 +40,14 @@ final class SpillReader implements Iterator<RowChunk>, AutoCloseable {
 
   @Override
   public boolean hasNext() {
-    return chunksLeft > 0 || spills.hasNext();
+    return groupsLeft > 0 || spills.hasNext();
   }
 
   @Override
-  public RowChunk next() {
+  public RowGroup next() {
     releaseLast();
     try (ArrowRecordBatch batch = MessageSerializer.deserializeRecordBatch(input(), allocator)) {
-      chunksLeft--;
+      groupsLeft--;
       VectorSchemaRoot root = VectorSchemaRoot.create(columns, allocator);
       try {
         new VectorLoader(root).load(batch);
@@ -55,7 +55,7 @@ final class SpillReader implements Iterator<RowChunk>, AutoCloseable {
         root.close();
         throw e;
       }
-      handedOut = RowChunk.of(root);
+      handedOut = RowGroup.of(root);
       return handedOut;
     } catch (IOException e) {
       throw failure(e);
@@ -63,7 +63,7 @@ final class SpillReader implements Iterator<RowChunk>, AutoCloseable {
   }
 
   private ReadChannel input() throws IOException {
-    if (input == null || chunksLeft == 0) {
+    if (input == null || groupsLeft == 0) {
       close();
       SpilledRows next = spills.next();
       Path folder = Objects.requireNonNull(next.file().getParent());
@@ -72,7 +72,7 @@ final class SpillReader implements Iterator<RowChunk>, AutoCloseable {
           .verify(FileSystemDirectory.openReadOnly(folder), next.file().getFileName().toString());
       input =
           new ReadChannel(Files.newByteChannel(next.file(), StandardOpenOption.DELETE_ON_CLOSE));
-      chunksLeft = next.chunks();
+      groupsLeft = next.rowGroups();
     }
     return input;
   }

@@ -3,7 +3,7 @@ package io.vicinal.core.bulk;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.io.FileChecksum;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -21,11 +21,11 @@ import org.apache.arrow.vector.ipc.message.MessageSerializer;
 /**
  * Keeps rows of one shard in a scratch file of Arrow messages, until their segment is built.
  *
- * @param chunks how many messages the file has
+ * @param rowGroups how many messages the file has
  */
-public record SpilledRows(Path file, FileChecksum checksum, int shard, long rows, int chunks) {
+public record SpilledRows(Path file, FileChecksum checksum, int shard, long rows, int rowGroups) {
   /** Writes some rows to a new file in a folder. */
-  static SpilledRows write(Path folder, int shard, List<RowChunk> chunks) {
+  static SpilledRows write(Path folder, int shard, List<RowGroup> rowGroups) {
     Path file = folder.resolve("rows-" + UUID.randomUUID());
     CRC32C crc = new CRC32C();
     try (WriteChannel output =
@@ -33,8 +33,8 @@ public record SpilledRows(Path file, FileChecksum checksum, int shard, long rows
             Channels.newChannel(
                 new CheckedOutputStream(
                     new BufferedOutputStream(Files.newOutputStream(file)), crc)))) {
-      for (RowChunk chunk : chunks) {
-        try (ArrowRecordBatch batch = new VectorUnloader(chunk.columns()).getRecordBatch()) {
+      for (RowGroup rowGroup : rowGroups) {
+        try (ArrowRecordBatch batch = new VectorUnloader(rowGroup.columns()).getRecordBatch()) {
           MessageSerializer.serialize(output, batch);
         }
       }
@@ -42,8 +42,8 @@ public record SpilledRows(Path file, FileChecksum checksum, int shard, long rows
           file,
           new FileChecksum(output.getCurrentPosition(), (int) crc.getValue()),
           shard,
-          chunks.stream().mapToLong(RowChunk::rowCount).sum(),
-          chunks.size());
+          rowGroups.stream().mapToLong(RowGroup::rowCount).sum(),
+          rowGroups.size());
     } catch (IOException e) {
       throw new VicinalException(
           ErrorCode.STORAGE_FAILURE,

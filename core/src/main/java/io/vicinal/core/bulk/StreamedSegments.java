@@ -1,11 +1,11 @@
 package io.vicinal.core.bulk;
 
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.core.engine.ChunkLimits;
+import io.vicinal.core.engine.RowGroupLimits;
 import io.vicinal.core.engine.merge.LiveRows;
 import io.vicinal.core.engine.scan.RowSelection;
 import io.vicinal.core.index.BuildOptions;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.rows.SegmentSchema;
 import java.nio.file.Path;
@@ -19,12 +19,12 @@ import org.apache.arrow.memory.BufferAllocator;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Builds segments of rows that are in files, and holds one chunk of them in memory at a time.
+ * Builds segments of rows that are in files, and holds one row group of them in memory at a time.
  *
  * @param threads how many build an index, the caller included
  */
 public record StreamedSegments(
-    CollectionSchema schema, SegmentStyle style, int threads, BufferAllocator allocator) {
+    CollectionSchema schema, SegmentLayout layout, int threads, BufferAllocator allocator) {
   /** The most rows that a segment should get. */
   public static final int MOST_ROWS = 1 << 24;
 
@@ -35,8 +35,8 @@ public record StreamedSegments(
    * @return the folder with its files
    */
   public Path ofSpills(List<SpilledRows> spills, Path home) {
-    try (SpillReader chunks = new SpillReader(spills, SegmentSchema.of(schema), allocator)) {
-      return write(chunks, home);
+    try (SpillReader rowGroups = new SpillReader(spills, SegmentSchema.of(schema), allocator)) {
+      return write(rowGroups, home);
     }
   }
 
@@ -44,22 +44,22 @@ public record StreamedSegments(
    * As above, of those rows that are not deleted, of which there are some. They keep their order.
    */
   public Path ofLive(Rows rows, RoaringBitmap deleted, Path home) {
-    try (LiveRows chunks =
+    try (LiveRows rowGroups =
         new LiveRows(
             RowSelection.of(rows, deleted, Optional.empty(), OptionalLong.empty()),
             SegmentSchema.of(schema),
-            ChunkLimits.of(schema),
+            RowGroupLimits.of(schema),
             allocator)) {
-      return write(chunks, home);
+      return write(rowGroups, home);
     }
   }
 
-  private Path write(Iterator<RowChunk> chunks, Path home) {
+  private Path write(Iterator<RowGroup> rowGroups, Path home) {
     // It starts threads as they are asked for: none if the caller is the only one.
     ExecutorService others = Executors.newCachedThreadPool();
     try {
       BuildOptions options = BuildOptions.onCaller(() -> {}).with(others, threads);
-      return style.write(home, schema, () -> chunks, options, allocator);
+      return layout.write(home, schema, () -> rowGroups, options, allocator);
     } finally {
       others.shutdown();
     }

@@ -27,7 +27,7 @@ public record DeletionVector(String file, long rows, long length, int crc32c)
     ByteBuffer bytes = ByteBuffer.allocate(deleted.serializedSizeInBytes());
     deleted.serialize(bytes);
     FileChecksum checksum = checksum(bytes.rewind());
-    String file = Edition.folder(job) + "/deletes-" + UUID.randomUUID();
+    String file = VersionId.folder(job) + "/deletes-" + UUID.randomUUID();
     files.accept(file, bytes);
     return new DeletionVector(file, deleted.getCardinality(), checksum.length(), checksum.crc32c());
   }

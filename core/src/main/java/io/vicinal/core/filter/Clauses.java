@@ -6,7 +6,7 @@ import io.vicinal.core.attribute.IndexedField;
 import io.vicinal.core.attribute.IndexedField.Kind;
 import io.vicinal.core.attribute.KeyRanges;
 import io.vicinal.core.filter.Clause.Lookup;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -30,16 +30,16 @@ final class Clauses {
   private static final int MOST_LITERALS = 1 << 14;
   private static final int MOST_PATH_CHARACTERS = 256;
 
-  private final RowChunk sample;
+  private final RowGroup sample;
   private final Set<IndexedField> fields = new HashSet<>();
   private long literals;
 
-  private Clauses(RowChunk sample) {
+  private Clauses(RowGroup sample) {
     this.sample = sample;
   }
 
-  /** The clause of a filter, on rows whose columns have the types of a chunk's. */
-  static Clause of(Filter filter, RowChunk sample) {
+  /** The clause of a filter, on rows whose columns have the types of a row group's. */
+  static Clause of(Filter filter, RowGroup sample) {
     return new Clauses(sample).clause(filter, true);
   }
 

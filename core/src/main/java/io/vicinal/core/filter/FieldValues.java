@@ -5,7 +5,7 @@ import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.core.attribute.IndexedField;
 import io.vicinal.core.attribute.RowKeys;
 import io.vicinal.core.attribute.SortKeys;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.RowVerifier;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.segment.ColumnKeys;
@@ -18,11 +18,11 @@ import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 import org.apache.arrow.vector.FieldVector;
 
-/** The values of a field in the rows of a chunk. Every test is no where the value is null. */
+/** The values of a field in the rows of a row group. Every test is no where the value is null. */
 interface FieldValues {
   /** The values of a field, which a binding has checked. */
-  static FieldValues of(FieldReference field, RowChunk chunk) {
-    return of(chunk.column(field.name()), field.path());
+  static FieldValues of(FieldReference field, RowGroup rowGroup) {
+    return of(rowGroup.column(field.name()), field.path());
   }
 
   /** The values at a path into a column, which a binding has checked. */
@@ -35,12 +35,12 @@ interface FieldValues {
 
   /** The keys of a field in some rows, each of which is verified when it is read. */
   static RowKeys keys(Rows rows, IndexedField field) {
-    return new ColumnKeys(rows, chunk -> keys(chunk, field));
+    return new ColumnKeys(rows, rowGroup -> keys(rowGroup, field));
   }
 
-  private static ObjIntConsumer<Consumer<byte[]>> keys(RowChunk chunk, IndexedField field) {
-    FieldValues values = of(field.reference(), chunk);
-    IntConsumer verify = new RowVerifier().ofColumns(chunk, List.of(field.reference().name()));
+  private static ObjIntConsumer<Consumer<byte[]>> keys(RowGroup rowGroup, IndexedField field) {
+    FieldValues values = of(field.reference(), rowGroup);
+    IntConsumer verify = new RowVerifier().ofColumns(rowGroup, List.of(field.reference().name()));
     return (keys, row) -> {
       verify.accept(row);
       switch (field.kind()) {

@@ -7,7 +7,7 @@ import io.vicinal.core.attribute.IndexedField;
 import io.vicinal.core.attribute.IndexedField.Kind;
 import io.vicinal.core.attribute.Postings;
 import io.vicinal.core.memory.MemoryBudget;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.segment.Segment;
 import io.vicinal.core.text.MatchingRows;
@@ -101,7 +101,7 @@ public final class FilterPlanner {
       return Optional.empty();
     }
     if (clause == null) {
-      try (RowChunk sample = rows.chunks().get(0).open()) {
+      try (RowGroup sample = rows.rowGroups().get(0).open()) {
         clause = Clauses.of(filter.filter(), sample);
       }
     }

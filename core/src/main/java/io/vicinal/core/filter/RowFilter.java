@@ -6,7 +6,7 @@ import io.vicinal.api.filter.FieldReference;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.api.internal.text.LikeMatcher;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.RowVerifier;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.text.QueryTerms;
@@ -44,26 +44,28 @@ public final class RowFilter {
     }
   }
 
-  /** Compiles the conditions of a filter for one chunk, and counts the tests of a long filter. */
+  /**
+   * Compiles the conditions of a filter for one row group, and counts the tests of a long filter.
+   */
   private final class Conditions {
-    /** So many conditions are not counted: short filters pass a chunk quickly. */
+    /** So many conditions are not counted: short filters pass a row group quickly. */
     private static final int FEW = 8;
 
     private static final int TESTS_BETWEEN_CHECKS = 4096;
 
-    private final RowChunk chunk;
+    private final RowGroup rowGroup;
     private final RequestMeter meter = RequestMeter.current();
     private final Set<String> columns = new HashSet<>();
     private int compiled;
     private int tests;
 
-    Conditions(RowChunk chunk) {
-      this.chunk = chunk;
+    Conditions(RowGroup rowGroup) {
+      this.rowGroup = rowGroup;
     }
 
     FieldValues values(FieldReference field) {
       columns.add(field.name());
-      return FieldValues.of(field, chunk);
+      return FieldValues.of(field, rowGroup);
     }
 
     TextMatcher matcher(Filter.Match condition) {
@@ -176,11 +178,11 @@ public final class RowFilter {
   /** The rows on which the filter is true. */
   public BitSet matches(Rows rows) {
     BitSet matches = new BitSet(rows.count());
-    for (int c = 0; c < rows.chunks().size(); c++) {
-      try (RowChunk chunk = rows.chunks().get(c).open()) {
-        IntPredicate test = on(chunk);
+    for (int c = 0; c < rows.rowGroups().size(); c++) {
+      try (RowGroup rowGroup = rows.rowGroups().get(c).open()) {
+        IntPredicate test = on(rowGroup);
         int start = rows.start(c);
-        for (int row = 0; row < chunk.rowCount(); row++) {
+        for (int row = 0; row < rowGroup.rowCount(); row++) {
           if (test.test(row)) {
             matches.set(start + row);
           }
@@ -195,11 +197,11 @@ public final class RowFilter {
     RoaringBitmap matches = new RoaringBitmap();
     PeekableIntIterator each = some.getIntIterator();
     while (each.hasNext()) {
-      int index = rows.chunkOf(each.peekNext());
-      try (RowChunk chunk = rows.chunks().get(index).open()) {
-        IntPredicate test = on(part, chunk);
+      int index = rows.rowGroupOf(each.peekNext());
+      try (RowGroup rowGroup = rows.rowGroups().get(index).open()) {
+        IntPredicate test = on(part, rowGroup);
         int start = rows.start(index);
-        int end = start + chunk.rowCount();
+        int end = start + rowGroup.rowCount();
         do {
           int row = each.next();
           if (test.test(row - start)) {
@@ -212,21 +214,21 @@ public final class RowFilter {
   }
 
   /**
-   * The filter as a test of the rows of one chunk, for one thread. A long filter is slow, so a
+   * The filter as a test of the rows of one row group, for one thread. A long filter is slow, so a
    * request that nobody waits for stops here, or in the test.
    */
-  public IntPredicate on(RowChunk chunk) {
-    return on(filter, chunk);
+  public IntPredicate on(RowGroup rowGroup) {
+    return on(filter, rowGroup);
   }
 
-  private IntPredicate on(Filter part, RowChunk chunk) {
+  private IntPredicate on(Filter part, RowGroup rowGroup) {
     RequestMeter.current().requireWanted();
-    Conditions conditions = new Conditions(chunk);
+    Conditions conditions = new Conditions(rowGroup);
     IntPredicate test = compile(part, conditions, Answer.TRUE);
     if (!verifies) {
       return test;
     }
-    IntConsumer verify = new RowVerifier().ofColumns(chunk, conditions.columns);
+    IntConsumer verify = new RowVerifier().ofColumns(rowGroup, conditions.columns);
     return row -> {
       verify.accept(row);
       return test.test(row);

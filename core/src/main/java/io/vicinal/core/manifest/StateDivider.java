@@ -9,7 +9,7 @@ import io.vicinal.core.key.ShardKeys;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.manifest.Manifest.ManifestDeletes;
 import io.vicinal.core.manifest.Manifest.ManifestSegment;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.segment.KeyIndex;
 import io.vicinal.core.segment.SegmentDescriptor;
@@ -191,11 +191,11 @@ public final class StateDivider {
     Rows rows = files.rows(allocator);
     try {
       int next = 0;
-      for (RowChunk chunk : rows.chunks()) {
-        try (RowChunk open = chunk.open()) {
+      for (RowGroup rowGroup : rows.rowGroups()) {
+        try (RowGroup open = rowGroup.open()) {
           FieldVector unused = open.column(files.schema().partitionKey().orElseThrow());
           IntToLongFunction keys = ShardKeys.of(files.schema()).in(open.columns());
-          for (int row = 0; row < chunk.rowCount(); row++) {
+          for (int row = 0; row < rowGroup.rowCount(); row++) {
             parts.get(partOfKey.applyAsInt(keys.applyAsLong(row))).add(next++);
           }
         }

@@ -144,7 +144,7 @@ final class BatchLayout {
     prefetch(starts[firsts[IDS]], ends[firsts[IDS + 1] - 1]);
   }
 
-  /** See {@link RowChunk#prefetch}. */
+  /** See {@link RowGroup#prefetch}. */
   void prefetch(List<Field> wanted, int from, int to, int step) {
     for (Field column : wanted) {
       int place = placeOf(column.getName());

@@ -50,7 +50,7 @@ record CachedAttribute(
     return (byte) (file.getByte(buffer + row / Byte.SIZE) >> (row % Byte.SIZE) & 1);
   }
 
-  /** {@linkplain CachedInput#touch Touches} one {@linkplain RowChunk#prefetch step} of a read. */
+  /** {@linkplain CachedInput#touch Touches} one {@linkplain RowGroup#prefetch step} of a read. */
   int touch(int row, int step) {
     if (step == 0) {
       return file.touch(validity + row / Byte.SIZE)

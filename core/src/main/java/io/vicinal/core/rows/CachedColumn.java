@@ -65,7 +65,7 @@ record CachedColumn(BlockFile file, long offsets, long values, int width) {
     }
   }
 
-  /** Announces one {@linkplain RowChunk#prefetch step} of {@link #readLoneVector}. */
+  /** Announces one {@linkplain RowGroup#prefetch step} of {@link #readLoneVector}. */
   void prefetchVector(int row, int dimension, int step) {
     if (offsets >= 0 && step == 0) {
       long position = offsets + (long) row * Integer.BYTES;

@@ -57,7 +57,7 @@ public final class CachedRecords {
   }
 
   /**
-   * Loads one {@linkplain RowChunk#prefetch step} of {@link #read} into the processor's cache. The
+   * Loads one {@linkplain RowGroup#prefetch step} of {@link #read} into the processor's cache. The
    * caller keeps the result, or the compiler drops the loads.
    */
   public int touch(int row, int step) {

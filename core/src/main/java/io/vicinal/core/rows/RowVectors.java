@@ -39,7 +39,7 @@ public final class RowVectors implements VectorSource {
     this.field = field;
     this.rows = rows;
     this.factors = factors;
-    this.columns = new VectorSource[rows.chunks().size()];
+    this.columns = new VectorSource[rows.rowGroups().size()];
     this.located = new CachedColumn[columns.length];
     this.ordinals =
         field.nullable() ? readOrdinals(rows, field) : VectorOrdinals.complete(rows.count());
@@ -47,11 +47,11 @@ public final class RowVectors implements VectorSource {
 
   private static VectorOrdinals readOrdinals(Rows rows, VectorField field) {
     List<Field> column = List.of(Field.nullable(field.name(), ArrowType.List.INSTANCE));
-    rows.chunks().forEach(chunk -> chunk.prefetch(column, 0, chunk.rowCount(), 0));
-    try (OpenChunks chunks = new OpenChunks()) {
+    rows.rowGroups().forEach(rowGroup -> rowGroup.prefetch(column, 0, rowGroup.rowCount(), 0));
+    try (OpenRowGroups rowGroups = new OpenRowGroups()) {
       return VectorOrdinals.EMPTY.append(
-          rows.chunks().stream()
-              .map(chunk -> chunks.open(chunk).withVerifiedLayout(field.name()))
+          rows.rowGroups().stream()
+              .map(rowGroup -> rowGroups.open(rowGroup).withVerifiedLayout(field.name()))
               .toList());
     }
   }
@@ -82,52 +82,52 @@ public final class RowVectors implements VectorSource {
     // What nobody uses is unmapped, and reading it would end the process: a test shall fail before.
     assert rows.isInUse() : "rows are read that nobody uses";
     int row = ordinals.row(ordinal);
-    int chunk = rows.chunkOf(row);
-    VectorSource column = columns[chunk];
+    int rowGroup = rows.rowGroupOf(row);
+    VectorSource column = columns[rowGroup];
     if (column == null) {
-      column = open(rows.chunks().get(chunk));
-      columns[chunk] = column;
+      column = open(rows.rowGroups().get(rowGroup));
+      columns[rowGroup] = column;
     }
-    column.read(row - rows.start(chunk), into, offset);
+    column.read(row - rows.start(rowGroup), into, offset);
   }
 
   @Override
   public void readLone(int ordinal, float[] into) {
     assert rows.isInUse() : "rows are read that nobody uses";
     int row = ordinals.row(ordinal);
-    int chunk = rows.chunkOf(row);
-    located(chunk).readLoneVector(row - rows.start(chunk), field.dimension(), into);
+    int rowGroup = rows.rowGroupOf(row);
+    located(rowGroup).readLoneVector(row - rows.start(rowGroup), field.dimension(), into);
   }
 
   @Override
   public void prefetch(int count, IntUnaryOperator wanted) {
-    for (int step = 0; rows.isRemote() && step < RowChunk.PREFETCH_STEPS; step++) {
+    for (int step = 0; rows.isRemote() && step < RowGroup.PREFETCH_STEPS; step++) {
       for (int i = 0; i < count; i++) {
         int row = ordinals.row(wanted.applyAsInt(i));
-        int chunk = rows.chunkOf(row);
-        located(chunk).prefetchVector(row - rows.start(chunk), field.dimension(), step);
+        int rowGroup = rows.rowGroupOf(row);
+        located(rowGroup).prefetchVector(row - rows.start(rowGroup), field.dimension(), step);
       }
     }
   }
 
-  private CachedColumn located(int chunk) {
-    CachedColumn column = located[chunk];
+  private CachedColumn located(int rowGroup) {
+    CachedColumn column = located[rowGroup];
     if (column == null) {
-      column = rows.chunks().get(chunk).locate(field.name());
-      located[chunk] = column;
+      column = rows.rowGroups().get(rowGroup).locate(field.name());
+      located[rowGroup] = column;
     }
     return column;
   }
 
-  /** The vectors of a chunk, by their rows in it. */
-  private VectorSource open(RowChunk chunk) {
+  /** The vectors of a row group, by their rows in it. */
+  private VectorSource open(RowGroup rowGroup) {
     int dimension = field.dimension();
-    if (!chunk.isInMemory()) {
-      return chunk.locate(field.name()).vectors(dimension);
+    if (!rowGroup.isInMemory()) {
+      return rowGroup.locate(field.name()).vectors(dimension);
     }
-    FieldVector lists = chunk.withVerifiedLayout(field.name());
+    FieldVector lists = rowGroup.withVerifiedLayout(field.name());
     VectorColumn vectors = VectorColumn.of(lists, field);
-    StoredBatch batch = chunk.mapped();
+    StoredBatch batch = rowGroup.mapped();
     if (batch == null || !batch.isVerifiedOnUse()) {
       return vectors::read;
     }

@@ -27,15 +27,15 @@ public final class RowVerifier {
   /** A reader of single rows has so many verified at once, which is about as cheap as one. */
   private static final int RUN_ROWS = 16;
 
-  private final Map<StoredBatch, ChunkCheck> chunks = new HashMap<>();
+  private final Map<StoredBatch, RowGroupCheck> rowGroups = new HashMap<>();
 
   /** Verifies the id and some columns of the selected rows. */
-  public void verify(RowChunk chunk, List<Field> columns, BitSet rows) {
-    if (chunk.isRemote()) {
-      IntStream.range(0, RowChunk.PREFETCH_STEPS)
-          .forEach(step -> eachRun(rows, (from, to) -> chunk.prefetch(columns, from, to, step)));
+  public void verify(RowGroup rowGroup, List<Field> columns, BitSet rows) {
+    if (rowGroup.isRemote()) {
+      IntStream.range(0, RowGroup.PREFETCH_STEPS)
+          .forEach(step -> eachRun(rows, (from, to) -> rowGroup.prefetch(columns, from, to, step)));
     }
-    eachRun(rows, (from, to) -> verify(chunk, columns, from, to));
+    eachRun(rows, (from, to) -> verify(rowGroup, columns, from, to));
   }
 
   private interface Run {
@@ -51,12 +51,12 @@ public final class RowVerifier {
   }
 
   /** Verifies the id and some columns of the rows {@code from} to {@code to − 1}. */
-  public void verify(RowChunk chunk, List<Field> columns, int from, int to) {
-    StoredBatch batch = chunk.mapped();
+  public void verify(RowGroup rowGroup, List<Field> columns, int from, int to) {
+    StoredBatch batch = rowGroup.mapped();
     if (batch != null) {
-      ChunkCheck check = check(batch);
-      check.values(chunk.ids(), from, to);
-      columns.forEach(column -> check.values(chunk.unverified(column.getName()), from, to));
+      RowGroupCheck check = check(batch);
+      check.values(rowGroup.ids(), from, to);
+      columns.forEach(column -> check.values(rowGroup.unverified(column.getName()), from, to));
     }
   }
 
@@ -64,30 +64,33 @@ public final class RowVerifier {
    * Verifies some columns of a row that a search has found. Hits lie all over a segment, so narrow
    * buffers are compared with their cached copies: ids, offsets, scalars and short texts.
    */
-  public static void verifyHit(RowChunk chunk, List<Field> columns, int row) {
-    StoredBatch batch = chunk.mapped();
+  public static void verifyHit(RowGroup rowGroup, List<Field> columns, int row) {
+    StoredBatch batch = rowGroup.mapped();
     if (batch != null) {
-      long narrow = batch.isPositional() ? 0 : (long) BatchLayout.NARROW_BYTES * chunk.rowCount();
-      ChunkCheck check = new ChunkCheck(batch, narrow);
+      long narrow =
+          batch.isPositional() ? 0 : (long) BatchLayout.NARROW_BYTES * rowGroup.rowCount();
+      RowGroupCheck check = new RowGroupCheck(batch, narrow);
       for (Field column : columns) {
-        check.values(chunk.unverified(column.getName()), row, row + 1);
+        check.values(rowGroup.unverified(column.getName()), row, row + 1);
       }
     }
   }
 
-  /** Returns what verifies some columns of a row of a chunk, for a reader that goes row by row. */
-  public IntConsumer ofColumns(RowChunk chunk, Collection<String> names) {
-    StoredBatch batch = chunk.mapped();
+  /**
+   * Returns what verifies some columns of a row of a row group, for a reader that goes row by row.
+   */
+  public IntConsumer ofColumns(RowGroup rowGroup, Collection<String> names) {
+    StoredBatch batch = rowGroup.mapped();
     if (batch == null) {
       return row -> {};
     }
-    ChunkCheck check = check(batch);
-    List<FieldVector> columns = names.stream().map(chunk::unverified).toList();
+    RowGroupCheck check = check(batch);
+    List<FieldVector> columns = names.stream().map(rowGroup::unverified).toList();
     BitSet runs = new BitSet();
     return row -> {
       int run = row / RUN_ROWS;
       if (!runs.get(run)) {
-        int end = Math.min(chunk.rowCount(), (run + 1) * RUN_ROWS);
+        int end = Math.min(rowGroup.rowCount(), (run + 1) * RUN_ROWS);
         columns.forEach(column -> check.values(column, run * RUN_ROWS, end));
         runs.set(run);
       }
@@ -95,25 +98,25 @@ public final class RowVerifier {
   }
 
   /** A partial copy knows itself what it has read. */
-  private ChunkCheck check(StoredBatch batch) {
+  private RowGroupCheck check(StoredBatch batch) {
     return batch.isPartial()
-        ? new ChunkCheck(batch)
-        : chunks.computeIfAbsent(batch, ChunkCheck::new);
+        ? new RowGroupCheck(batch)
+        : rowGroups.computeIfAbsent(batch, RowGroupCheck::new);
   }
 
   /** Follows Arrow's layout from rows to bytes. Offsets are verified before they are used. */
-  private static final class ChunkCheck {
+  private static final class RowGroupCheck {
     private final StoredBatch batch;
     private final BitSet seen = new BitSet();
 
     /** Buffers of at most so many bytes are verified by their cached copies. */
     private final long comparedBytes;
 
-    ChunkCheck(StoredBatch batch) {
+    RowGroupCheck(StoredBatch batch) {
       this(batch, 0);
     }
 
-    ChunkCheck(StoredBatch batch, long comparedBytes) {
+    RowGroupCheck(StoredBatch batch, long comparedBytes) {
       this.batch = batch;
       this.comparedBytes = comparedBytes;
     }

@@ -11,11 +11,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * The rows of a segment at one moment: chunks, one after the other. Immutable; a user of the rows
- * is a user of each chunk.
+ * The rows of a segment at one moment: row groups, one after the other. Immutable; a user of the
+ * rows is a user of each row group.
  */
 public final class Rows {
-  private final List<RowChunk> chunks;
+  private final List<RowGroup> rowGroups;
   private final int[] starts;
   private final int count;
   private final boolean isRemote;
@@ -29,24 +29,24 @@ public final class Rows {
 
   private final Map<SchemaRef, Rows> projections = new ConcurrentHashMap<>();
 
-  private Rows(List<RowChunk> chunks, Runnable afterFreed) {
+  private Rows(List<RowGroup> rowGroups, Runnable afterFreed) {
     this.afterFreed = afterFreed;
-    this.chunks = List.copyOf(chunks);
-    this.starts = new int[chunks.size()];
+    this.rowGroups = List.copyOf(rowGroups);
+    this.starts = new int[rowGroups.size()];
     int rows = 0;
     for (int i = 0; i < starts.length; i++) {
       starts[i] = rows;
-      rows = Math.addExact(rows, chunks.get(i).rowCount());
+      rows = Math.addExact(rows, rowGroups.get(i).rowCount());
     }
     this.count = rows;
-    this.isRemote = !chunks.isEmpty() && chunks.get(0).isRemote();
+    this.isRemote = !rowGroups.isEmpty() && rowGroups.get(0).isRemote();
     this.users = new ReferenceCount(this::free);
     this.source = this;
   }
 
   private Rows(Rows source, RowMapping mapping) {
     this.afterFreed = source.afterFreed;
-    this.chunks = source.chunks.stream().map(chunk -> chunk.as(mapping)).toList();
+    this.rowGroups = source.rowGroups.stream().map(rowGroup -> rowGroup.as(mapping)).toList();
     this.starts = source.starts;
     this.count = source.count;
     this.isRemote = source.isRemote;
@@ -65,7 +65,7 @@ public final class Rows {
       next.run();
     }
     freed = true;
-    chunks.forEach(RowChunk::release);
+    rowGroups.forEach(RowGroup::release);
     afterFreed.run();
   }
 
@@ -77,18 +77,19 @@ public final class Rows {
     source.dependents.add(dependent);
   }
 
-  /** Rows of these chunks, of which it becomes a user; the caller is its first user. */
-  public static Rows of(List<RowChunk> chunks) {
-    Rows rows = new Rows(chunks, () -> {});
-    chunks.forEach(RowChunk::retain);
+  /** Rows of these row groups, of which it becomes a user; the caller is its first user. */
+  public static Rows of(List<RowGroup> rowGroups) {
+    Rows rows = new Rows(rowGroups, () -> {});
+    rowGroups.forEach(RowGroup::retain);
     return rows;
   }
 
   /**
-   * Rows that take over the caller's use of these chunks, and the files that they are read from.
+   * Rows that take over the caller's use of these row groups, and the files that they are read
+   * from.
    */
-  public static Rows stored(List<RowChunk> chunks, Runnable closeFiles) {
-    return new Rows(chunks, closeFiles);
+  public static Rows stored(List<RowGroup> rowGroups, Runnable closeFiles) {
+    return new Rows(rowGroups, closeFiles);
   }
 
   /** The number of rows. */
@@ -101,54 +102,54 @@ public final class Rows {
     return isRemote;
   }
 
-  /** The chunks in order. */
-  public List<RowChunk> chunks() {
-    return chunks;
+  /** The row groups in order. */
+  public List<RowGroup> rowGroups() {
+    return rowGroups;
   }
 
-  /** The index of the chunk that holds a row. */
-  public int chunkOf(int row) {
+  /** The index of the row group that holds a row. */
+  public int rowGroupOf(int row) {
     int found = Arrays.binarySearch(starts, row);
     return found >= 0 ? found : -found - 2;
   }
 
-  /** The first row of a chunk. */
-  public int start(int chunk) {
-    return starts[chunk];
+  /** The first row of a row group. */
+  public int start(int rowGroup) {
+    return starts[rowGroup];
   }
 
   /** The id of a row. */
   public RecordId id(int row) {
-    int chunk = chunkOf(row);
-    return chunks.get(chunk).id(row - starts[chunk]);
+    int rowGroup = rowGroupOf(row);
+    return rowGroups.get(rowGroup).id(row - starts[rowGroup]);
   }
 
   /** The {@linkplain Keys key} of a row's id. */
   public long key(int row) {
-    int chunk = chunkOf(row);
-    return chunks.get(chunk).isInMemory()
-        ? Keys.of(chunks.get(chunk).ids(), row - starts[chunk])
+    int rowGroup = rowGroupOf(row);
+    return rowGroups.get(rowGroup).isInMemory()
+        ? Keys.of(rowGroups.get(rowGroup).ids(), row - starts[rowGroup])
         : Keys.of(id(row));
   }
 
   /** Whether a row has that id. */
   public boolean holds(int row, RecordId id) {
-    int chunk = chunkOf(row);
-    return chunks.get(chunk).isInMemory()
-        ? Keys.holds(chunks.get(chunk).ids(), row - starts[chunk], id)
+    int rowGroup = rowGroupOf(row);
+    return rowGroups.get(rowGroup).isInMemory()
+        ? Keys.holds(rowGroups.get(rowGroup).ids(), row - starts[rowGroup], id)
         : id(row).equals(id);
   }
 
   /** Compares the ids of two rows. */
   public int compareIds(int row, int other) {
-    int chunk = chunkOf(row);
-    int otherChunk = chunkOf(other);
-    return chunks.get(chunk).isInMemory() && chunks.get(otherChunk).isInMemory()
+    int rowGroup = rowGroupOf(row);
+    int otherGroup = rowGroupOf(other);
+    return rowGroups.get(rowGroup).isInMemory() && rowGroups.get(otherGroup).isInMemory()
         ? Keys.compare(
-            chunks.get(chunk).ids(),
-            row - starts[chunk],
-            chunks.get(otherChunk).ids(),
-            other - starts[otherChunk])
+            rowGroups.get(rowGroup).ids(),
+            row - starts[rowGroup],
+            rowGroups.get(otherGroup).ids(),
+            other - starts[otherGroup])
         : id(row).compareTo(id(other));
   }
 

@@ -31,7 +31,7 @@ import org.apache.arrow.vector.types.pojo.Schema;
 
 /**
  * The rows of a sealed segment: an Arrow IPC file that pyarrow, DuckDB and Polars open, each record
- * batch a chunk. It has no frame of ours; length and checksum are in the segment's descriptor.
+ * batch a row group. It has no frame of ours; length and checksum are in the segment's descriptor.
  *
  * <p>Each batch is mapped by itself, so that a file may be larger than a mapping ({@link
  * StoredBatch}).
@@ -51,14 +51,14 @@ public final class RowsFile {
   public static FileChecksum write(
       StorageDirectory directory,
       Schema schema,
-      Iterable<RowChunk> chunks,
+      Iterable<RowGroup> rowGroups,
       BufferAllocator allocator) {
     try (ChecksummedOutput output = ChecksummedOutput.create(directory, FILE);
         VectorSchemaRoot root = VectorSchemaRoot.create(schema, allocator);
         ArrowFileWriter writer = new ArrowFileWriter(root, null, output)) {
       writer.start();
-      for (RowChunk chunk : chunks) {
-        share(chunk, root);
+      for (RowGroup rowGroup : rowGroups) {
+        share(rowGroup, root);
         writer.writeBatch();
         root.clear();
       }
@@ -71,23 +71,26 @@ public final class RowsFile {
     }
   }
 
-  private static void share(RowChunk chunk, VectorSchemaRoot root) {
+  private static void share(RowGroup rowGroup, VectorSchemaRoot root) {
     for (FieldVector target : root.getFieldVectors()) {
-      chunk.column(target.getName()).makeTransferPair(target).splitAndTransfer(0, chunk.rowCount());
+      rowGroup
+          .column(target.getName())
+          .makeTransferPair(target)
+          .splitAndTransfer(0, rowGroup.rowCount());
     }
-    root.setRowCount(chunk.rowCount());
+    root.setRowCount(rowGroup.rowCount());
   }
 
   /**
-   * Opens the batches of the file; the caller is the first user of each chunk. Columns that the
+   * Opens the batches of the file; the caller is the first user of each row group. Columns that the
    * collection has got since the file was written are null.
    *
-   * @param file that of the directory; it stays open for as long as the chunks are used
+   * @param file that of the directory; it stays open for as long as the row groups are used
    * @param batchRows the rows of each batch, for a file that was not read whole. A batch is then
    *     loaded at its first use
    * @throws DamagedFileException when it is not an Arrow file with these columns
    */
-  public static List<RowChunk> open(
+  public static List<RowGroup> open(
       StorageDirectory directory,
       BlockFile file,
       List<Integer> batchRows,
@@ -107,7 +110,7 @@ public final class RowsFile {
         "" + blocks.size());
     blocks.forEach(
         block -> file.prefetch(block.getOffset(), block.getOffset() + block.getMetadataLength()));
-    List<RowChunk> chunks = new ArrayList<>();
+    List<RowGroup> rowGroups = new ArrayList<>();
     try (ReadableFile mappable = file.isMapped() ? directory.open(FILE) : null) {
       for (ArrowBlock block : blocks) {
         MappedRegion mapping =
@@ -118,17 +121,17 @@ public final class RowsFile {
           batch.layout();
         }
         if (!file.wasReadWhole()) {
-          chunks.add(RowChunk.unloaded(batch, batchRows.get(chunks.size())));
+          rowGroups.add(RowGroup.unloaded(batch, batchRows.get(rowGroups.size())));
         } else {
-          chunks.add(
+          rowGroups.add(
               batch.isInMemory()
-                  ? RowChunk.loaded(batch)
-                  : RowChunk.unloaded(batch, batch.readRowCount()));
+                  ? RowGroup.loaded(batch)
+                  : RowGroup.unloaded(batch, batch.readRowCount()));
         }
       }
-      return chunks;
+      return rowGroups;
     } catch (RuntimeException | Error e) {
-      chunks.forEach(RowChunk::release);
+      rowGroups.forEach(RowGroup::release);
       throw e;
     }
   }

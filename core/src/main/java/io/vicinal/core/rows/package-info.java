@@ -1,6 +1,6 @@
 /**
  * Holds rows as Arrow columns, in memory or in the rows file of a segment. Rows are numbered from
- * 0, and are grouped in chunks that never change.
+ * 0, and are held in row groups that never change.
  */
 @NullMarked
 package io.vicinal.core.rows;

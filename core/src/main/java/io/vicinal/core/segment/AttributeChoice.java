@@ -5,7 +5,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.core.attribute.AttributeColumns;
 import io.vicinal.core.attribute.IndexedField;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.Rows;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -92,8 +92,8 @@ final class AttributeChoice {
   private static List<Weight> weigh(List<IndexedField> fields, Rows rows) {
     List<Weight> weights = new ArrayList<>();
     fields.forEach(field -> weights.add(new Weight(field, 0, 0, 0)));
-    for (RowChunk chunk : rows.chunks()) {
-      try (RowChunk open = chunk.open()) {
+    for (RowGroup rowGroup : rows.rowGroups()) {
+      try (RowGroup open = rowGroup.open()) {
         weights.replaceAll(each -> each.plus(open.column(each.field().reference().name())));
       }
     }

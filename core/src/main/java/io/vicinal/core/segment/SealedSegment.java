@@ -22,7 +22,7 @@ import io.vicinal.core.memory.Demand;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.memory.Resident;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.RowVerifier;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.rows.RowsFile;
@@ -402,10 +402,10 @@ public final class SealedSegment implements Segment {
   }
 
   private void verifyId(int row) {
-    int chunk = rows.chunkOf(row);
-    int inChunk = row - rows.start(chunk);
-    try (RowChunk open = rows.chunks().get(chunk).open()) {
-      new RowVerifier().verify(open, List.of(), inChunk, inChunk + 1);
+    int rowGroup = rows.rowGroupOf(row);
+    int inGroup = row - rows.start(rowGroup);
+    try (RowGroup open = rows.rowGroups().get(rowGroup).open()) {
+      new RowVerifier().verify(open, List.of(), inGroup, inGroup + 1);
     }
   }
 

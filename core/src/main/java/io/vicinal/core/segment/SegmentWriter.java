@@ -17,7 +17,7 @@ import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.memory.BlockCache;
 import io.vicinal.core.memory.Residency;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.RowVectors;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.rows.RowsFile;
@@ -102,13 +102,13 @@ public final class SegmentWriter {
    * Writes a segment, durably, and opens it.
    *
    * @param id the number of the segment; what an interrupted attempt left under it is deleted
-   * @param chunks the rows, in the columns of {@link SegmentSchema}
+   * @param rowGroups the rows, in the columns of {@link SegmentSchema}
    * @param exists which rows get a key: those that were not deleted before
    * @param texts none unless {@link SegmentVersions} allows version 2, which a text index needs
    */
   public SealedSegment write(
       long id,
-      Iterable<RowChunk> chunks,
+      Iterable<RowGroup> rowGroups,
       IntPredicate exists,
       VectorIndexWriter indexes,
       Texts texts) {
@@ -116,7 +116,7 @@ public final class SegmentWriter {
     parent.deleteSubdirectory(name);
     StorageDirectory directory = parent.subdirectory(name);
     try {
-      return writeFiles(directory, id, chunks, exists, indexes, texts);
+      return writeFiles(directory, id, rowGroups, exists, indexes, texts);
     } catch (RuntimeException | Error e) {
       // Also for want of memory: the disk may be full of attempts soon.
       deleteAfter(e, name);
@@ -136,13 +136,15 @@ public final class SegmentWriter {
   private SealedSegment writeFiles(
       StorageDirectory directory,
       long id,
-      Iterable<RowChunk> chunks,
+      Iterable<RowGroup> rowGroups,
       IntPredicate exists,
       VectorIndexWriter indexes,
       Texts texts) {
     Outputs outputs =
         new Outputs(
-            directory, id, RowsFile.write(directory, SegmentSchema.of(schema), chunks, allocator));
+            directory,
+            id,
+            RowsFile.write(directory, SegmentSchema.of(schema), rowGroups, allocator));
     Map<String, VectorIndex> onHeap;
     SegmentDescriptor descriptor;
     Rows rows = outputs.openRows();

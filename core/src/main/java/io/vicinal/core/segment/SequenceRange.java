@@ -1,6 +1,6 @@
 package io.vicinal.core.segment;
 
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.rows.SegmentSchema;
 import org.apache.arrow.vector.BigIntVector;
@@ -15,11 +15,11 @@ public record SequenceRange(long first, long last) {
   static SequenceRange of(Rows rows) {
     long first = Long.MAX_VALUE;
     long last = 0;
-    for (RowChunk chunk : rows.chunks()) {
-      try (RowChunk open = chunk.open()) {
+    for (RowGroup rowGroup : rows.rowGroups()) {
+      try (RowGroup open = rowGroup.open()) {
         BigIntVector numbers =
             (BigIntVector) open.column(SegmentSchema.sequenceNumbers(open.columns()).getName());
-        for (int i = 0; i < chunk.rowCount(); i++) {
+        for (int i = 0; i < rowGroup.rowCount(); i++) {
           first = Math.min(first, numbers.get(i));
           last = Math.max(last, numbers.get(i));
         }

@@ -2,7 +2,7 @@ package io.vicinal.core.segment;
 
 import io.vicinal.api.SparseField;
 import io.vicinal.arrow.SparseLists;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.sparse.SparseEntries;
 import io.vicinal.core.sparse.SparseRows;
@@ -17,9 +17,9 @@ public final class SparseColumn {
     return new SparseRows(
         rows.count(),
         consumer -> {
-          for (int chunk = 0; chunk < rows.chunks().size(); chunk++) {
-            try (RowChunk open = rows.chunks().get(chunk).open()) {
-              of(open.column(field.name()), rows.start(chunk)).forEach(consumer);
+          for (int rowGroup = 0; rowGroup < rows.rowGroups().size(); rowGroup++) {
+            try (RowGroup open = rows.rowGroups().get(rowGroup).open()) {
+              of(open.column(field.name()), rows.start(rowGroup)).forEach(consumer);
             }
           }
         });

@@ -3,7 +3,7 @@ package io.vicinal.core.segment;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.vicinal.api.TextAnalyzer;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.text.TextColumn;
 import org.apache.arrow.vector.VarCharVector;
@@ -18,19 +18,19 @@ public final class StringColumn {
         analyzer,
         rows.count(),
         (from, visitor) -> {
-          int chunk = from < rows.count() ? rows.chunkOf(from) : rows.chunks().size();
-          while (chunk < rows.chunks().size() && visit(rows, chunk, name, from, visitor)) {
-            chunk++;
+          int rowGroup = from < rows.count() ? rows.rowGroupOf(from) : rows.rowGroups().size();
+          while (rowGroup < rows.rowGroups().size() && visit(rows, rowGroup, name, from, visitor)) {
+            rowGroup++;
           }
         });
   }
 
   /** Says whether the visitor wants more. */
   private static boolean visit(
-      Rows rows, int chunk, String name, int from, TextColumn.Visitor visitor) {
-    try (RowChunk open = rows.chunks().get(chunk).open()) {
+      Rows rows, int rowGroup, String name, int from, TextColumn.Visitor visitor) {
+    try (RowGroup open = rows.rowGroups().get(rowGroup).open()) {
       VarCharVector strings = (VarCharVector) open.column(name);
-      int start = rows.start(chunk);
+      int start = rows.start(rowGroup);
       for (int row = Math.max(0, from - start); row < open.rowCount(); row++) {
         if (!strings.isNull(row)
             && !visitor.visit(start + row, new String(strings.get(row), UTF_8))) {

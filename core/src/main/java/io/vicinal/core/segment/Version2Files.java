@@ -8,7 +8,7 @@ import io.vicinal.core.index.IndexOutput;
 import io.vicinal.core.io.BlockChecksums;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.StorageDirectory;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.RowVectors;
 import io.vicinal.core.rows.Rows;
 import java.util.HashMap;
@@ -56,7 +56,7 @@ final class Version2Files {
     SegmentDescriptor.Layout layout =
         new SegmentDescriptor.Layout(
             formats,
-            rows.chunks().stream().map(RowChunk::rowCount).toList(),
+            rows.rowGroups().stream().map(RowGroup::rowCount).toList(),
             segment.version().id());
 
     SegmentDescriptor unchecked = before.with(files, layout);

@@ -80,16 +80,16 @@ final class DirectoryManifestTest {
 
   @Test
   void theGreatestIsThatOfTheGreatestNumberAndThenOfTheJob() {
-    Edition greatest = new Edition(10, new UUID(-1, 0));
+    VersionId greatest = new VersionId(10, new UUID(-1, 0));
 
     Stream<String> files =
         Stream.of(
-            new Edition(9, new UUID(-1, 1)).manifest(),
+            new VersionId(9, new UUID(-1, 1)).manifest(),
             greatest.manifest(),
-            new Edition(10, new UUID(1, 0)).manifest(),
-            new Edition(11, new UUID(1, 0)).manifest() + "._COPYING_");
+            new VersionId(10, new UUID(1, 0)).manifest(),
+            new VersionId(11, new UUID(1, 0)).manifest() + "._COPYING_");
 
-    assertThat(files.map(Edition::ofManifest).flatMap(Optional::stream).max(Edition::compareTo))
+    assertThat(files.map(VersionId::ofManifest).flatMap(Optional::stream).max(VersionId::compareTo))
         .contains(greatest);
   }
 

@@ -199,7 +199,7 @@ class RowFilterTest {
   }
 
   @Test
-  void aTestOfOneChunkIsAboutTheRowsOfThatChunk() {
+  void aTestOfOneRowGroupIsAboutTheRowsOfThatRowGroup() {
     CollectionSchema schema = schema(new Attribute("n", ScalarType.INT32));
     List<VectorRecord> records = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
@@ -208,8 +208,8 @@ class RowFilterTest {
     Filter bound = FilterBinding.bind(FilterParser.parse("n = 7"), schema);
     try (BufferAllocator allocator = new RootAllocator()) {
       Rows rows = SegmentFixture.rows(schema, records, 4, allocator);
-      assertThat(RowFilter.of(bound).on(rows.chunks().get(1)).test(3)).isTrue();
-      assertThat(RowFilter.of(bound).on(rows.chunks().get(0)).test(3)).isFalse();
+      assertThat(RowFilter.of(bound).on(rows.rowGroups().get(1)).test(3)).isTrue();
+      assertThat(RowFilter.of(bound).on(rows.rowGroups().get(0)).test(3)).isFalse();
       rows.release();
     }
   }
@@ -222,7 +222,7 @@ class RowFilterTest {
     LeavingClient client = new LeavingClient();
     try (BufferAllocator allocator = new RootAllocator()) {
       Rows rows = SegmentFixture.rows(schema, List.of(record(0, "n", 7)), 3, allocator);
-      IntPredicate test = client.call(() -> filter.on(rows.chunks().get(0)));
+      IntPredicate test = client.call(() -> filter.on(rows.rowGroups().get(0)));
       assertThat(test.test(0)).isFalse();
 
       client.isGone = true;

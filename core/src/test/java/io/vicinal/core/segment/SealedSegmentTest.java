@@ -58,7 +58,7 @@ class SealedSegmentTest {
       assertThat(written.sequences().last()).isEqualTo(ROWS);
       SealedSegment segment = open(directory, 3, schema);
       assertThat(segment.descriptor()).isEqualTo(written);
-      assertThat(segment.rows().chunks()).hasSize(3);
+      assertThat(segment.rows().rowGroups()).hasSize(3);
       for (int row = 0; row < ROWS; row++) {
         VectorRecord record = records.get(row);
         assertThat(SegmentFixture.record(schema, segment.rows(), row)).isEqualTo(record);

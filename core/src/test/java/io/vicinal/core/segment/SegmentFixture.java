@@ -8,7 +8,7 @@ import io.vicinal.arrow.RecordBatches;
 import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.memory.MemoryBudget;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.rows.SegmentSchema;
 import io.vicinal.core.text.TextIndexes;
@@ -23,8 +23,8 @@ import org.apache.arrow.vector.VectorSchemaRoot;
 public final class SegmentFixture {
   private SegmentFixture() {}
 
-  /** A chunk of these records, with sequence numbers counted up from the first. */
-  public static RowChunk chunk(
+  /** A row group of these records, with sequence numbers counted up from the first. */
+  public static RowGroup rowGroup(
       CollectionSchema schema,
       List<VectorRecord> records,
       long firstSequence,
@@ -37,22 +37,22 @@ public final class SegmentFixture {
       sequence.setSafe(i, firstSequence + i);
     }
     root.setRowCount(records.size());
-    return RowChunk.of(root);
+    return RowGroup.of(root);
   }
 
-  /** Rows in chunks of at most that many; the caller is their only user. */
+  /** Rows in row groups of at most that many; the caller is their only user. */
   public static Rows rows(
       CollectionSchema schema,
       List<VectorRecord> records,
-      int chunkRows,
+      int groupRows,
       BufferAllocator allocator) {
-    List<RowChunk> chunks = new ArrayList<>();
-    for (int first = 0; first < records.size(); first += chunkRows) {
-      int end = Math.min(records.size(), first + chunkRows);
-      chunks.add(chunk(schema, records.subList(first, end), first + 1, allocator));
+    List<RowGroup> rowGroups = new ArrayList<>();
+    for (int first = 0; first < records.size(); first += groupRows) {
+      int end = Math.min(records.size(), first + groupRows);
+      rowGroups.add(rowGroup(schema, records.subList(first, end), first + 1, allocator));
     }
-    Rows rows = Rows.of(chunks);
-    chunks.forEach(RowChunk::release);
+    Rows rows = Rows.of(rowGroups);
+    rowGroups.forEach(RowGroup::release);
     return rows;
   }
 
@@ -74,7 +74,7 @@ public final class SegmentFixture {
                 MemoryBudget.shared().blockCache())
             .write(
                 id,
-                rows.chunks(),
+                rows.rowGroups(),
                 exists,
                 SegmentWriter.VectorIndexWriter.BUILD,
                 SegmentWriter.Texts.built(TextIndexes.Key.of(schema)));
@@ -84,8 +84,8 @@ public final class SegmentFixture {
 
   /** The record in a row. */
   public static VectorRecord record(CollectionSchema schema, Rows rows, int row) {
-    int chunk = rows.chunkOf(row);
+    int rowGroup = rows.rowGroupOf(row);
     return RecordBatches.of(schema, Projection.ALL)
-        .read(rows.chunks().get(chunk).columns(), row - rows.start(chunk));
+        .read(rows.rowGroups().get(rowGroup).columns(), row - rows.start(rowGroup));
   }
 }

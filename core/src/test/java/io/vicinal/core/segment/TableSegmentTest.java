@@ -25,8 +25,8 @@ import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.GoldenFile;
-import io.vicinal.core.rows.ChunkBuilder;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
+import io.vicinal.core.rows.RowGroupBuilder;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.rows.SegmentSchema;
 import java.math.BigDecimal;
@@ -96,9 +96,9 @@ class TableSegmentTest {
   private final BufferAllocator allocator = new RootAllocator();
 
   private static VectorRecord record(
-      int chunk, Map<String, DenseVector> vectors, Map<String, Object> values) {
+      int rowGroup, Map<String, DenseVector> vectors, Map<String, Object> values) {
     return SCHEMA.withKeyColumns(
-        new VectorRecord(SCHEMA.key().id(List.of("a", (short) chunk)), vectors, values));
+        new VectorRecord(SCHEMA.key().id(List.of("a", (short) rowGroup)), vectors, values));
   }
 
   @AfterEach
@@ -129,7 +129,7 @@ class TableSegmentTest {
         segment -> {
           assertHoldsTheRecords(segment, wider);
           assertThat(segment.index("image").size()).isZero();
-          assertThat(segment.rows().chunks().get(0).column("image").getBufferSize())
+          assertThat(segment.rows().rowGroups().get(0).column("image").getBufferSize())
               .isLessThan(IMAGE.dimension());
         });
     assertThat(SegmentSchema.lacksColumns(files(), wider)).isTrue();
@@ -223,11 +223,11 @@ class TableSegmentTest {
   private void write() {
     List<Mutation> upserts = RECORDS.stream().<Mutation>map(Mutation.Upsert::new).toList();
     try (VectorSchemaRoot batch = WriteBatches.of(SCHEMA).encode(upserts, allocator);
-        ChunkBuilder builder = ChunkBuilder.create(SegmentSchema.of(SCHEMA), 3, allocator)) {
+        RowGroupBuilder builder = RowGroupBuilder.create(SegmentSchema.of(SCHEMA), 3, allocator)) {
       builder.append(batch, 0, 3, 1);
-      RowChunk chunk = builder.finish();
-      Rows rows = Rows.of(List.of(chunk));
-      chunk.release();
+      RowGroup rowGroup = builder.finish();
+      Rows rows = Rows.of(List.of(rowGroup));
+      rowGroup.release();
       SegmentFixture.write(directory, ID, SCHEMA, rows, row -> true, allocator);
       rows.release();
     }

@@ -18,8 +18,8 @@ import io.vicinal.core.DatabaseOptions;
 import io.vicinal.core.EmbeddedDatabase;
 import io.vicinal.core.bulk.SegmentBuilder;
 import io.vicinal.core.directory.DirectoryManifest;
-import io.vicinal.core.directory.Edition;
 import io.vicinal.core.directory.ShippedSegment;
+import io.vicinal.core.directory.VersionId;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.StorageDirectory;
@@ -147,7 +147,7 @@ final class AttachedScanTest {
       collection.flush();
     }
     Path root = folder.resolve(name);
-    String segment = Edition.folder(UUID.randomUUID()) + "/" + UUID.randomUUID();
+    String segment = VersionId.folder(UUID.randomUUID()) + "/" + UUID.randomUUID();
     Files.createDirectories(root.resolve(segment).getParent());
     try (Stream<Path> files = Files.walk(scratch)) {
       String built = SegmentDescriptor.directory(SegmentBuilder.ID);
@@ -166,6 +166,6 @@ final class AttachedScanTest {
     manifest.get(content);
     Files.move(
         Files.write(root.resolve("draft"), content),
-        root.resolve(new Edition(version, UUID.randomUUID()).manifest()));
+        root.resolve(new VersionId(version, UUID.randomUUID()).manifest()));
   }
 }

@@ -7,7 +7,7 @@ import io.vicinal.api.ScanRequest;
 import io.vicinal.api.ShardContents;
 import io.vicinal.api.WriteResult;
 import io.vicinal.cluster.transaction.ShardedStaging;
-import io.vicinal.core.directory.Edition;
+import io.vicinal.core.directory.VersionId;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.protocol.ShardList;
 import io.vicinal.protocol.ShardList.ShardDescription;
@@ -42,7 +42,7 @@ record AttachedBatches(AttachedCollection collection) implements BatchCollection
           BatchScan rows = version.reader().scanBatches(request, allocator);
           try {
             // At once, while another version can still take the place of this one.
-            return new Scan(rows, rows.loadNext(), collection.directory(), version.edition());
+            return new Scan(rows, rows.loadNext(), collection.directory(), version.versionId());
           } catch (RuntimeException | Error e) {
             rows.close();
             throw e;
@@ -80,14 +80,14 @@ record AttachedBatches(AttachedCollection collection) implements BatchCollection
   private static final class Scan implements BatchSource {
     private final BatchScan rows;
     private final AttachedDirectory directory;
-    private final Edition edition;
+    private final VersionId versionId;
     private boolean isLoaded;
 
-    Scan(BatchScan rows, boolean isLoaded, AttachedDirectory directory, Edition edition) {
+    Scan(BatchScan rows, boolean isLoaded, AttachedDirectory directory, VersionId versionId) {
       this.rows = rows;
       this.isLoaded = isLoaded;
       this.directory = directory;
-      this.edition = edition;
+      this.versionId = versionId;
     }
 
     @Override
@@ -99,7 +99,7 @@ record AttachedBatches(AttachedCollection collection) implements BatchCollection
     public boolean loadNext() {
       boolean wasLoaded = isLoaded;
       isLoaded = false;
-      return wasLoaded || directory.continueScan(edition, rows::loadNext);
+      return wasLoaded || directory.continueScan(versionId, rows::loadNext);
     }
 
     @Override

@@ -35,7 +35,7 @@ import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.scan.CursorFormat;
 import io.vicinal.api.internal.scan.MergedPage;
 import io.vicinal.api.internal.search.QueryEmbedder;
-import io.vicinal.core.directory.Edition;
+import io.vicinal.core.directory.VersionId;
 import io.vicinal.core.engine.collection.CollectionReader;
 import io.vicinal.core.engine.collection.DirectoryVersion;
 import io.vicinal.core.engine.search.HybridSearch;
@@ -103,7 +103,7 @@ record AttachedCollection(
                 ErrorCode.UNAVAILABLE,
                 ("version %d of attached collection '%s' has other columns than the request began"
                         + " with; try again")
-                    .formatted(version.edition().number(), name()));
+                    .formatted(version.versionId().number(), name()));
           }
           return read.apply(version);
         });
@@ -219,7 +219,7 @@ record AttachedCollection(
           RecordCursor records = scan.apply(version.reader());
           try {
             boolean unused = records.hasNext();
-            return new Cursor(records, directory, version.edition());
+            return new Cursor(records, directory, version.versionId());
           } catch (RuntimeException | Error e) {
             records.close();
             throw e;
@@ -227,16 +227,16 @@ record AttachedCollection(
         });
   }
 
-  private record Cursor(RecordCursor records, AttachedDirectory directory, Edition edition)
+  private record Cursor(RecordCursor records, AttachedDirectory directory, VersionId versionId)
       implements RecordCursor {
     @Override
     public boolean hasNext() {
-      return directory.continueScan(edition, records::hasNext);
+      return directory.continueScan(versionId, records::hasNext);
     }
 
     @Override
     public VectorRecord next() {
-      return directory.continueScan(edition, records::next);
+      return directory.continueScan(versionId, records::next);
     }
 
     @Override

@@ -6,7 +6,7 @@ import io.vicinal.api.ReadOptions;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.metadata.ExternalCollections;
 import io.vicinal.core.catalog.AttachmentEntry;
-import io.vicinal.core.directory.Edition;
+import io.vicinal.core.directory.VersionId;
 import io.vicinal.core.engine.CloseReason;
 import io.vicinal.core.engine.collection.DirectoryFollower;
 import io.vicinal.core.engine.collection.DirectoryVersion;
@@ -71,64 +71,64 @@ record AttachedDirectory(
       try {
         return read.apply(version);
       } catch (DamagedFileException e) {
-        requireReplaced(version.edition(), e);
+        requireReplaced(version.versionId(), e);
       }
     }
     try (DirectoryVersion version = acquire()) {
       try {
         return read.apply(version);
       } catch (DamagedFileException e) {
-        throw damaged(version.edition(), e);
+        throw damaged(version.versionId(), e);
       }
     }
   }
 
   /** A step of a scan that has returned records, and so cannot go on in another version. */
-  <T> T continueScan(Edition edition, Supplier<T> step) {
+  <T> T continueScan(VersionId versionId, Supplier<T> step) {
     try {
       return step.get();
     } catch (DamagedFileException e) {
-      requireReplaced(edition, e);
+      requireReplaced(versionId, e);
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,
           ("Cannot finish the scan of collection '%s': version %d of %s was replaced, and has lost"
                   + " %s. Scan again, or keep versions longer with Spark's keep-versions-hours")
-              .formatted(entry.name(), edition.number(), entry.location(), e.file()),
+              .formatted(entry.name(), versionId.number(), entry.location(), e.file()),
           e);
     }
   }
 
   /** Looks for a new version, and throws the damage of the old one if there is none to read. */
-  private void requireReplaced(Edition edition, DamagedFileException damage) {
-    if (serves(edition)) {
+  private void requireReplaced(VersionId versionId, DamagedFileException damage) {
+    if (serves(versionId)) {
       try {
         awaitLatest(Optional.empty());
       } catch (VicinalException e) {
         throw new VicinalException(
-            e.code(), cannotRead(edition, damage) + ". " + e.getMessage(), e);
+            e.code(), cannotRead(versionId, damage) + ". " + e.getMessage(), e);
       }
-      if (serves(edition)) {
-        throw damaged(edition, damage);
+      if (serves(versionId)) {
+        throw damaged(versionId, damage);
       }
     }
   }
 
-  private boolean serves(Edition edition) {
+  private boolean serves(VersionId versionId) {
     try (DirectoryVersion present = acquire()) {
-      return present.edition().equals(edition);
+      return present.versionId().equals(versionId);
     }
   }
 
-  private VicinalException damaged(Edition edition, DamagedFileException damage) {
+  private VicinalException damaged(VersionId versionId, DamagedFileException damage) {
     return new VicinalException(
         ErrorCode.DAMAGED_FILE,
-        cannotRead(edition, damage) + "; " + DamageRemedy.DIRECTORY,
+        cannotRead(versionId, damage) + "; " + DamageRemedy.DIRECTORY,
         damage);
   }
 
-  private String cannotRead(Edition edition, DamagedFileException damage) {
+  private String cannotRead(VersionId versionId, DamagedFileException damage) {
     return "Cannot read version %d of attached collection '%s': %s"
-        .formatted(edition.number(), entry.name(), damage.getMessage());
+        .formatted(versionId.number(), entry.name(), damage.getMessage());
   }
 
   private void await(ReadOptions options) {
@@ -176,7 +176,7 @@ record AttachedDirectory(
 
   private long version() {
     try (DirectoryVersion present = acquire()) {
-      return present.edition().number();
+      return present.versionId().number();
     }
   }
 

@@ -17,8 +17,8 @@ import io.vicinal.core.EmbeddedDatabase;
 import io.vicinal.core.bulk.SegmentBuilder;
 import io.vicinal.core.directory.DeletionVector;
 import io.vicinal.core.directory.DirectoryManifest;
-import io.vicinal.core.directory.Edition;
 import io.vicinal.core.directory.ShippedSegment;
+import io.vicinal.core.directory.VersionId;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.StorageDirectory;
@@ -91,7 +91,7 @@ public final class TestDirectory {
       collection.upsert(records);
       collection.flush();
     }
-    String folder = Edition.folder(UUID.randomUUID()) + "/" + UUID.randomUUID();
+    String folder = VersionId.folder(UUID.randomUUID()) + "/" + UUID.randomUUID();
     Path target = root.resolve(folder);
     try (Stream<Path> files = Files.walk(data)) {
       String name = SegmentDescriptor.directory(SegmentBuilder.ID);
@@ -118,7 +118,7 @@ public final class TestDirectory {
   }
 
   Path publishAs(long number, ShippedSegment... segments) {
-    String name = new Edition(number, UUID.randomUUID()).manifest();
+    String name = new VersionId(number, UUID.randomUUID()).manifest();
     CollectionSpec spec = CollectionSpec.of("directory", schema);
     write(name, new DirectoryManifest(spec, List.of(segments)).encode());
     return root.resolve(name);

@@ -1,6 +1,6 @@
 package io.vicinal.spark.directory;
 
-import io.vicinal.core.directory.Edition;
+import io.vicinal.core.directory.VersionId;
 import io.vicinal.core.io.DamagedFileException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -21,7 +21,7 @@ record Cleanup(HadoopDirectory files) {
     List<String> paths = files.list(folder).stream().map(name -> folder + "/" + name).toList();
     if (paths.stream().noneMatch(needed::contains)) {
       files.delete(folder);
-      files.delete(Edition.marker(folder));
+      files.delete(VersionId.marker(folder));
     } else {
       paths.stream().filter(path -> !needed.contains(path)).forEach(files::delete);
     }
@@ -32,61 +32,61 @@ record Cleanup(HadoopDirectory files) {
    * Later versions do not count: they may have promised a longer retention.
    */
   void expire(long version, Duration keep) {
-    List<Edition> editions =
-        files.editions().stream().filter(edition -> edition.number() <= version).toList();
-    if (editions.stream().noneMatch(edition -> edition.number() == version)) {
+    List<VersionId> versionIds =
+        files.versionIds().stream().filter(versionId -> versionId.number() <= version).toList();
+    if (versionIds.stream().noneMatch(versionId -> versionId.number() == version)) {
       return;
     }
     int expired = 0;
     // Both times are the file system's, so the driver's clock does not matter.
-    Instant limit = publishedAt(editions.get(editions.size() - 1)).minus(keep);
-    while (expired + 1 < editions.size()
-        && (keep.isZero() || !publishedAt(editions.get(expired + 1)).isAfter(limit))) {
+    Instant limit = publishedAt(versionIds.get(versionIds.size() - 1)).minus(keep);
+    while (expired + 1 < versionIds.size()
+        && (keep.isZero() || !publishedAt(versionIds.get(expired + 1)).isAfter(limit))) {
       expired++;
     }
     if (expired == 0) {
       return;
     }
-    Set<String> needed = needed(editions.subList(expired, editions.size()));
-    for (Edition edition : editions.subList(0, expired)) {
-      foldersToSweep(edition, needed).forEach(folder -> keepOnly(folder, needed));
-      mark(Edition.folder(edition.job()));
+    Set<String> needed = needed(versionIds.subList(expired, versionIds.size()));
+    for (VersionId versionId : versionIds.subList(0, expired)) {
+      foldersToSweep(versionId, needed).forEach(folder -> keepOnly(folder, needed));
+      mark(VersionId.folder(versionId.job()));
       // Last: as long as the manifest is there, the next job will try again.
-      files.delete(edition.manifest());
+      files.delete(versionId.manifest());
     }
   }
 
   /**
-   * The old files that some editions use. Each takes those from one whose number is one less, so
-   * the first two numbers decide, also if an edition of the first has expired.
+   * The old files that some versions use. Each takes those from one whose number is one less, so
+   * the first two numbers decide, also if a version of the first has expired.
    */
-  private Set<String> needed(List<Edition> kept) {
+  private Set<String> needed(List<VersionId> kept) {
     return kept.stream()
-        .filter(edition -> edition.number() <= kept.get(0).number() + 1)
-        .flatMap(edition -> DirectoryHandle.of(files, edition).manifest().paths().stream())
+        .filter(versionId -> versionId.number() <= kept.get(0).number() + 1)
+        .flatMap(versionId -> DirectoryHandle.of(files, versionId).manifest().paths().stream())
         .collect(Collectors.toSet());
   }
 
-  private Set<String> foldersToSweep(Edition edition, Set<String> needed) {
-    Set<String> folders = new HashSet<>(Set.of(Edition.folder(edition.job())));
+  private Set<String> foldersToSweep(VersionId versionId, Set<String> needed) {
+    Set<String> folders = new HashSet<>(Set.of(VersionId.folder(versionId.job())));
     try {
-      DirectoryHandle.of(files, edition).manifest().paths().stream()
+      DirectoryHandle.of(files, versionId).manifest().paths().stream()
           .filter(path -> !needed.contains(path))
           .forEach(path -> folders.add(path.substring(0, path.indexOf('/'))));
     } catch (DamagedFileException e) {
-      logger.warn("files that only version {} of {} used may stay", edition.number(), files, e);
+      logger.warn("files that only version {} of {} used may stay", versionId.number(), files, e);
     }
     return folders;
   }
 
   private void mark(String folder) {
     List<String> names = files.list(".");
-    if (names.contains(folder) && !names.contains(Edition.marker(folder))) {
-      files.write(Edition.marker(folder), ByteBuffer.allocate(0));
+    if (names.contains(folder) && !names.contains(VersionId.marker(folder))) {
+      files.write(VersionId.marker(folder), ByteBuffer.allocate(0));
     }
   }
 
-  private Instant publishedAt(Edition edition) {
-    return files.modifiedAt(edition.manifest());
+  private Instant publishedAt(VersionId versionId) {
+    return files.modifiedAt(versionId.manifest());
   }
 }

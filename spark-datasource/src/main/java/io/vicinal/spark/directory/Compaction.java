@@ -3,11 +3,11 @@ package io.vicinal.spark.directory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
-import io.vicinal.core.bulk.SegmentStyle;
+import io.vicinal.core.bulk.SegmentLayout;
 import io.vicinal.core.bulk.StreamedSegments;
 import io.vicinal.core.directory.DirectoryManifest;
-import io.vicinal.core.directory.Edition;
 import io.vicinal.core.directory.ShippedSegment;
+import io.vicinal.core.directory.VersionId;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.table.definition.ForeignOptions;
 import io.vicinal.spark.write.SegmentSizes;
@@ -75,13 +75,14 @@ public final class Compaction {
     DirectoryCommit commit = DirectoryCommit.revising(files, options);
     Compaction job =
         new Compaction(
-            commit.beginOnLatest().orElseThrow(() -> Edition.noneIn(files.toString())), commit);
+            commit.beginOnLatest().orElseThrow(() -> VersionId.noneIn(files.toString())), commit);
     try {
       List<Rewrite> rewrites = job.rewrite(sizes, settings);
       if (!rewrites.isEmpty()) {
         commit.revise(
             latest ->
-                job.revised(latest.orElseThrow(() -> Edition.noneIn(files.toString())), rewrites));
+                job.revised(
+                    latest.orElseThrow(() -> VersionId.noneIn(files.toString())), rewrites));
       }
       return job.result;
     } catch (Exception e) {
@@ -105,26 +106,26 @@ public final class Compaction {
     List<ShippedSegment> segments = base.manifest().segments();
     Set<String> ranged = base.source().ranged(segments);
     long bytes = segments.stream().mapToLong(CompactionPolicy::liveBytes).sum();
-    DirectoryStyle choice =
-        DirectoryStyle.of(sizes, base.schema(), () -> DirectoryStyle.in(base.manifest(), ranged));
+    DirectoryLayout choice =
+        DirectoryLayout.of(sizes, base.schema(), () -> DirectoryLayout.in(base.manifest(), ranged));
     choice.warnIfOutgrown(base.files(), bytes);
     // The rows of a segment with IVF may be too many for a graph.
-    SegmentStyle style = ranged.isEmpty() ? choice.sizes().style(bytes) : SegmentStyle.RANGED;
+    SegmentLayout layout = ranged.isEmpty() ? choice.sizes().layout(bytes) : SegmentLayout.RANGED;
     Set<String> outdated =
         segments.stream()
-            .filter(each -> style == SegmentStyle.RANGED && each.bytes() >= LEAST_OUTDATED_BYTES)
+            .filter(each -> layout == SegmentLayout.RANGED && each.bytes() >= LEAST_OUTDATED_BYTES)
             .map(ShippedSegment::folder)
             .filter(folder -> !ranged.contains(folder))
             .collect(Collectors.toSet());
     CompactionPolicy policy =
-        style.buildsGraph(base.schema())
+        layout.buildsGraph(base.schema())
             ? new CompactionPolicy(settings.bufferBytes(), SegmentSizes.MOST_GRAPH_ROWS, outdated)
             : new CompactionPolicy(sizes.segmentBytes(), StreamedSegments.MOST_ROWS, outdated);
     Rewriter rewriter =
         new Rewriter(
             base.source(),
             new SegmentKeeper(base.files(), commit.folder()),
-            style,
+            layout,
             settings.bulk());
     List<List<ShippedSegment>> groups =
         byShard(segments.stream().filter(policy::wants).toList(), rewriter).stream()

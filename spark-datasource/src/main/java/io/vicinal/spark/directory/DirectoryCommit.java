@@ -5,8 +5,8 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.directory.DeletionVector;
 import io.vicinal.core.directory.DirectoryManifest;
-import io.vicinal.core.directory.Edition;
 import io.vicinal.core.directory.ShippedSegment;
+import io.vicinal.core.directory.VersionId;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.write.job.SegmentJob;
@@ -68,17 +68,17 @@ final class DirectoryCommit {
 
   /** Where the job's tasks put their segments. */
   String folder() {
-    return Edition.folder(job);
+    return VersionId.folder(job);
   }
 
-  /** The edition that the job starts from. Fails now if an overwrite could not commit later. */
-  Optional<Edition> begin() {
-    Optional<Edition> found = files.latest();
+  /** The version that the job starts from. Fails now if an overwrite could not commit later. */
+  Optional<VersionId> begin() {
+    Optional<VersionId> found = files.latest();
     if (!mayFollow(found)) {
       // A job that will not write must not publish a killed overwrite either.
       return found;
     }
-    hasFinishedAnother = new Publication(files, Edition.after(found), job).settle();
+    hasFinishedAnother = new Publication(files, VersionId.after(found), job).settle();
     if (mode == SaveMode.Overwrite) {
       atStart = onLatest(this::overwritten);
     }
@@ -86,11 +86,11 @@ final class DirectoryCommit {
   }
 
   /**
-   * Whether the save mode has it write after an edition, if there is one.
+   * Whether the save mode has it write after a version, if there is one.
    *
    * @throws VicinalException {@link ErrorCode#COLLECTION_EXISTS} if it calls that an error
    */
-  boolean mayFollow(Optional<Edition> base) {
+  boolean mayFollow(Optional<VersionId> base) {
     return base.isEmpty()
         || switch (mode) {
           case Overwrite, Append -> true;
@@ -109,8 +109,9 @@ final class DirectoryCommit {
         .flatMap(
             any ->
                 onLatest(
-                    editions ->
-                        Edition.greatest(editions).map(last -> DirectoryHandle.of(files, last))));
+                    versionIds ->
+                        VersionId.greatest(versionIds)
+                            .map(last -> DirectoryHandle.of(files, last))));
   }
 
   /** The version that an overwrite found when it began. */
@@ -120,7 +121,7 @@ final class DirectoryCommit {
 
   /** Publishes the segments of a write, as its save mode says. */
   void run(CollectionSpec spec, List<ShippedSegment> segments) {
-    publishFirst(editions -> draft(editions, spec, segments));
+    publishFirst(versionIds -> draft(versionIds, spec, segments));
   }
 
   /**
@@ -129,15 +130,15 @@ final class DirectoryCommit {
    */
   void revise(Function<Optional<DirectoryHandle>, Optional<DirectoryManifest>> revision) {
     publishFirst(
-        editions -> {
-          Optional<Edition> base = Edition.greatest(editions);
+        versionIds -> {
+          Optional<VersionId> base = VersionId.greatest(versionIds);
           return revision
-              .apply(base.map(edition -> DirectoryHandle.of(files, edition)))
-              .map(manifest -> new Draft(Edition.after(base), manifest));
+              .apply(base.map(versionId -> DirectoryHandle.of(files, versionId)))
+              .map(manifest -> new Draft(VersionId.after(base), manifest));
         });
   }
 
-  private void publishFirst(Function<List<Edition>, Optional<Draft>> drafting) {
+  private void publishFirst(Function<List<VersionId>, Optional<Draft>> drafting) {
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       Optional<Draft> draft = onLatest(drafting);
       if (draft.isEmpty()) {
@@ -155,14 +156,14 @@ final class DirectoryCommit {
   }
 
   /** Repeats a step that fails while another job publishes, whose clean-up may be the cause. */
-  private <T> T onLatest(Function<List<Edition>, T> step) {
+  private <T> T onLatest(Function<List<VersionId>, T> step) {
     for (int attempt = 1; ; attempt++) {
-      List<Edition> editions = files.editions();
+      List<VersionId> versionIds = files.versionIds();
       try {
-        return step.apply(editions);
+        return step.apply(versionIds);
       } catch (Exception e) {
         // Also Spark's own, which are checked and not declared.
-        if (attempt == MAX_ATTEMPTS || files.latest().equals(Edition.greatest(editions))) {
+        if (attempt == MAX_ATTEMPTS || files.latest().equals(VersionId.greatest(versionIds))) {
           throw e;
         }
         logger.info("another job wrote {} first", files, e);
@@ -173,20 +174,20 @@ final class DirectoryCommit {
   private record Draft(long version, DirectoryManifest manifest) {}
 
   private Optional<Draft> draft(
-      List<Edition> editions, CollectionSpec spec, List<ShippedSegment> segments) {
-    Optional<Edition> base = Edition.greatest(editions);
+      List<VersionId> versionIds, CollectionSpec spec, List<ShippedSegment> segments) {
+    Optional<VersionId> base = VersionId.greatest(versionIds);
     if (!mayFollow(base)) {
       return Optional.empty();
     }
     DirectoryManifest manifest =
         base.isPresent() && mode == SaveMode.Append
             ? appended(base.get(), spec, segments)
-            : replaced(editions, spec, segments);
-    return Optional.of(new Draft(Edition.after(base), manifest));
+            : replaced(versionIds, spec, segments);
+    return Optional.of(new Draft(VersionId.after(base), manifest));
   }
 
   private DirectoryManifest appended(
-      Edition base, CollectionSpec spec, List<ShippedSegment> segments) {
+      VersionId base, CollectionSpec spec, List<ShippedSegment> segments) {
     DirectoryHandle present = DirectoryHandle.of(files, base);
     DirectoryManifest before = present.manifest();
     if (!before.spec().equals(spec)) {
@@ -228,8 +229,9 @@ final class DirectoryCommit {
   }
 
   private DirectoryManifest replaced(
-      List<Edition> editions, CollectionSpec spec, List<ShippedSegment> segments) {
-    DirectoryManifest before = overwritten(editions).orElse(new DirectoryManifest(spec, List.of()));
+      List<VersionId> versionIds, CollectionSpec spec, List<ShippedSegment> segments) {
+    DirectoryManifest before =
+        overwritten(versionIds).orElse(new DirectoryManifest(spec, List.of()));
     if (!read.isEmpty()
         && !before.paths().equals(atStart.map(DirectoryManifest::paths).orElse(Set.of()))) {
       throw wouldUndo("another job's write");
@@ -238,8 +240,8 @@ final class DirectoryCommit {
   }
 
   /** Overwrites before the job's start are no conflict: a program may save one DataFrame twice. */
-  private Optional<DirectoryManifest> overwritten(List<Edition> editions) {
-    Optional<DirectoryManifest> before = lastIntact(editions);
+  private Optional<DirectoryManifest> overwritten(List<VersionId> versionIds) {
+    Optional<DirectoryManifest> before = lastIntact(versionIds);
     long lastAppend = before.map(DirectoryManifest::lastAppend).orElse(0L);
     if (read.stream().anyMatch(source -> source.lastAppend() < lastAppend)) {
       throw wouldUndo("the append of version " + lastAppend);
@@ -256,12 +258,12 @@ final class DirectoryCommit {
   }
 
   /** An overwrite is how users repair a damaged directory. */
-  private Optional<DirectoryManifest> lastIntact(List<Edition> editions) {
-    for (int i = editions.size() - 1; i >= 0; i--) {
+  private Optional<DirectoryManifest> lastIntact(List<VersionId> versionIds) {
+    for (int i = versionIds.size() - 1; i >= 0; i--) {
       try {
-        return Optional.of(DirectoryHandle.of(files, editions.get(i)).manifest());
+        return Optional.of(DirectoryHandle.of(files, versionIds.get(i)).manifest());
       } catch (DamagedFileException e) {
-        logger.warn("the retention of version {} is lost", editions.get(i).number(), e);
+        logger.warn("the retention of version {} is lost", versionIds.get(i).number(), e);
       }
     }
     return Optional.empty();

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 record DirectoryDestination(
     HadoopDirectory files,
     DirectoryCommit job,
-    DirectoryStyle style,
+    DirectoryLayout layout,
     Consumer<SegmentJob.Built<ShippedSegment>> publication)
     implements SegmentJob.Destination<ShippedSegment> {
   @Override
@@ -23,13 +23,13 @@ record DirectoryDestination(
 
   @Override
   public SegmentSizes sizes() {
-    return style.sizes();
+    return layout.sizes();
   }
 
   @Override
   public void commit(SegmentJob.Built<ShippedSegment> built) {
     publication.accept(built);
-    style.warnIfOutgrown(files, built.segments().stream().mapToLong(ShippedSegment::bytes).sum());
+    layout.warnIfOutgrown(files, built.segments().stream().mapToLong(ShippedSegment::bytes).sum());
   }
 
   @Override

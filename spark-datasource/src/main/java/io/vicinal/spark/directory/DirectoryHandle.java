@@ -5,7 +5,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.directory.DirectoryManifest;
-import io.vicinal.core.directory.Edition;
+import io.vicinal.core.directory.VersionId;
 import io.vicinal.spark.connection.PositionOptions;
 import io.vicinal.spark.connection.SerialSpec;
 import io.vicinal.spark.table.definition.ForeignOptions;
@@ -19,23 +19,23 @@ import org.apache.spark.sql.SparkSession;
 /** A directory, as the driver has found it. */
 record DirectoryHandle(HadoopDirectory files, long version, DirectoryManifest manifest) {
   /**
-   * Reads the manifest of the greatest edition.
+   * Reads the manifest of the latest version.
    *
    * @throws VicinalException {@link ErrorCode#UNKNOWN_COLLECTION} if there is none, or what is
    *     wrong with it: an older one is never read in its place
    */
   static DirectoryHandle find(HadoopDirectory files) {
-    Edition edition = files.latest().orElseThrow(() -> Edition.noneIn(files.toString()));
-    return DirectoryDamage.advising(() -> of(files, edition));
+    VersionId versionId = files.latest().orElseThrow(() -> VersionId.noneIn(files.toString()));
+    return DirectoryDamage.advising(() -> of(files, versionId));
   }
 
   /** Reads the manifest of a version that is still kept. */
   static DirectoryHandle find(HadoopDirectory files, String version) {
-    List<Edition> editions = files.editions();
-    return editions.stream()
-        .filter(edition -> Long.toString(edition.number()).equals(version.strip()))
-        .max(Edition::compareTo)
-        .map(edition -> DirectoryDamage.advising(() -> of(files, edition)))
+    List<VersionId> versionIds = files.versionIds();
+    return versionIds.stream()
+        .filter(versionId -> Long.toString(versionId.number()).equals(version.strip()))
+        .max(VersionId::compareTo)
+        .map(versionId -> DirectoryDamage.advising(() -> of(files, versionId)))
         .orElseThrow(
             () ->
                 new VicinalException(
@@ -44,13 +44,15 @@ record DirectoryHandle(HadoopDirectory files, long version, DirectoryManifest ma
                         .formatted(
                             files,
                             Printable.of(version),
-                            editions.stream().map(Edition::number).toList())));
+                            versionIds.stream().map(VersionId::number).toList())));
   }
 
-  static DirectoryHandle of(HadoopDirectory files, Edition edition) {
-    String name = edition.manifest();
+  static DirectoryHandle of(HadoopDirectory files, VersionId versionId) {
+    String name = versionId.manifest();
     return new DirectoryHandle(
-        files, edition.number(), DirectoryManifest.decode(files.read(name), files.location(name)));
+        files,
+        versionId.number(),
+        DirectoryManifest.decode(files.read(name), files.location(name)));
   }
 
   CollectionSchema schema() {

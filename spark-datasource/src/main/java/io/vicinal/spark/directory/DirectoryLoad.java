@@ -11,7 +11,7 @@ import io.vicinal.api.Staging;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.ArrowSchemas;
-import io.vicinal.core.bulk.SegmentStyle;
+import io.vicinal.core.bulk.SegmentLayout;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.protocol.json.TypeNames;
 import io.vicinal.spark.columns.SparkTypes;
@@ -84,8 +84,8 @@ public final class DirectoryLoad {
   }
 
   private static boolean isWhole(DirectoryHandle directory) {
-    return DirectoryStyle.in(directory.files(), directory.manifest()).orElse(SegmentStyle.WHOLE)
-        == SegmentStyle.WHOLE;
+    return DirectoryLayout.in(directory.files(), directory.manifest()).orElse(SegmentLayout.WHOLE)
+        == SegmentLayout.WHOLE;
   }
 
   private static void commit(CollectionHandle collection, List<UUID> staged) {

@@ -5,7 +5,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.directory.DirectoryManifest;
-import io.vicinal.core.directory.Edition;
+import io.vicinal.core.directory.VersionId;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.columns.StoredTypes;
@@ -49,7 +49,7 @@ public final class DirectoryWrite {
   private final HadoopDirectory files;
   private final CollectionSpec spec;
   private final DirectoryCommit commit;
-  private final DirectoryStyle style;
+  private final DirectoryLayout layout;
 
   private DirectoryWrite(
       HadoopDirectory files,
@@ -60,11 +60,11 @@ public final class DirectoryWrite {
     this.files = files;
     this.spec = spec;
     this.commit = commit;
-    this.style =
-        DirectoryStyle.of(
+    this.layout =
+        DirectoryLayout.of(
             sizes,
             spec.schema(),
-            () -> before.flatMap(manifest -> DirectoryStyle.in(files, manifest)));
+            () -> before.flatMap(manifest -> DirectoryLayout.in(files, manifest)));
   }
 
   /**
@@ -89,7 +89,7 @@ public final class DirectoryWrite {
     if (mode == SaveMode.Append) {
       refuseOtherTable(files, "append");
     }
-    Optional<Edition> base = commit.begin();
+    Optional<VersionId> base = commit.begin();
     if (!commit.mayFollow(base)) {
       return;
     }
@@ -121,7 +121,7 @@ public final class DirectoryWrite {
         spec,
         settings,
         new DirectoryDestination(
-            files, commit, style, built -> commit.run(spec, built.segments())));
+            files, commit, layout, built -> commit.run(spec, built.segments())));
   }
 
   private static void checkOptions(CaseInsensitiveStringMap options, String path) {

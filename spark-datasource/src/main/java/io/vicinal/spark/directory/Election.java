@@ -1,6 +1,6 @@
 package io.vicinal.spark.directory;
 
-import io.vicinal.core.directory.Edition;
+import io.vicinal.core.directory.VersionId;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
 record Election(SharedFiles files, long version, UUID job) {
   /** A name ends with its writer, so that no two jobs write the same file. */
   private static final Pattern CLAIM =
-      Pattern.compile("claim-(\\d{1,18})-(\\d{1,9})-(" + Edition.JOB + ")-by-" + Edition.JOB);
+      Pattern.compile("claim-(\\d{1,18})-(\\d{1,9})-(" + VersionId.JOB + ")-by-" + VersionId.JOB);
 
   private static final Comparator<Claim> LEAD =
       Comparator.comparingInt(Claim::round).thenComparing(claim -> claim.candidate().toString());

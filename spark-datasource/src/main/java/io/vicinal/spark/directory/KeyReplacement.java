@@ -3,10 +3,10 @@ package io.vicinal.spark.directory;
 import io.vicinal.api.IdType;
 import io.vicinal.api.RecordId;
 import io.vicinal.core.directory.DeletionVector;
-import io.vicinal.core.directory.Edition;
 import io.vicinal.core.directory.ShippedSegment;
+import io.vicinal.core.directory.VersionId;
 import io.vicinal.core.key.Keys;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.segment.KeyIndex;
 import io.vicinal.spark.write.job.IdList;
@@ -89,7 +89,7 @@ record KeyReplacement(SegmentSource source, UUID job) implements Serializable {
 
   private boolean hasOwnDeletes(ShippedSegment segment) {
     DeletionVector deletes = segment.deletes();
-    return deletes != null && deletes.file().startsWith(Edition.folder(job));
+    return deletes != null && deletes.file().startsWith(VersionId.folder(job));
   }
 
   private ShippedSegment merged(Matched segment) {
@@ -203,11 +203,11 @@ record KeyReplacement(SegmentSource source, UUID job) implements Serializable {
     Rows rows = source.withRows(segment, files -> files.rows(MAPPINGS));
     try {
       for (long row = wanted.nextValue(0); row >= 0; ) {
-        int index = rows.chunkOf((int) row);
+        int index = rows.rowGroupOf((int) row);
         int start = rows.start(index);
-        try (RowChunk chunk = rows.chunks().get(index).open()) {
-          while (row >= 0 && row < start + chunk.rowCount()) {
-            taker.accept(Keys.id(chunk.ids(), (int) row - start), (int) row);
+        try (RowGroup rowGroup = rows.rowGroups().get(index).open()) {
+          while (row >= 0 && row < start + rowGroup.rowCount()) {
+            taker.accept(Keys.id(rowGroup.ids(), (int) row - start), (int) row);
             row = wanted.nextValue((int) row + 1);
           }
         }

@@ -2,7 +2,7 @@ package io.vicinal.spark.directory;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.core.directory.Edition;
+import io.vicinal.core.directory.VersionId;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 record Publication(SharedFiles files, long version, UUID job) {
   private static final Logger logger = LoggerFactory.getLogger(Publication.class);
-  private static final Pattern COPY = Pattern.compile("copy-(\\d{1,18})-by-" + Edition.JOB);
+  private static final Pattern COPY = Pattern.compile("copy-(\\d{1,18})-by-" + VersionId.JOB);
 
   /** What became of a job's draft. Unless it is published, it never will be. */
   enum Outcome {
@@ -58,7 +58,7 @@ record Publication(SharedFiles files, long version, UUID job) {
           ErrorCode.UNKNOWN_OUTCOME,
           ("directory %s has all rows of the job or none; if none, its next write may finish this"
                   + " one, unless you delete %s while no job is writing: %s")
-              .formatted(files, Edition.folder(job), e.getMessage()),
+              .formatted(files, VersionId.folder(job), e.getMessage()),
           e);
     }
     try {
@@ -103,7 +103,7 @@ record Publication(SharedFiles files, long version, UUID job) {
    * Setting the time would not do: some stores ignore that, and others let only the owner do it.
    */
   private void install(UUID winner) {
-    String manifest = new Edition(version, winner).manifest();
+    String manifest = new VersionId(version, winner).manifest();
     if (winner.equals(job)) {
       files.rename(draftOf(job), manifest);
       return;
@@ -123,15 +123,15 @@ record Publication(SharedFiles files, long version, UUID job) {
   }
 
   private boolean isVacant() {
-    return Edition.after(files.latest()) == version;
+    return VersionId.after(files.latest()) == version;
   }
 
   private boolean isPublished() {
-    List<Edition> editions = files.editions();
-    if (editions.stream().anyMatch(edition -> edition.number() == version)) {
-      return editions.contains(new Edition(version, job));
+    List<VersionId> versionIds = files.versionIds();
+    if (versionIds.stream().anyMatch(versionId -> versionId.number() == version)) {
+      return versionIds.contains(new VersionId(version, job));
     }
-    if (editions.stream().noneMatch(edition -> edition.number() > version)) {
+    if (versionIds.stream().noneMatch(versionId -> versionId.number() > version)) {
       throw new VicinalException(ErrorCode.STORAGE_FAILURE, "its manifests were deleted meanwhile");
     }
     // The version has expired already. Its rename or its clean-up took the winner's draft.
@@ -139,11 +139,11 @@ record Publication(SharedFiles files, long version, UUID job) {
   }
 
   private boolean hasDraft(UUID candidate) {
-    return files.list(Edition.folder(candidate)).contains(draft());
+    return files.list(VersionId.folder(candidate)).contains(draft());
   }
 
   private String draftOf(UUID candidate) {
-    return Edition.folder(candidate) + "/" + draft();
+    return VersionId.folder(candidate) + "/" + draft();
   }
 
   private String draft() {

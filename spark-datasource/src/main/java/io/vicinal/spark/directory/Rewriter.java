@@ -2,13 +2,13 @@ package io.vicinal.spark.directory;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
-import io.vicinal.core.bulk.SegmentStyle;
+import io.vicinal.core.bulk.SegmentLayout;
 import io.vicinal.core.bulk.StreamedSegments;
 import io.vicinal.core.bulk.TemporaryFolder;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.key.KeyShards;
 import io.vicinal.core.key.ShardKeys;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.RowVerifier;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.segment.SegmentFiles;
@@ -23,17 +23,17 @@ import org.apache.arrow.vector.types.pojo.Field;
 import org.roaringbitmap.RoaringBitmap;
 
 /** Does the work of a compaction on executors. */
-record Rewriter(SegmentSource source, SegmentKeeper keeper, SegmentStyle style, BulkSettings bulk)
+record Rewriter(SegmentSource source, SegmentKeeper keeper, SegmentLayout layout, BulkSettings bulk)
     implements Serializable {
   private static final long serialVersionUID = 1L;
 
-  private static final BufferAllocator CHUNKS = new RootAllocator();
+  private static final BufferAllocator ROW_GROUPS = new RootAllocator();
 
   /** The shard of all records of a segment, which no file names. */
   int shard(ShippedSegment segment) {
     CollectionSpec spec = source.spec().read();
-    Rows rows = source.withRows(segment, files -> files.rows(CHUNKS));
-    try (RowChunk first = rows.chunks().get(0).open()) {
+    Rows rows = source.withRows(segment, files -> files.rows(ROW_GROUPS));
+    try (RowGroup first = rows.rowGroups().get(0).open()) {
       List<Field> hashed =
           spec.schema().partitionKey().flatMap(spec.schema()::findAttribute).stream()
               .map(column -> first.unverified(column.name()).getField())
@@ -51,17 +51,17 @@ record Rewriter(SegmentSource source, SegmentKeeper keeper, SegmentStyle style, 
     List<Rows> open = new ArrayList<>();
     try {
       RoaringBitmap dropped = new RoaringBitmap();
-      List<RowChunk> chunks = new ArrayList<>();
+      List<RowGroup> rowGroups = new ArrayList<>();
       long start = 0;
       for (ShippedSegment input : inputs) {
         dropped.or(RoaringBitmap.addOffset(source.deleted(input), start));
         Rows rows =
-            source.fetch(input, SegmentFiles.ROWS::equals, copy -> copy.files().rows(CHUNKS));
+            source.fetch(input, SegmentFiles.ROWS::equals, copy -> copy.files().rows(ROW_GROUPS));
         open.add(rows);
-        chunks.addAll(rows.chunks());
+        rowGroups.addAll(rows.rowGroups());
         start += input.rows();
       }
-      Rows all = Rows.of(chunks);
+      Rows all = Rows.of(rowGroups);
       open.add(0, all);
       return new Rewrite(inputs, dropped, build(all, dropped));
     } finally {
@@ -73,7 +73,7 @@ record Rewriter(SegmentSource source, SegmentKeeper keeper, SegmentStyle style, 
     CollectionSchema schema = source.spec().read().schema();
     try (TemporaryFolder home = TemporaryFolder.create()) {
       Path segment =
-          new StreamedSegments(schema, style, bulk.threadsOfThisTask(), CHUNKS)
+          new StreamedSegments(schema, layout, bulk.threadsOfThisTask(), ROW_GROUPS)
               .ofLive(rows, dropped, home.path());
       return keeper.keep(segment, schema);
     }

@@ -79,7 +79,7 @@ record SegmentSource(HadoopDirectory files, SerialSpec spec) implements Serializ
         throw e;
       }
       // An overwrite repairs a damaged segment, and an append outlives another job's clean-up.
-      logger.warn("taking the style of segment {} from the manifest", segment.folder(), e);
+      logger.warn("taking the layout of segment {} from the manifest", segment.folder(), e);
       return segment.searchedByRange();
     }
   }

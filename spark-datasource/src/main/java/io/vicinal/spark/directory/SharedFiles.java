@@ -1,6 +1,6 @@
 package io.vicinal.spark.directory;
 
-import io.vicinal.core.directory.Edition;
+import io.vicinal.core.directory.VersionId;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -26,23 +26,27 @@ interface SharedFiles {
   /** Deletes a file, or a folder with all it holds; does nothing when there is none. */
   void delete(String name);
 
-  /** The editions that have a manifest, oldest first. */
-  default List<Edition> editions() {
+  /** The versions that have a manifest, oldest first. */
+  default List<VersionId> versionIds() {
     // One listing may miss both a new manifest and the one that its clean-up deletes.
-    List<Edition> earlier;
-    List<Edition> later = listed();
+    List<VersionId> earlier;
+    List<VersionId> later = listed();
     do {
       earlier = later;
       later = listed();
-    } while (!Edition.greatest(earlier).equals(Edition.greatest(later)));
+    } while (!VersionId.greatest(earlier).equals(VersionId.greatest(later)));
     return later;
   }
 
-  private List<Edition> listed() {
-    return list(".").stream().map(Edition::ofManifest).flatMap(Optional::stream).sorted().toList();
+  private List<VersionId> listed() {
+    return list(".").stream()
+        .map(VersionId::ofManifest)
+        .flatMap(Optional::stream)
+        .sorted()
+        .toList();
   }
 
-  default Optional<Edition> latest() {
-    return Edition.greatest(editions());
+  default Optional<VersionId> latest() {
+    return VersionId.greatest(versionIds());
   }
 }

@@ -97,10 +97,10 @@ public final class SyncCommit {
     return new DirectoryDestination(
         files,
         commit,
-        DirectoryStyle.of(
+        DirectoryLayout.of(
             wanted,
             spec.schema(),
-            () -> base().flatMap(manifest -> DirectoryStyle.in(files, manifest))),
+            () -> base().flatMap(manifest -> DirectoryLayout.in(files, manifest))),
         ofTasks -> {
           built = ofTasks;
           commit.revise(

@@ -1,12 +1,12 @@
 package io.vicinal.spark.write;
 
-import io.vicinal.core.bulk.SegmentStyle;
+import io.vicinal.core.bulk.SegmentLayout;
 import io.vicinal.spark.connection.TableOption;
 import java.io.Serializable;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /**
- * Chooses the style and the size of a job's segments.
+ * Chooses the layout and the size of a job's segments.
  *
  * @param largeBytes of a job, from which on its segments are read by range
  * @param segmentBytes of a segment whose build holds no graph in memory
@@ -38,13 +38,14 @@ public record SegmentSizes(long largeBytes, long segmentBytes, boolean isChosen)
     return new SegmentSizes(largeBytes - bytes, segmentBytes, isChosen);
   }
 
-  /** The same for a job whose style does not depend on its size. */
-  public SegmentSizes always(SegmentStyle style) {
-    return new SegmentSizes(style == SegmentStyle.RANGED ? 0 : Long.MAX_VALUE, segmentBytes, true);
+  /** The same for a job whose layout does not depend on its size. */
+  public SegmentSizes always(SegmentLayout layout) {
+    return new SegmentSizes(
+        layout == SegmentLayout.RANGED ? 0 : Long.MAX_VALUE, segmentBytes, true);
   }
 
-  /** The style for a job that writes so many bytes. */
-  public SegmentStyle style(long bytes) {
-    return bytes >= largeBytes ? SegmentStyle.RANGED : SegmentStyle.WHOLE;
+  /** The layout for a job that writes so many bytes. */
+  public SegmentLayout layout(long bytes) {
+    return bytes >= largeBytes ? SegmentLayout.RANGED : SegmentLayout.WHOLE;
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.core.directory.Edition;
+import io.vicinal.core.directory.VersionId;
 import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;
 import java.nio.ByteBuffer;
@@ -40,7 +40,7 @@ final class PublicationTest {
     private final SplittableRandom random;
     private final SimulatedStore store;
     private final List<UUID> jobs;
-    private final Map<Long, Edition> published = new HashMap<>();
+    private final Map<Long, VersionId> published = new HashMap<>();
 
     /** Acknowledged, or seen by a reader. */
     private int promised;
@@ -57,7 +57,7 @@ final class PublicationTest {
           threads);
       if (random.nextBoolean()) {
         // As a user deletes the folders of killed jobs.
-        jobs.stream().map(Edition::folder).forEach(store::delete);
+        jobs.stream().map(VersionId::folder).forEach(store::delete);
       }
 
       append(JOBS);
@@ -67,8 +67,9 @@ final class PublicationTest {
     }
 
     private void observe(String manifest, ByteBuffer content) {
-      Edition edition = Edition.ofManifest(manifest).orElseThrow();
-      assertThat(published.computeIfAbsent(edition.number(), first -> edition)).isEqualTo(edition);
+      VersionId versionId = VersionId.ofManifest(manifest).orElseThrow();
+      assertThat(published.computeIfAbsent(versionId.number(), first -> versionId))
+          .isEqualTo(versionId);
       promised |= content.getInt(0);
     }
 
@@ -82,14 +83,14 @@ final class PublicationTest {
 
     private void append(int job) {
       if (random.nextBoolean()) {
-        new Publication(store, Edition.after(store.latest()), jobs.get(job)).settle();
+        new Publication(store, VersionId.after(store.latest()), jobs.get(job)).settle();
       }
       Publication publication;
       do {
-        Optional<Edition> base = store.latest();
+        Optional<VersionId> base = store.latest();
         int before = content(base);
         assertThat(before & (1 << job)).as("a job that was told it had lost").isZero();
-        publication = new Publication(store, Edition.after(base), jobs.get(job));
+        publication = new Publication(store, VersionId.after(base), jobs.get(job));
         publication.prepare(ByteBuffer.allocate(Integer.BYTES).putInt(0, before | (1 << job)));
       } while (publication.publish() != Publication.Outcome.PUBLISHED);
       promised |= 1 << job;
@@ -101,16 +102,16 @@ final class PublicationTest {
 
     /** In the order of {@link Cleanup}. */
     private void expireBefore(long version) {
-      for (Edition edition : store.editions()) {
-        if (edition.number() < version) {
-          store.delete(Edition.folder(edition.job()));
-          store.delete(edition.manifest());
+      for (VersionId versionId : store.versionIds()) {
+        if (versionId.number() < version) {
+          store.delete(VersionId.folder(versionId.job()));
+          store.delete(versionId.manifest());
         }
       }
     }
 
-    private int content(Optional<Edition> edition) {
-      return edition.map(found -> store.read(found.manifest()).getInt(0)).orElse(0);
+    private int content(Optional<VersionId> versionId) {
+      return versionId.map(found -> store.read(found.manifest()).getInt(0)).orElse(0);
     }
   }
 }

@@ -81,16 +81,16 @@ final class ParquetAttributes {
     Filter bound = FilterBinding.bind(parsed, schema);
     source.select(names);
     BufferAllocator allocator = new RootAllocator();
-    try (AttributeChunks chunks = new AttributeChunks(schema, arrow(names), allocator)) {
+    try (AttributeRowGroups groups = new AttributeRowGroups(schema, arrow(names), allocator)) {
       for (int row = 0; row < rows; row++) {
         Map<String, @Nullable Object> values =
             source.columns().isEmpty() ? new HashMap<>() : source.next();
         if (values == null) {
           throw invalid("the file ends after " + row + " rows; expected " + rows);
         }
-        chunks.append(values, row);
+        groups.append(values, row);
       }
-      Rows all = chunks.finish();
+      Rows all = groups.finish();
       return new FilteredRows(all, RowFilter.of(bound), allocator);
     } catch (RuntimeException e) {
       allocator.close();

@@ -4,11 +4,11 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.WriteBatches;
-import io.vicinal.core.engine.ChunkLimits;
+import io.vicinal.core.engine.RowGroupLimits;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.view.StoredRow;
 import io.vicinal.core.engine.write.ChangeColumn;
-import io.vicinal.core.rows.OpenChunks;
+import io.vicinal.core.rows.OpenRowGroups;
 import io.vicinal.core.rows.RowVerifier;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -31,7 +31,7 @@ final class PatchLimit implements AutoCloseable {
   private final List<String> columns;
   private final List<SegmentView> segments;
   private final RowVerifier verifier = new RowVerifier();
-  private final OpenChunks chunks = new OpenChunks();
+  private final OpenRowGroups rowGroups = new OpenRowGroups();
 
   /** The bytes in each column after earlier rows of the batch; empty after a delete. */
   private final Map<RecordId, Optional<long[]>> changed = new HashMap<>();
@@ -62,10 +62,11 @@ final class PatchLimit implements AutoCloseable {
   }
 
   private Optional<long[]> present(RecordId id) {
-    chunks.trim();
+    rowGroups.trim();
     return changed.computeIfAbsent(
         id,
-        each -> StoredRow.find(segments, each, chunks).map(row -> sizes(row.verified(verifier))));
+        each ->
+            StoredRow.find(segments, each, rowGroups).map(row -> sizes(row.verified(verifier))));
   }
 
   private long[] patched(long[] before, StoredRow patch) {
@@ -93,11 +94,11 @@ final class PatchLimit implements AutoCloseable {
   }
 
   private static long size(StoredRow row, String column) {
-    return ChunkLimits.bytes(row.columns().getVector(column), row.row(), row.row() + 1);
+    return RowGroupLimits.bytes(row.columns().getVector(column), row.row(), row.row() + 1);
   }
 
   @Override
   public void close() {
-    chunks.close();
+    rowGroups.close();
   }
 }

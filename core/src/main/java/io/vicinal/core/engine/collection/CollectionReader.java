@@ -55,7 +55,7 @@ import io.vicinal.core.engine.view.StoredRow;
 import io.vicinal.core.filter.FilterPlanner;
 import io.vicinal.core.filter.RowFilter;
 import io.vicinal.core.memory.MemoryBudget;
-import io.vicinal.core.rows.OpenChunks;
+import io.vicinal.core.rows.OpenRowGroups;
 import io.vicinal.core.rows.RowVerifier;
 import io.vicinal.core.transaction.Writers;
 import java.util.ArrayList;
@@ -208,10 +208,10 @@ public final class CollectionReader implements ShardReader {
     List<VectorRecord> records = new ArrayList<>();
     RowVerifier verifier = new RowVerifier();
     try (EngineView view = acquire();
-        OpenChunks chunks = new OpenChunks()) {
+        OpenRowGroups rowGroups = new OpenRowGroups()) {
       for (RecordId id : ids) {
-        chunks.trim();
-        StoredRow.find(view.segments(), id, chunks)
+        rowGroups.trim();
+        StoredRow.find(view.segments(), id, rowGroups)
             .ifPresent(row -> records.add(reader.read(row, verifier)));
       }
     }

@@ -5,8 +5,8 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.directory.DirectoryManifest;
-import io.vicinal.core.directory.Edition;
 import io.vicinal.core.directory.ShippedSegment;
+import io.vicinal.core.directory.VersionId;
 import io.vicinal.core.engine.CloseReason;
 import io.vicinal.core.engine.Lifetime;
 import io.vicinal.core.engine.memory.DatabaseMemory;
@@ -212,7 +212,7 @@ public final class DirectoryFollower implements AutoCloseable {
           .log(
               "cannot open the latest version of {}, and {} is served meanwhile: {}",
               location,
-              served == null ? "none" : "version " + served.edition().number(),
+              served == null ? "none" : "version " + served.versionId().number(),
               error.getMessage());
     }
     return error;
@@ -222,8 +222,8 @@ public final class DirectoryFollower implements AutoCloseable {
     Optional<DirectoryVersion> before = acquire();
     try {
       StorageDirectory root = listing.get();
-      Edition latest = DirectoryVersion.latest(root).orElseThrow(this::noManifest);
-      if (before.isPresent() && before.get().edition().equals(latest)) {
+      VersionId latest = DirectoryVersion.latest(root).orElseThrow(this::noManifest);
+      if (before.isPresent() && before.get().versionId().equals(latest)) {
         before.get().load(budget);
       } else {
         replace(open(root, latest, before));
@@ -236,12 +236,12 @@ public final class DirectoryFollower implements AutoCloseable {
   /** The collection exists, whatever has become of its directory. */
   private VicinalException noManifest() {
     return new VicinalException(
-        ErrorCode.INVALID_ARGUMENT, "" + Edition.noneIn(location).getMessage());
+        ErrorCode.INVALID_ARGUMENT, "" + VersionId.noneIn(location).getMessage());
   }
 
   private DirectoryVersion open(
-      StorageDirectory root, Edition edition, Optional<DirectoryVersion> before) {
-    DirectoryManifest manifest = DirectoryVersion.manifest(root, edition);
+      StorageDirectory root, VersionId versionId, Optional<DirectoryVersion> before) {
+    DirectoryManifest manifest = DirectoryVersion.manifest(root, versionId);
     CollectionSchema schema = manifest.spec().schema();
     Optional<DirectoryVersion> alike = before.filter(version -> version.hasColumnsOf(schema));
     if (!memory.tryRetain()) {
@@ -251,7 +251,7 @@ public final class DirectoryFollower implements AutoCloseable {
     try {
       Map<ShippedSegment, SegmentView> open =
           alike.map(DirectoryVersion::segments).orElse(Map.of());
-      view = segments.open(root, edition, manifest, open, memory::release);
+      view = segments.open(root, versionId, manifest, open, memory::release);
     } catch (RuntimeException | Error e) {
       memory.release();
       throw e;
@@ -262,7 +262,7 @@ public final class DirectoryFollower implements AutoCloseable {
               pool, "checking the recall of " + location, lifetime, new KnownDamage());
       recall = new RecallMonitor(checks::start, this::openSearcher, lifetime::requireOpen);
     }
-    return new DirectoryVersion(edition, manifest, view, recall, filters, budget);
+    return new DirectoryVersion(versionId, manifest, view, recall, filters, budget);
   }
 
   private EngineSearch openSearcher(SchemaVersion schema) {
@@ -282,7 +282,7 @@ public final class DirectoryFollower implements AutoCloseable {
         present = opened;
         logger.info(
             "version {} of {} is served, with {} records",
-            opened.edition().number(),
+            opened.versionId().number(),
             location,
             opened.count());
       }

@@ -4,8 +4,8 @@ import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.bulk.SegmentBuilder;
 import io.vicinal.core.directory.DeletionVector;
 import io.vicinal.core.directory.DirectoryManifest;
-import io.vicinal.core.directory.Edition;
 import io.vicinal.core.directory.ShippedSegment;
+import io.vicinal.core.directory.VersionId;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.io.FileChecksum;
@@ -52,7 +52,7 @@ final class DirectorySegments {
    */
   EngineView open(
       StorageDirectory root,
-      Edition edition,
+      VersionId versionId,
       DirectoryManifest manifest,
       Map<ShippedSegment, SegmentView> open,
       Runnable freed) {
@@ -79,7 +79,7 @@ final class DirectorySegments {
     try {
       work.each(0, views.length, openOne);
       return EngineView.of(
-          LogPosition.of(edition.number()),
+          LogPosition.of(versionId.number()),
           TransactionState.NONE,
           schemas.current(),
           List.of(views),

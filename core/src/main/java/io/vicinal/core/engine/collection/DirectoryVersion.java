@@ -3,8 +3,8 @@ package io.vicinal.core.engine.collection;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.core.directory.DirectoryManifest;
-import io.vicinal.core.directory.Edition;
 import io.vicinal.core.directory.ShippedSegment;
+import io.vicinal.core.directory.VersionId;
 import io.vicinal.core.engine.memory.DatabaseMemory;
 import io.vicinal.core.engine.search.FilterCache;
 import io.vicinal.core.engine.search.RecallMonitor;
@@ -24,20 +24,20 @@ import org.apache.arrow.memory.BufferAllocator;
  * counted, and the last one closes what no other version shares. Thread safe.
  */
 public final class DirectoryVersion implements AutoCloseable {
-  private final Edition edition;
+  private final VersionId versionId;
   private final DirectoryManifest manifest;
   private final EngineView view;
   private final CollectionReader reader;
 
   /** Takes over the caller's use of the view of a manifest. */
   DirectoryVersion(
-      Edition edition,
+      VersionId versionId,
       DirectoryManifest manifest,
       EngineView view,
       RecallMonitor recall,
       FilterCache.RowSets filters,
       MemoryBudget budget) {
-    this.edition = edition;
+    this.versionId = versionId;
     this.manifest = manifest;
     this.view = view;
     this.reader = SegmentReader.readerOf(view, recall, filters, budget);
@@ -50,8 +50,8 @@ public final class DirectoryVersion implements AutoCloseable {
    *     ErrorCode#DAMAGED_FILE} naming a file that is damaged or missing
    */
   public static DirectoryVersion openMapped(StorageDirectory root) {
-    Edition edition = latest(root).orElseThrow(() -> Edition.noneIn(root.location()));
-    DirectoryManifest manifest = manifest(root, edition);
+    VersionId versionId = latest(root).orElseThrow(() -> VersionId.noneIn(root.location()));
+    DirectoryManifest manifest = manifest(root, versionId);
     BufferAllocator allocator = DatabaseMemory.newAllocator();
     DirectorySegments segments =
         new DirectorySegments(
@@ -59,28 +59,28 @@ public final class DirectoryVersion implements AutoCloseable {
             new SharedWork("opening " + root.location(), Runnable::run, 1));
     EngineView view;
     try {
-      view = segments.open(root, edition, manifest, Map.of(), allocator::close);
+      view = segments.open(root, versionId, manifest, Map.of(), allocator::close);
     } catch (RuntimeException | Error e) {
       allocator.close();
       throw e;
     }
     FilterCache filters = new FilterCache(view.liveRows() * SegmentReader.FILTER_BYTES_PER_ROW);
     return new DirectoryVersion(
-        edition, manifest, view, RecallMonitor.idle(), filters.open(), MemoryBudget.shared());
+        versionId, manifest, view, RecallMonitor.idle(), filters.open(), MemoryBudget.shared());
   }
 
-  static Optional<Edition> latest(StorageDirectory root) {
-    return Edition.greatest(
-        root.list().stream().flatMap(file -> Edition.ofManifest(file).stream()).toList());
+  static Optional<VersionId> latest(StorageDirectory root) {
+    return VersionId.greatest(
+        root.list().stream().flatMap(file -> VersionId.ofManifest(file).stream()).toList());
   }
 
-  static DirectoryManifest manifest(StorageDirectory root, Edition edition) {
-    return DirectorySegments.read(root, edition.manifest(), DirectoryManifest::decode);
+  static DirectoryManifest manifest(StorageDirectory root, VersionId versionId) {
+    return DirectorySegments.read(root, versionId.manifest(), DirectoryManifest::decode);
   }
 
   /** Which version it is. */
-  public Edition edition() {
-    return edition;
+  public VersionId versionId() {
+    return versionId;
   }
 
   /** The key and fields of the records. */

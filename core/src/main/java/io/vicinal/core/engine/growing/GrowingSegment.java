@@ -7,15 +7,15 @@ import io.vicinal.api.SparseField;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.attribute.AttributeIndexes;
-import io.vicinal.core.engine.ChunkLimits;
+import io.vicinal.core.engine.RowGroupLimits;
 import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.DenseColumn;
 import io.vicinal.core.index.IndexOutput;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.index.VectorIndexFormat;
 import io.vicinal.core.key.Keys;
-import io.vicinal.core.rows.ChunkBuilder;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
+import io.vicinal.core.rows.RowGroupBuilder;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.rows.SegmentSchema;
 import io.vicinal.core.rows.VectorColumn;
@@ -40,23 +40,24 @@ import org.apache.arrow.vector.types.pojo.Schema;
 /**
  * Takes the writes of a collection, in memory.
  *
- * <p>Its chunks never change. Small ones are merged as they come, eight of a size into one, like
- * the carries of an octal counter: the rows of a batch of a thousand are copied once, a single row
- * five times, and the number of chunks stays small. Readers go on with the chunks of their view.
+ * <p>Its row groups never change. Small ones are merged as they come, eight of a size into one,
+ * like the carries of an octal counter: the rows of a batch of a thousand are copied once, a single
+ * row five times, and the number of row groups stays small. Readers go on with the row groups of
+ * their view.
  *
  * <p>Vectors are appended to the indexes, whose graphs a {@link TailIndexer} builds.
  *
  * <p>One thread writes; any thread searches the indexes and calls {@link #find}.
  */
 public final class GrowingSegment implements Segment {
-  /** So many chunks of about one size are merged. */
+  /** So many row groups of about one size are merged. */
   private static final int MERGED = 8;
 
   private final long id;
   private final SchemaVersion version;
   private final Schema columns;
   private final CollectionSchema schema;
-  private final ChunkLimits limits;
+  private final RowGroupLimits limits;
   private final BufferAllocator allocator;
   private final Map<String, GrowingIndex> indexes = new LinkedHashMap<>();
   private final Map<String, VectorOrdinals> ordinals = new ConcurrentHashMap<>();
@@ -65,12 +66,12 @@ public final class GrowingSegment implements Segment {
   private final TextIndexes textIndexes = TextIndexes.growing();
   private final ProjectedSegment.Cache projections = new ProjectedSegment.Cache();
   private final KeyMap keys = new KeyMap();
-  private final List<RowChunk> chunks = new ArrayList<>();
+  private final List<RowGroup> rowGroups = new ArrayList<>();
   private Rows rows = Rows.of(List.of());
   private long bytes;
 
   private GrowingSegment(
-      long id, SchemaVersion version, ChunkLimits limits, BufferAllocator allocator) {
+      long id, SchemaVersion version, RowGroupLimits limits, BufferAllocator allocator) {
     this.id = id;
     this.version = version;
     this.columns = SegmentSchema.of(version.schema());
@@ -79,11 +80,11 @@ public final class GrowingSegment implements Segment {
     this.allocator = allocator;
   }
 
-  /** One that merges its chunks up to these limits, and indexes its fields in these formats. */
+  /** One that merges its row groups up to these limits, and indexes its fields in these formats. */
   public static GrowingSegment create(
       long id,
       SchemaVersion version,
-      ChunkLimits limits,
+      RowGroupLimits limits,
       Function<VectorField, VectorIndexFormat> formats,
       BufferAllocator allocator) {
     GrowingSegment segment = new GrowingSegment(id, version, limits, allocator);
@@ -108,7 +109,7 @@ public final class GrowingSegment implements Segment {
     return version;
   }
 
-  /** The columns of its chunks. */
+  /** The columns of its row groups. */
   public Schema columns() {
     return columns;
   }
@@ -190,25 +191,25 @@ public final class GrowingSegment implements Segment {
   }
 
   /** Appends rows, which are searched from now on. They are found by key after {@link #put}. */
-  public void append(List<RowChunk> added) {
+  public void append(List<RowGroup> added) {
     int firstRow = rows.count();
-    for (RowChunk chunk : added) {
-      chunks.add(chunk);
-      bytes += chunk.memoryBytes();
+    for (RowGroup rowGroup : added) {
+      rowGroups.add(rowGroup);
+      bytes += rowGroup.memoryBytes();
       for (VectorField field : schema.vectorFields()) {
-        addVectors(field, chunk.column(field.name()), firstRow);
+        addVectors(field, rowGroup.column(field.name()), firstRow);
       }
       for (SparseField field : schema.sparseFields()) {
         GrowingPostings postings = postings(field.name());
         bytes -= postings.memoryBytes();
-        postings.append(SparseColumn.of(chunk.column(field.name()), firstRow));
+        postings.append(SparseColumn.of(rowGroup.column(field.name()), firstRow));
         bytes += postings.memoryBytes();
       }
-      firstRow += chunk.rowCount();
-      mergeLastChunks();
+      firstRow += rowGroup.rowCount();
+      mergeLastRowGroups();
     }
     Rows before = rows;
-    rows = Rows.of(chunks);
+    rows = Rows.of(rowGroups);
     before.release();
   }
 
@@ -234,8 +235,8 @@ public final class GrowingSegment implements Segment {
     textIndexes.close();
     projections.close();
     rows.release();
-    chunks.forEach(RowChunk::release);
-    chunks.clear();
+    rowGroups.forEach(RowGroup::release);
+    rowGroups.clear();
   }
 
   private GrowingPostings postings(String sparseField) {
@@ -246,44 +247,44 @@ public final class GrowingSegment implements Segment {
     return postings;
   }
 
-  private void mergeLastChunks() {
-    int last = chunks.size() - 1;
-    int total = chunks.get(last).rowCount();
-    long totalBytes = chunks.get(last).bytes();
+  private void mergeLastRowGroups() {
+    int last = rowGroups.size() - 1;
+    int total = rowGroups.get(last).rowCount();
+    long totalBytes = rowGroups.get(last).bytes();
     int first = last;
     while (first > 0
-        && tier(chunks.get(first - 1)) <= tier(chunks.get(last))
-        && total + chunks.get(first - 1).rowCount() <= limits.rows()
-        && totalBytes + chunks.get(first - 1).bytes() <= limits.bytes()) {
+        && tier(rowGroups.get(first - 1)) <= tier(rowGroups.get(last))
+        && total + rowGroups.get(first - 1).rowCount() <= limits.rows()
+        && totalBytes + rowGroups.get(first - 1).bytes() <= limits.bytes()) {
       first--;
-      total += chunks.get(first).rowCount();
-      totalBytes += chunks.get(first).bytes();
+      total += rowGroups.get(first).rowCount();
+      totalBytes += rowGroups.get(first).bytes();
     }
     boolean hasRoom =
-        total + chunks.get(last).rowCount() <= limits.rows()
-            && totalBytes + chunks.get(last).bytes() <= limits.bytes();
+        total + rowGroups.get(last).rowCount() <= limits.rows()
+            && totalBytes + rowGroups.get(last).bytes() <= limits.bytes();
     if (first == last || (last - first + 1 < MERGED && hasRoom)) {
       return;
     }
-    List<RowChunk> parts = chunks.subList(first, last + 1);
-    try (ChunkBuilder merged =
-        ChunkBuilder.create(parts.get(0).columns().getSchema(), total, allocator)) {
-      for (RowChunk part : parts) {
+    List<RowGroup> parts = rowGroups.subList(first, last + 1);
+    try (RowGroupBuilder merged =
+        RowGroupBuilder.create(parts.get(0).columns().getSchema(), total, allocator)) {
+      for (RowGroup part : parts) {
         merged.append(part.columns(), 0, part.rowCount());
       }
-      RowChunk chunk = merged.finish();
-      bytes += chunk.memoryBytes() - parts.stream().mapToLong(RowChunk::memoryBytes).sum();
-      parts.forEach(RowChunk::release);
+      RowGroup rowGroup = merged.finish();
+      bytes += rowGroup.memoryBytes() - parts.stream().mapToLong(RowGroup::memoryBytes).sum();
+      parts.forEach(RowGroup::release);
       parts.clear();
-      chunks.add(chunk);
+      rowGroups.add(rowGroup);
     }
-    mergeLastChunks();
+    mergeLastRowGroups();
   }
 
-  /** The logarithm of a chunk's rows to the base {@value #MERGED}, rounded down. */
-  private static int tier(RowChunk chunk) {
+  /** The logarithm of a row group's rows to the base {@value #MERGED}, rounded down. */
+  private static int tier(RowGroup rowGroup) {
     int tier = 0;
-    for (int rows = chunk.rowCount(); rows >= MERGED; rows /= MERGED) {
+    for (int rows = rowGroup.rowCount(); rows >= MERGED; rows /= MERGED) {
       tier++;
     }
     return tier;

@@ -4,8 +4,8 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.schema.SchemaVersion;
-import io.vicinal.core.engine.ChunkLimits;
 import io.vicinal.core.engine.Lifetime;
+import io.vicinal.core.engine.RowGroupLimits;
 import io.vicinal.core.engine.memory.IndexChoice;
 import io.vicinal.core.engine.merge.Compaction.Policy;
 import io.vicinal.core.engine.snapshot.Checkpoints;
@@ -273,7 +273,7 @@ public final class Compactor {
   private SealedSegment write(
       List<SegmentView> sources, MergeTarget target, Reservation reservation) {
     SchemaVersion schema = target.version();
-    ChunkLimits limits = memory.limits(schema.schema());
+    RowGroupLimits limits = memory.limits(schema.schema());
     try (LiveRows rows =
         new LiveRows(sources, SegmentSchema.of(schema.schema()), limits, allocator)) {
       return writers

@@ -1,10 +1,10 @@
 package io.vicinal.core.engine.merge;
 
-import io.vicinal.core.engine.ChunkLimits;
+import io.vicinal.core.engine.RowGroupLimits;
 import io.vicinal.core.engine.scan.RowSelection;
 import io.vicinal.core.engine.view.SegmentView;
-import io.vicinal.core.rows.ChunkBuilder;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
+import io.vicinal.core.rows.RowGroupBuilder;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
@@ -17,19 +17,19 @@ import org.apache.arrow.vector.types.pojo.Schema;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the live rows of a compaction's sources into full chunks. A chunk is valid until the next
- * one is asked for. For one thread.
+ * Copies the live rows of a compaction's sources into full row groups. A row group is valid until
+ * the next one is asked for. For one thread.
  */
-public final class LiveRows implements Iterator<RowChunk>, AutoCloseable {
+public final class LiveRows implements Iterator<RowGroup>, AutoCloseable {
   private final Schema columns;
-  private final ChunkLimits limits;
+  private final RowGroupLimits limits;
   private final BufferAllocator allocator;
   private final RowSelection selection;
   private int row;
-  private @Nullable RowChunk handedOut;
+  private @Nullable RowGroup handedOut;
 
   LiveRows(
-      List<SegmentView> sources, Schema columns, ChunkLimits limits, BufferAllocator allocator) {
+      List<SegmentView> sources, Schema columns, RowGroupLimits limits, BufferAllocator allocator) {
     this(
         RowSelection.of(sources, Optional.empty(), OptionalLong.empty()),
         columns,
@@ -39,7 +39,7 @@ public final class LiveRows implements Iterator<RowChunk>, AutoCloseable {
 
   /** Takes over a selection of any rows. */
   public LiveRows(
-      RowSelection selection, Schema columns, ChunkLimits limits, BufferAllocator allocator) {
+      RowSelection selection, Schema columns, RowGroupLimits limits, BufferAllocator allocator) {
     this.columns = columns;
     this.limits = limits;
     this.allocator = allocator;
@@ -58,22 +58,22 @@ public final class LiveRows implements Iterator<RowChunk>, AutoCloseable {
   }
 
   @Override
-  public RowChunk next() {
+  public RowGroup next() {
     if (!hasNext()) {
       throw new NoSuchElementException("no more rows");
     }
     releaseLast();
-    try (ChunkBuilder builder = ChunkBuilder.create(columns, limits.rows(), allocator)) {
+    try (RowGroupBuilder builder = RowGroupBuilder.create(columns, limits.rows(), allocator)) {
       long bytes = 0;
       while (row >= 0) {
         BitSet rows = selection.rows();
-        VectorSchemaRoot source = selection.chunk().columns();
+        VectorSchemaRoot source = selection.rowGroup().columns();
         int end = limits.endOfFitting(source, row, rows.nextClearBit(row), builder.rows(), bytes);
         if (end == row) {
           break;
         }
         builder.append(source, row, end - row);
-        bytes += ChunkLimits.bytes(source, row, end);
+        bytes += RowGroupLimits.bytes(source, row, end);
         row = rows.nextSetBit(end);
         if (row < 0 && selection.nextVerified(columns.getFields())) {
           row = selection.rows().nextSetBit(0);

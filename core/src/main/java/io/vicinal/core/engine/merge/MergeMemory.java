@@ -5,7 +5,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Storage;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
-import io.vicinal.core.engine.ChunkLimits;
+import io.vicinal.core.engine.RowGroupLimits;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.index.BuildMemory;
 import io.vicinal.core.index.DenseColumn;
@@ -39,8 +39,8 @@ final class MergeMemory {
   /** The length of a row in a text index, as it is collected and kept. */
   private static final int TEXT_BYTES = 9;
 
-  /** So many chunks of rows fit into the share of merges. */
-  private static final int CHUNKS = 8;
+  /** So many row groups of rows fit into the share of merges. */
+  private static final int ROW_GROUPS = 8;
 
   private final String location;
 
@@ -60,10 +60,10 @@ final class MergeMemory {
     this.budget = budget;
   }
 
-  /** Those of the chunks in which the rows are copied. */
-  ChunkLimits limits(CollectionSchema schema) {
-    return ChunkLimits.of(
-        schema, Math.min(budget.limit(MemoryPart.MERGES), budget.limits().direct()) / CHUNKS);
+  /** Those of the row groups in which the rows are copied. */
+  RowGroupLimits limits(CollectionSchema schema) {
+    return RowGroupLimits.of(
+        schema, Math.min(budget.limit(MemoryPart.MERGES), budget.limits().direct()) / ROW_GROUPS);
   }
 
   /** Whether the last choice left out a compaction for which there may be room later. */

@@ -3,7 +3,7 @@ package io.vicinal.core.engine.merge;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.log.LogPosition;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.segment.SealedSegment;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +79,7 @@ public final class SpaceReclaimPolicy {
         long all =
             segment.segment() instanceof SealedSegment
                 ? segment.bytes()
-                : segment.rows().chunks().stream().mapToLong(RowChunk::bytes).sum();
+                : segment.rows().rowGroups().stream().mapToLong(RowGroup::bytes).sum();
         bytes += all / segment.rows().count() * segment.deleted().getCardinality();
       }
     }

@@ -3,10 +3,10 @@ package io.vicinal.core.engine.scan;
 import io.vicinal.api.Snapshot;
 import io.vicinal.arrow.ChangeColumns;
 import io.vicinal.core.engine.BatchScan;
-import io.vicinal.core.engine.ChunkLimits;
+import io.vicinal.core.engine.RowGroupLimits;
 import io.vicinal.core.engine.scan.ViewDifference.Change;
 import io.vicinal.core.engine.view.EngineView;
-import io.vicinal.core.rows.ChunkBuilder;
+import io.vicinal.core.rows.RowGroupBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +30,7 @@ public final class ChangeScan implements BatchScan {
   private final ViewDifference difference;
   private final Snapshot end;
   private final Schema records;
-  private final ChunkLimits limits;
+  private final RowGroupLimits limits;
   private final VectorSchemaRoot root;
   private final BufferAllocator allocator;
   private boolean closed;
@@ -51,7 +51,7 @@ public final class ChangeScan implements BatchScan {
     this.difference = difference;
     this.end = end;
     this.records = records;
-    this.limits = ChunkLimits.ofBatches(records);
+    this.limits = RowGroupLimits.ofBatches(records);
     this.root = root;
     this.allocator = allocator;
   }
@@ -99,14 +99,14 @@ public final class ChangeScan implements BatchScan {
       if (limits.endOfFitting(columns, row, row + 1, changes.size(), bytes) == row) {
         break;
       }
-      bytes += ChunkLimits.bytes(columns, row, row + 1);
+      bytes += RowGroupLimits.bytes(columns, row, row + 1);
       changes.add(difference.take());
     }
     return changes;
   }
 
   private void copyRecords(List<Change> changes) {
-    try (ChunkBuilder builder = ChunkBuilder.create(records, changes.size(), allocator)) {
+    try (RowGroupBuilder builder = RowGroupBuilder.create(records, changes.size(), allocator)) {
       changes.forEach(change -> builder.append(change.row().columns(), change.row().row(), 1));
       builder.columns().setRowCount(changes.size());
       for (FieldVector column : builder.columns().getFieldVectors()) {

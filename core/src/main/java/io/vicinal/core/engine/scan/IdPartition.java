@@ -2,7 +2,7 @@ package io.vicinal.core.engine.scan;
 
 import io.vicinal.core.key.KeyShards;
 import io.vicinal.core.key.Keys;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.RowVerifier;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -20,13 +20,13 @@ public record IdPartition(int part, int parts) {
   /** Every id. */
   public static final IdPartition ALL = new IdPartition(0, 1);
 
-  /** Tests the rows of a chunk, after it has verified their ids. For one thread. */
-  IntPredicate on(RowChunk chunk) {
+  /** Tests the rows of a row group, after it has verified their ids. For one thread. */
+  IntPredicate on(RowGroup rowGroup) {
     if (parts == 1) {
       return row -> true;
     }
-    FieldVector ids = chunk.ids();
-    IntConsumer verify = new RowVerifier().ofColumns(chunk, List.of(ids.getName()));
+    FieldVector ids = rowGroup.ids();
+    IntConsumer verify = new RowVerifier().ofColumns(rowGroup, List.of(ids.getName()));
     return row -> {
       verify.accept(row);
       return contains(ids, row);

@@ -14,8 +14,8 @@ import io.vicinal.core.engine.view.StoredRow;
 import io.vicinal.core.filter.FilterPlanner;
 import io.vicinal.core.filter.RowFilter;
 import io.vicinal.core.memory.MemoryBudget;
-import io.vicinal.core.rows.OpenChunks;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.OpenRowGroups;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.RowVerifier;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.segment.KeyIndex;
@@ -56,7 +56,9 @@ public final class OrderedRows implements Iterator<StoredRow> {
   /** Making a sort key costs as much as reading so many rows from an index. */
   private static final int KEY_COST = 16;
 
-  /** A larger filter is not kept compiled for each chunk: the bits of its matches are smaller. */
+  /**
+   * A larger filter is not kept compiled for each row group: the bits of its matches are smaller.
+   */
   private static final long MOST_TEST_BYTES = 4096;
 
   private static final int ROWS_BETWEEN_CHECKS = 4096;
@@ -64,11 +66,11 @@ public final class OrderedRows implements Iterator<StoredRow> {
   private final OrderedScan scan;
   private final Optional<FilterPlanner> filter;
   private final TopN<Place> found;
-  private final OpenChunks chunks = new OpenChunks();
+  private final OpenRowGroups rowGroups = new OpenRowGroups();
   private final Queue<Run> runs =
       new PriorityQueue<>((a, b) -> Arrays.compareUnsigned(a.bound, b.bound));
-  private final Map<RowChunk, IntPredicate> tests = new HashMap<>();
-  private final Map<RowChunk, IntConsumer> keyChecks = new HashMap<>();
+  private final Map<RowGroup, IntPredicate> tests = new HashMap<>();
+  private final Map<RowGroup, IntConsumer> keyChecks = new HashMap<>();
   private final RequestMeter meter = RequestMeter.current();
   private final RequestMeter ofTests = meter.part();
   private int visited;
@@ -181,47 +183,47 @@ public final class OrderedRows implements Iterator<StoredRow> {
 
   /** A row that can be read until the next one is opened. */
   private StoredRow open(Rows rows, int row) {
-    if (chunks.isFull()) {
-      closeChunks();
+    if (rowGroups.isFull()) {
+      closeRowGroups();
     }
-    return StoredRow.of(rows, row, chunks);
+    return StoredRow.of(rows, row, rowGroups);
   }
 
-  private void closeChunks() {
+  private void closeRowGroups() {
     tests.clear();
     keyChecks.clear();
     ofTests.clear();
-    chunks.close();
+    rowGroups.close();
   }
 
   /** Verifies the values that it reads: a damaged key would take its row out of the order. */
   private byte[] sortKey(StoredRow row) {
-    if (row.chunk() != null) {
-      keyChecks.computeIfAbsent(row.chunk(), this::keyCheck).accept(row.row());
+    if (row.rowGroup() != null) {
+      keyChecks.computeIfAbsent(row.rowGroup(), this::keyCheck).accept(row.row());
     }
     return row.sortKey(scan.order());
   }
 
-  private IntConsumer keyCheck(RowChunk chunk) {
+  private IntConsumer keyCheck(RowGroup rowGroup) {
     List<String> names = scan.order().columns().stream().map(RecordOrder.Column::name).toList();
-    return new RowVerifier().ofColumns(chunk, names);
+    return new RowVerifier().ofColumns(rowGroup, names);
   }
 
   private boolean passes(StoredRow row) {
     return tests
-        .computeIfAbsent(Objects.requireNonNull(row.chunk()), this::compile)
+        .computeIfAbsent(Objects.requireNonNull(row.rowGroup()), this::compile)
         .test(row.row());
   }
 
-  private IntPredicate compile(RowChunk chunk) {
+  private IntPredicate compile(RowGroup rowGroup) {
     RowFilter condition = filter.orElseThrow().filter();
     ofTests.take(Math.min(MOST_TEST_BYTES, condition.memoryBytes()));
-    IntPredicate test = meter.call(() -> condition.on(chunk));
+    IntPredicate test = meter.call(() -> condition.on(rowGroup));
     if (condition.memoryBytes() <= MOST_TEST_BYTES) {
       return test;
     }
     BitSet matches = new BitSet();
-    IntStream.range(0, chunk.rowCount()).filter(test).forEach(matches::set);
+    IntStream.range(0, rowGroup.rowCount()).filter(test).forEach(matches::set);
     return matches::get;
   }
 
@@ -247,7 +249,7 @@ public final class OrderedRows implements Iterator<StoredRow> {
   /** Ends the rows, after which the view is not read. */
   void end() {
     found.clear();
-    closeChunks();
+    closeRowGroups();
     ofTests.close();
   }
 

@@ -6,7 +6,7 @@ import io.vicinal.arrow.RecordBatches;
 import io.vicinal.core.engine.view.StoredRow;
 import io.vicinal.core.key.Keys;
 import io.vicinal.core.rows.CachedRecords;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.RowVerifier;
 import io.vicinal.core.rows.Rows;
 import java.util.List;
@@ -17,42 +17,42 @@ import org.apache.arrow.vector.types.pojo.Field;
 public record RecordReader(RecordBatches batches) {
   /** Reads the hit of a search, and verifies it unless only its mapped id is wanted. */
   public VectorRecord read(Rows rows, int row) {
-    int index = rows.chunkOf(row);
-    int inChunk = row - rows.start(index);
-    RowChunk stored = rows.chunks().get(index);
+    int index = rows.rowGroupOf(row);
+    int inGroup = row - rows.start(index);
+    RowGroup stored = rows.rowGroups().get(index);
     Optional<CachedRecords> cached = cached(stored);
     if (cached.isPresent()) {
-      return RecordBatches.charged(cached.get().read(inChunk));
+      return RecordBatches.charged(cached.get().read(inGroup));
     }
-    try (RowChunk chunk = stored.openForRow()) {
-      if (columns().size() > 1 || chunk.isPositional() || !chunk.equals(stored)) {
-        RowVerifier.verifyHit(chunk, columns(), inChunk);
+    try (RowGroup rowGroup = stored.openForRow()) {
+      if (columns().size() > 1 || rowGroup.isPositional() || !rowGroup.equals(stored)) {
+        RowVerifier.verifyHit(rowGroup, columns(), inGroup);
       }
-      return read(chunk, inChunk);
+      return read(rowGroup, inGroup);
     }
   }
 
   /**
-   * Takes one {@linkplain RowChunk#prefetch step} towards reading a hit. The caller keeps the
+   * Takes one {@linkplain RowGroup#prefetch step} towards reading a hit. The caller keeps the
    * result, as that of {@link CachedRecords#touch}.
    */
   public int prefetch(Rows rows, int row, int step) {
-    int index = rows.chunkOf(row);
-    int inChunk = row - rows.start(index);
-    RowChunk stored = rows.chunks().get(index);
+    int index = rows.rowGroupOf(row);
+    int inGroup = row - rows.start(index);
+    RowGroup stored = rows.rowGroups().get(index);
     if (rows.isRemote()) {
-      stored.prefetchRow(columns(), inChunk, step);
+      stored.prefetchRow(columns(), inGroup, step);
       return 0;
     }
     Optional<CachedRecords> cached = cached(stored);
-    return cached.isPresent() ? cached.get().touch(inChunk, step) : 0;
+    return cached.isPresent() ? cached.get().touch(inGroup, step) : 0;
   }
 
-  private Optional<CachedRecords> cached(RowChunk chunk) {
+  private Optional<CachedRecords> cached(RowGroup rowGroup) {
     List<Attribute> attributes = batches.attributes();
     boolean wantsOnlyAttributes =
         !attributes.isEmpty() && columns().size() == 1 + attributes.size();
-    return wantsOnlyAttributes ? chunk.cachedRecords(attributes) : Optional.empty();
+    return wantsOnlyAttributes ? rowGroup.cachedRecords(attributes) : Optional.empty();
   }
 
   /** The columns that it reads. */
@@ -64,7 +64,7 @@ public record RecordReader(RecordBatches batches) {
     return batches.read(row.verified(verifier, columns()).columns(), row.row());
   }
 
-  VectorRecord read(RowChunk chunk, int row) {
-    return batches.read(chunk.columns(), row, Keys.id(chunk.ids(), row));
+  VectorRecord read(RowGroup rowGroup, int row) {
+    return batches.read(rowGroup.columns(), row, Keys.id(rowGroup.ids(), row));
   }
 }

@@ -37,7 +37,7 @@ public final class RecordScan implements RecordCursor {
     if (!hasNext()) {
       throw new NoSuchElementException(closed ? "the scan is closed" : "the scan has ended");
     }
-    VectorRecord record = reader.read(selection.chunk(), row);
+    VectorRecord record = reader.read(selection.rowGroup(), row);
     advance();
     return record;
   }

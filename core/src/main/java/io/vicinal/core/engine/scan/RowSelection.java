@@ -4,7 +4,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.filter.FilterPlanner;
 import io.vicinal.core.filter.RowFilter;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.RowVerifier;
 import io.vicinal.core.rows.Rows;
 import java.util.BitSet;
@@ -21,7 +21,7 @@ import org.apache.arrow.vector.types.pojo.Field;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
-/** Selects the rows of a view that a scan returns, chunk by chunk. For one thread. */
+/** Selects the rows of a view that a scan returns, row group by row group. For one thread. */
 public final class RowSelection implements AutoCloseable {
   /** A segment is planned when the scan gets to it, for as many rows as are still wanted. */
   private final Iterator<LongFunction<Part>> segments;
@@ -29,7 +29,7 @@ public final class RowSelection implements AutoCloseable {
   private IdPartition ids = IdPartition.ALL;
   private long left;
   private @Nullable Part current;
-  private @Nullable RowChunk chunk;
+  private @Nullable RowGroup rowGroup;
   private int nextRow;
   private BitSet rows = new BitSet();
 
@@ -74,13 +74,13 @@ public final class RowSelection implements AutoCloseable {
         .orElseGet(() -> new Part(view.rows(), view.live(), filter.map(FilterPlanner::filter)));
   }
 
-  /** Leaves out the records of other ids; before the first chunk. Returns this. */
+  /** Leaves out the records of other ids; before the first row group. Returns this. */
   public RowSelection within(IdPartition wanted) {
     ids = wanted;
     return this;
   }
 
-  /** Goes to the next chunk with a row to return; says whether there is one. */
+  /** Goes to the next row group with a row to return; says whether there is one. */
   public boolean next() {
     while (left > 0) {
       long first = current == null ? -1 : current.candidates().nextValue(nextRow);
@@ -103,31 +103,31 @@ public final class RowSelection implements AutoCloseable {
   public boolean nextVerified(List<Field> columns) {
     boolean found = next();
     if (found) {
-      new RowVerifier().verify(chunk(), columns, rows);
+      new RowVerifier().verify(rowGroup(), columns, rows);
     }
     return found;
   }
 
-  /** The present chunk, which is open until the next one is. */
-  public RowChunk chunk() {
-    return Objects.requireNonNull(chunk, "no present chunk");
+  /** The present row group, which is open until the next one is. */
+  public RowGroup rowGroup() {
+    return Objects.requireNonNull(rowGroup, "no present row group");
   }
 
-  /** The rows of the present chunk that are returned. */
+  /** The rows of the present row group that are returned. */
   public BitSet rows() {
     return rows;
   }
 
-  /** Makes the chunk of a candidate the present one. */
+  /** Makes the row group of a candidate the present one. */
   private void select(Part part, int first) {
     close();
-    int index = part.rows().chunkOf(first);
-    chunk = part.rows().chunks().get(index).open();
+    int index = part.rows().rowGroupOf(first);
+    rowGroup = part.rows().rowGroups().get(index).open();
     int start = part.rows().start(index);
-    nextRow = start + chunk().rowCount();
-    IntPredicate passes = part.test().isEmpty() ? any -> true : part.test().get().on(chunk());
+    nextRow = start + rowGroup().rowCount();
+    IntPredicate passes = part.test().isEmpty() ? any -> true : part.test().get().on(rowGroup());
     rows = new BitSet();
-    IntPredicate isInPart = ids.on(chunk());
+    IntPredicate isInPart = ids.on(rowGroup());
     long row = first;
     while (row >= 0 && row < nextRow && left > 0) {
       if (isInPart.test((int) row - start) && passes.test((int) row - start)) {
@@ -140,9 +140,9 @@ public final class RowSelection implements AutoCloseable {
 
   @Override
   public void close() {
-    if (chunk != null) {
-      chunk.close();
-      chunk = null;
+    if (rowGroup != null) {
+      rowGroup.close();
+      rowGroup = null;
     }
   }
 }

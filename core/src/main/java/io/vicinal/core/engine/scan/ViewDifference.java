@@ -5,7 +5,7 @@ import io.vicinal.api.ChangeType;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.view.StoredRow;
-import io.vicinal.core.rows.OpenChunks;
+import io.vicinal.core.rows.OpenRowGroups;
 import io.vicinal.core.rows.RowVerifier;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.Segment;
@@ -34,7 +34,7 @@ public final class ViewDifference {
   private final ChangeSelection selection;
   private final IdPartition part;
   private final RowVerifier verifier = new RowVerifier();
-  private final OpenChunks chunks = new OpenChunks();
+  private final OpenRowGroups rowGroups = new OpenRowGroups();
   private final UnsharedRows arrived;
   private final UnsharedRows left;
   private final Queue<Change> found = new ArrayDeque<>();
@@ -60,7 +60,7 @@ public final class ViewDifference {
    * before so many rows have been {@linkplain #examined examined} in all.
    */
   Optional<Change> peek(long mostExamined) {
-    while (found.isEmpty() && hasMore && examined < mostExamined && !chunks.isFull()) {
+    while (found.isEmpty() && hasMore && examined < mostExamined && !rowGroups.isFull()) {
       hasMore = examineArrived() || examineLeft();
       examined++;
     }
@@ -70,12 +70,12 @@ public final class ViewDifference {
   /** Says that the rows of the changes taken so far are not needed any more. */
   void forgetTaken() {
     if (found.isEmpty()) {
-      chunks.trim();
+      rowGroups.trim();
     }
   }
 
   void close() {
-    chunks.close();
+    rowGroups.close();
   }
 
   /** How many rows have been looked at so far, changed or not. */
@@ -95,10 +95,10 @@ public final class ViewDifference {
 
   /** Looks for an insert or an update in one more row; says whether there was such a row. */
   private boolean examineArrived() {
-    StoredRow row = arrived.next(chunks);
+    StoredRow row = arrived.next(rowGroups);
     if (row != null && isInPart(row)) {
       Optional<StoredRow> former =
-          StoredRow.find(before, row.verified(verifier).id(), chunks)
+          StoredRow.find(before, row.verified(verifier).id(), rowGroups)
               .map(old -> old.verified(verifier));
       if (former.isEmpty()) {
         add(ChangeType.INSERT, row);
@@ -112,7 +112,7 @@ public final class ViewDifference {
 
   /** As {@link #examineArrived}, for a delete. */
   private boolean examineLeft() {
-    StoredRow row = left.next(chunks);
+    StoredRow row = left.next(rowGroups);
     if (row != null && isInPart(row) && !StoredRow.exists(after, row.id())) {
       add(ChangeType.DELETE, row.verified(verifier));
     }
@@ -143,13 +143,13 @@ public final class ViewDifference {
     }
 
     /** The next one; null after the last. */
-    @Nullable StoredRow next(OpenChunks chunks) {
+    @Nullable StoredRow next(OpenRowGroups rowGroups) {
       while (!rows.hasNext() && segments.hasNext()) {
         segment = segments.next();
         rows = unshared(segment).getIntIterator();
       }
       return segment != null && rows.hasNext()
-          ? StoredRow.of(segment.rows(), rows.next(), chunks)
+          ? StoredRow.of(segment.rows(), rows.next(), rowGroups)
           : null;
     }
 

@@ -2,9 +2,9 @@ package io.vicinal.core.engine.scan;
 
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.core.engine.BatchScan;
-import io.vicinal.core.engine.ChunkLimits;
-import io.vicinal.core.rows.ChunkBuilder;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.engine.RowGroupLimits;
+import io.vicinal.core.rows.RowGroup;
+import io.vicinal.core.rows.RowGroupBuilder;
 import java.util.BitSet;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.FieldVector;
@@ -15,8 +15,8 @@ import org.apache.arrow.vector.complex.FixedSizeListVector;
 /**
  * Scans a view, and retains it until the scan is closed.
  *
- * <p>Chunks of which every row is returned are not copied: the root then shares their memory, which
- * stays alive as long as somebody uses it, be it after the scan.
+ * <p>Row groups of which every row is returned are not copied: the root then shares their memory,
+ * which stays alive as long as somebody uses it, be it after the scan.
  */
 public final class ViewScan implements BatchScan {
   private final Runnable release;
@@ -24,7 +24,7 @@ public final class ViewScan implements BatchScan {
   private final BufferAllocator allocator;
   private final VectorSchemaRoot root;
 
-  /** The next row of the selection's chunk; -1 when all of it were returned. */
+  /** The next row of the selection's row group; -1 when all of it were returned. */
   private int row = -1;
 
   private boolean closed;
@@ -50,14 +50,14 @@ public final class ViewScan implements BatchScan {
     if (closed || (row < 0 && !selection.nextVerified(root.getSchema().getFields()))) {
       return false;
     }
-    RowChunk chunk = selection.chunk();
-    if (selection.rows().cardinality() == chunk.rowCount() && isStoredAsReturned(chunk)) {
+    RowGroup rowGroup = selection.rowGroup();
+    if (selection.rows().cardinality() == rowGroup.rowCount() && isStoredAsReturned(rowGroup)) {
       int from = Math.max(row, 0);
-      int count = Math.min(chunk.rowCount() - from, mostRows(chunk));
-      share(chunk.columns(), from, count);
-      row = from + count < chunk.rowCount() ? from + count : -1;
+      int count = Math.min(rowGroup.rowCount() - from, mostRows(rowGroup));
+      share(rowGroup.columns(), from, count);
+      row = from + count < rowGroup.rowCount() ? from + count : -1;
     } else {
-      RowChunk selected = copySelected(chunk);
+      RowGroup selected = copySelected(rowGroup);
       share(selected.columns(), 0, selected.rowCount());
       selected.release();
     }
@@ -78,9 +78,9 @@ public final class ViewScan implements BatchScan {
    * Not so a vector field that is nullable or of float16: see {@link
    * io.vicinal.core.rows.SegmentSchema}.
    */
-  private boolean isStoredAsReturned(RowChunk chunk) {
+  private boolean isStoredAsReturned(RowGroup rowGroup) {
     return root.getFieldVectors().stream()
-        .allMatch(target -> isAlike(chunk.unverified(target.getName()), target));
+        .allMatch(target -> isAlike(rowGroup.unverified(target.getName()), target));
   }
 
   private static boolean isAlike(FieldVector stored, FieldVector target) {
@@ -89,18 +89,18 @@ public final class ViewScan implements BatchScan {
             && lists.getDataVector() instanceof Float2Vector);
   }
 
-  /** How many of a chunk's rows make a batch for the present request, by their average size. */
-  private int mostRows(RowChunk chunk) {
+  /** How many of a row group's rows make a batch for the present request, by their average size. */
+  private int mostRows(RowGroup rowGroup) {
     // Only selected rows were verified, so the range begins and ends with one.
     int from = selection.rows().nextSetBit(0);
     int to = selection.rows().length();
     long bytes = 0;
     for (FieldVector target : root.getFieldVectors()) {
-      bytes += ChunkLimits.bytes(chunk.unverified(target.getName()), from, to);
+      bytes += RowGroupLimits.bytes(rowGroup.unverified(target.getName()), from, to);
     }
     long rowBytes = 1 + bytes / (to - from);
     return (int)
-        Math.max(1, Math.min(chunk.rowCount(), RequestMeter.current().batchBytes() / rowBytes));
+        Math.max(1, Math.min(rowGroup.rowCount(), RequestMeter.current().batchBytes() / rowBytes));
   }
 
   private void share(VectorSchemaRoot source, int from, int count) {
@@ -112,15 +112,16 @@ public final class ViewScan implements BatchScan {
   }
 
   /** The next of the selected rows. */
-  private RowChunk copySelected(RowChunk chunk) {
+  private RowGroup copySelected(RowGroup rowGroup) {
     BitSet rows = selection.rows();
-    int mostCopiedRows = Math.min(ChunkLimits.ofBatches(root.getSchema()).rows(), mostRows(chunk));
+    int mostCopiedRows =
+        Math.min(RowGroupLimits.ofBatches(root.getSchema()).rows(), mostRows(rowGroup));
     int expected = Math.min(rows.cardinality(), mostCopiedRows);
-    try (ChunkBuilder builder = ChunkBuilder.create(root.getSchema(), expected, allocator)) {
+    try (RowGroupBuilder builder = RowGroupBuilder.create(root.getSchema(), expected, allocator)) {
       row = rows.nextSetBit(Math.max(row, 0));
       while (row >= 0 && builder.rows() < mostCopiedRows) {
         int count = Math.min(rows.nextClearBit(row) - row, mostCopiedRows - builder.rows());
-        builder.append(chunk.columns(), row, count);
+        builder.append(rowGroup.columns(), row, count);
         row = rows.nextSetBit(row + count);
       }
       return builder.finish();

@@ -2,7 +2,7 @@ package io.vicinal.core.engine.search;
 
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -33,12 +33,12 @@ public interface Hit {
   /** The record, with the fields that the request asked for. */
   VectorRecord read();
 
-  /** Takes one {@linkplain RowChunk#prefetch step} towards {@link #read}. */
+  /** Takes one {@linkplain RowGroup#prefetch step} towards {@link #read}. */
   default void prefetch(int step) {}
 
   /** Fetches the values of hits together, so that their round trips or cache misses overlap. */
   static void prefetch(List<List<Hit>> hits) {
-    for (int step = 0; step < RowChunk.PREFETCH_STEPS; step++) {
+    for (int step = 0; step < RowGroup.PREFETCH_STEPS; step++) {
       for (List<Hit> ofQuery : hits) {
         for (Hit hit : ofQuery) {
           hit.prefetch(step);

@@ -7,7 +7,7 @@ import io.vicinal.api.internal.search.ValuePath;
 import io.vicinal.arrow.ColumnValues;
 import io.vicinal.core.engine.scan.RecordReader;
 import io.vicinal.core.engine.view.SegmentView;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.Rows;
 import java.util.Objects;
 import java.util.Optional;
@@ -42,12 +42,12 @@ record SearchedRows(
   /** The value of the attribute that the request groups by; empty if there is none. */
   Optional<Object> group(int row) {
     Rows rows = segment.rows();
-    int chunk = rows.chunkOf(row);
+    int rowGroup = rows.rowGroupOf(row);
     ValuePath path = Objects.requireNonNull(groupBy, "a request that does not group");
     Attribute attribute = path.attribute();
-    try (RowChunk open = rows.chunks().get(chunk).openForRow()) {
+    try (RowGroup open = rows.rowGroups().get(rowGroup).openForRow()) {
       FieldVector column = open.column(attribute.name());
-      int place = row - rows.start(chunk);
+      int place = row - rows.start(rowGroup);
       return column.isNull(place)
           ? Optional.empty()
           : path.group(ColumnValues.read(attribute.type(), column, place));

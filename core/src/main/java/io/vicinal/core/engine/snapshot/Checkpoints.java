@@ -384,7 +384,7 @@ public final class Checkpoints {
             .apply(state.schemas().version(growing.schema().id()))
             .write(
                 growing.id(),
-                frozen.rows().chunks(),
+                frozen.rows().rowGroups(),
                 frozen::isLive,
                 growing::writeIndex,
                 SegmentWriter.Texts.built(state.indexChoice().texts(growing.schema())));

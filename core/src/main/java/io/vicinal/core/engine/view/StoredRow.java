@@ -5,9 +5,9 @@ import io.vicinal.api.internal.scan.RecordOrder;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.key.Keys;
-import io.vicinal.core.rows.OpenChunks;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.OpenRowGroups;
 import io.vicinal.core.rows.RowEquality;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.RowVerifier;
 import io.vicinal.core.rows.Rows;
 import java.util.List;
@@ -18,33 +18,35 @@ import org.apache.arrow.vector.types.pojo.Field;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refers to a row of a batch or of a segment's chunk.
+ * Refers to a row of a batch or of a segment's row group.
  *
  * @param columns with those of records at least
  * @param row its number in them
- * @param chunk that has the columns, if the row is one of a segment
+ * @param rowGroup that has the columns, if the row is one of a segment
  */
-public record StoredRow(VectorSchemaRoot columns, int row, @Nullable RowChunk chunk) {
+public record StoredRow(VectorSchemaRoot columns, int row, @Nullable RowGroup rowGroup) {
   /** A row of a batch. */
   public StoredRow(VectorSchemaRoot columns, int row) {
     this(columns, row, null);
   }
 
-  /** A row of a segment, which can be read for as long as its chunk stays among the open ones. */
-  public static StoredRow of(Rows rows, int row, OpenChunks chunks) {
-    int index = rows.chunkOf(row);
-    RowChunk chunk = chunks.open(rows.chunks().get(index));
-    return new StoredRow(chunk.columns(), row - rows.start(index), chunk);
+  /**
+   * A row of a segment, which can be read for as long as its row group stays among the open ones.
+   */
+  public static StoredRow of(Rows rows, int row, OpenRowGroups rowGroups) {
+    int index = rows.rowGroupOf(row);
+    RowGroup rowGroup = rowGroups.open(rows.rowGroups().get(index));
+    return new StoredRow(rowGroup.columns(), row - rows.start(index), rowGroup);
   }
 
   /** The row that an id addresses, if there is one. */
   public static Optional<StoredRow> find(
-      List<SegmentView> segments, RecordId id, OpenChunks chunks) {
+      List<SegmentView> segments, RecordId id, OpenRowGroups rowGroups) {
     for (int s = segments.size() - 1; s >= 0; s--) {
       SegmentView segment = segments.get(s);
       int row = segment.segment().find(id, segment.rows());
       if (row >= 0 && segment.isLive(row)) {
-        return Optional.of(of(segment.rows(), row, chunks));
+        return Optional.of(of(segment.rows(), row, rowGroups));
       }
     }
     return Optional.empty();
@@ -62,8 +64,8 @@ public record StoredRow(VectorSchemaRoot columns, int row, @Nullable RowChunk ch
 
   /** This row, after its id and some of its values were verified. */
   public StoredRow verified(RowVerifier verifier, List<Field> wanted) {
-    if (chunk != null) {
-      verifier.verify(chunk, wanted, row, row + 1);
+    if (rowGroup != null) {
+      verifier.verify(rowGroup, wanted, row, row + 1);
     }
     return this;
   }

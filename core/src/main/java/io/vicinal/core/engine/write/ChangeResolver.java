@@ -11,7 +11,7 @@ import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.view.StoredRow;
 import io.vicinal.core.key.Keys;
 import io.vicinal.core.memory.MemoryBudget;
-import io.vicinal.core.rows.OpenChunks;
+import io.vicinal.core.rows.OpenRowGroups;
 import io.vicinal.core.transaction.DocumentRules;
 import java.util.HashSet;
 import java.util.List;
@@ -42,18 +42,19 @@ final class ChangeResolver {
   private final MemoryBudget budget;
 
   /**
-   * A resolution against the records of some segments. These and the open chunks stay the caller's.
+   * A resolution against the records of some segments. These and the open row groups stay the
+   * caller's.
    */
   ChangeResolver(
       CollectionSchema schema,
       List<SegmentView> before,
-      OpenChunks chunks,
+      OpenRowGroups rowGroups,
       TombstoneDraft tombstones,
       BufferAllocator allocator,
       MemoryBudget budget) {
     this.schema = schema;
     this.columns = ArrowSchemas.writes(schema);
-    this.records = new PendingRecords(schema, before, chunks, tombstones);
+    this.records = new PendingRecords(schema, before, rowGroups, tombstones);
     this.allocator = allocator;
     this.budget = budget;
   }

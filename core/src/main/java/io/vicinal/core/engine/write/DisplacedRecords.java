@@ -20,9 +20,9 @@ import io.vicinal.core.key.Keys;
 import io.vicinal.core.key.ShardKeys;
 import io.vicinal.core.manifest.Tombstones;
 import io.vicinal.core.memory.MemoryBudget;
-import io.vicinal.core.rows.ChunkBuilder;
-import io.vicinal.core.rows.OpenChunks;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.OpenRowGroups;
+import io.vicinal.core.rows.RowGroup;
+import io.vicinal.core.rows.RowGroupBuilder;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.transaction.Conflict;
 import io.vicinal.core.transaction.HeldBatch;
@@ -92,9 +92,9 @@ public final class DisplacedRecords {
               .formatted(schema.partitionKey().orElseThrow()));
     }
     Set<RecordId> candidates = candidates();
-    List<RowChunk> chunks = candidates.isEmpty() ? List.of() : displaced(candidates);
-    Rows rows = Rows.of(chunks);
-    chunks.forEach(RowChunk::release);
+    List<RowGroup> rowGroups = candidates.isEmpty() ? List.of() : displaced(candidates);
+    Rows rows = Rows.of(rowGroups);
+    rowGroups.forEach(RowGroup::release);
     return new ViewScan(
         rows::release,
         RowSelection.of(rows, new RoaringBitmap(), Optional.empty(), OptionalLong.empty()),
@@ -151,18 +151,18 @@ public final class DisplacedRecords {
     }
   }
 
-  private List<RowChunk> displaced(Set<RecordId> candidates) {
+  private List<RowGroup> displaced(Set<RecordId> candidates) {
 
     List<ResolvedBatch> resolved = new ArrayList<>();
     try (RowGatherer displaced = new RowGatherer(schema, allocator);
-        OpenChunks chunks = new OpenChunks()) {
+        OpenRowGroups rowGroups = new OpenRowGroups()) {
       // Records that can move have no versions.
       TombstoneDraft none = new TombstoneDraft(Tombstones.NONE, 0);
       ChangeResolver resolution =
-          new ChangeResolver(schema, before, chunks, none, allocator, budget);
+          new ChangeResolver(schema, before, rowGroups, none, allocator, budget);
       forEachBatch(
           staged -> {
-            RowChunk changes = takeChanges(candidates, staged.changes());
+            RowGroup changes = takeChanges(candidates, staged.changes());
             try {
               resolved.add(resolution.resolve(staged.with(changes.columns()), Set.of()));
             } finally {
@@ -177,12 +177,12 @@ public final class DisplacedRecords {
     }
   }
 
-  private RowChunk takeChanges(Set<RecordId> ids, VectorSchemaRoot batch) {
+  private RowGroup takeChanges(Set<RecordId> ids, VectorSchemaRoot batch) {
     BitSet rows = new BitSet();
     for (int row = 0; row < batch.getRowCount(); row++) {
       rows.set(row, ids.contains(Keys.id(WriteBatches.ids(batch), row)));
     }
-    return ChunkBuilder.copy(batch, rows, allocator);
+    return RowGroupBuilder.copy(batch, rows, allocator);
   }
 
   private boolean isForeign(StoredRow row) {

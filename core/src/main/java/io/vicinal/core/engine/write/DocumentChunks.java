@@ -75,7 +75,7 @@ final class DocumentChunks {
     try (RowSelection stored =
         RowSelection.of(segments, Optional.of(planner), OptionalLong.empty())) {
       while (stored.nextVerified(List.of())) {
-        FieldVector ids = stored.chunk().ids();
+        FieldVector ids = stored.rowGroup().ids();
         stored.rows().stream().forEach(row -> add(Keys.id(ids, row)));
       }
     }

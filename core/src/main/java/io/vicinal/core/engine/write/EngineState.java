@@ -5,9 +5,9 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaVersion;
-import io.vicinal.core.engine.ChunkLimits;
 import io.vicinal.core.engine.CloseReason;
 import io.vicinal.core.engine.KnownSchemas;
+import io.vicinal.core.engine.RowGroupLimits;
 import io.vicinal.core.engine.growing.GrowingSegment;
 import io.vicinal.core.engine.growing.TailIndexer;
 import io.vicinal.core.engine.memory.IndexChoice;
@@ -133,7 +133,7 @@ public final class EngineState {
     return GrowingSegment.create(
         id,
         version,
-        ChunkLimits.of(version.schema()),
+        RowGroupLimits.of(version.schema()),
         field -> Objects.requireNonNull(formats.get(field.name())),
         allocator);
   }

@@ -4,11 +4,11 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
-import io.vicinal.core.engine.ChunkLimits;
+import io.vicinal.core.engine.RowGroupLimits;
 import io.vicinal.core.engine.growing.GrowingSegment;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.key.Keys;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -50,15 +50,15 @@ final class EntryApplier {
       CollectionSchema schema,
       Schema columns,
       BufferAllocator allocator) {
-    List<RowChunk> chunks;
-    try (RowGatherer rows = new RowGatherer(columns, ChunkLimits.of(schema), allocator)) {
+    List<RowGroup> rowGroups;
+    try (RowGatherer rows = new RowGatherer(columns, RowGroupLimits.of(schema), allocator)) {
       for (VectorSchemaRoot batch : batches) {
         rows.addRecords(batch, sequenceNumber);
       }
-      chunks = rows.finish();
+      rowGroups = rows.finish();
     }
-    if (!chunks.isEmpty()) {
-      growing.append(chunks);
+    if (!rowGroups.isEmpty()) {
+      growing.append(rowGroups);
     }
     int last = segments.size() - 1;
     segments.set(last, segments.get(last).with(growing, growing.rows()));

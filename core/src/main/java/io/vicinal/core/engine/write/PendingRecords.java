@@ -5,7 +5,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.view.StoredRow;
-import io.vicinal.core.rows.OpenChunks;
+import io.vicinal.core.rows.OpenRowGroups;
 import io.vicinal.core.rows.RowVerifier;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.apache.arrow.vector.FieldVector;
 final class PendingRecords {
   private final CollectionSchema schema;
   private final List<SegmentView> before;
-  private final OpenChunks chunks;
+  private final OpenRowGroups rowGroups;
   private final TombstoneDraft tombstones;
   private final RowVerifier verifier = new RowVerifier();
 
@@ -32,15 +32,15 @@ final class PendingRecords {
   private Map<RecordId, Optional<StoredRow>> changedInBatch = new HashMap<>();
   private Map<RecordId, Long> deletedInBatch = new HashMap<>();
 
-  /** The records of some segments. The segments and the open chunks stay the caller's. */
+  /** The records of some segments. The segments and the open row groups stay the caller's. */
   PendingRecords(
       CollectionSchema schema,
       List<SegmentView> before,
-      OpenChunks chunks,
+      OpenRowGroups rowGroups,
       TombstoneDraft tombstones) {
     this.schema = schema;
     this.before = before;
-    this.chunks = chunks;
+    this.rowGroups = rowGroups;
     this.tombstones = tombstones;
   }
 
@@ -61,8 +61,8 @@ final class PendingRecords {
       return inBatch;
     }
     Optional<StoredRow> earlier = changed.get(id);
-    chunks.trim();
-    return earlier != null ? earlier : StoredRow.find(before, id, chunks);
+    rowGroups.trim();
+    return earlier != null ? earlier : StoredRow.find(before, id, rowGroups);
   }
 
   StoredRow verified(StoredRow row) {

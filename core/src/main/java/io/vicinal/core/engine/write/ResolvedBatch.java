@@ -2,7 +2,7 @@ package io.vicinal.core.engine.write;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RecordId;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.transaction.Conflict;
 import java.util.Optional;
 import java.util.Set;
@@ -20,13 +20,13 @@ import org.apache.arrow.vector.VectorSchemaRoot;
 record ResolvedBatch(
     Optional<VectorSchemaRoot> changes,
     Set<RecordId> removed,
-    Optional<RowChunk> memory,
+    Optional<RowGroup> memory,
     Optional<Conflict> conflict) {
   /** A transaction that was committed before: neither changes nor a conflict. */
   static final ResolvedBatch REPLAY =
       new ResolvedBatch(Optional.empty(), Set.of(), Optional.empty(), Optional.empty());
 
-  static ResolvedBatch of(RowChunk changes, Set<RecordId> removed) {
+  static ResolvedBatch of(RowGroup changes, Set<RecordId> removed) {
     return new ResolvedBatch(
         Optional.of(changes.columns()), removed, Optional.of(changes), Optional.empty());
   }
@@ -42,6 +42,6 @@ record ResolvedBatch(
   }
 
   void release() {
-    memory.ifPresent(RowChunk::release);
+    memory.ifPresent(RowGroup::release);
   }
 }

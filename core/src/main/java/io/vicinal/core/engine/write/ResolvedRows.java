@@ -1,8 +1,8 @@
 package io.vicinal.core.engine.write;
 
 import io.vicinal.core.engine.view.StoredRow;
-import io.vicinal.core.rows.ChunkBuilder;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
+import io.vicinal.core.rows.RowGroupBuilder;
 import java.util.function.Predicate;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -10,13 +10,13 @@ import org.apache.arrow.vector.types.pojo.Schema;
 
 /** Collects the plain upserts and deletes that one batch comes to. For one thread. */
 final class ResolvedRows implements AutoCloseable {
-  private final ChunkBuilder rows;
+  private final RowGroupBuilder rows;
   private final NullRow nulls;
 
   /** Rows in the columns of plain writes, with room for those of a batch. */
   ResolvedRows(VectorSchemaRoot batch, Schema columns, BufferAllocator allocator) {
     this.nulls = new NullRow(columns, allocator);
-    this.rows = ChunkBuilder.forRowsOf(batch, columns, batch.getRowCount(), allocator);
+    this.rows = RowGroupBuilder.forRowsOf(batch, columns, batch.getRowCount(), allocator);
   }
 
   /** A row whose columns are all null. */
@@ -35,7 +35,7 @@ final class ResolvedRows implements AutoCloseable {
     rows.appendRow(
         column -> {
           StoredRow source = isOfOther.test(column) ? other : change;
-          return new ChunkBuilder.Cell(source.columns(), source.row());
+          return new RowGroupBuilder.Cell(source.columns(), source.row());
         });
     return last();
   }
@@ -44,7 +44,7 @@ final class ResolvedRows implements AutoCloseable {
     return new StoredRow(rows.columns(), rows.rows() - 1);
   }
 
-  RowChunk finish() {
+  RowGroup finish() {
     return rows.finish();
   }
 

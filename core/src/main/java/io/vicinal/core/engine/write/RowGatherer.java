@@ -1,10 +1,10 @@
 package io.vicinal.core.engine.write;
 
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.core.engine.ChunkLimits;
+import io.vicinal.core.engine.RowGroupLimits;
 import io.vicinal.core.engine.view.StoredRow;
-import io.vicinal.core.rows.ChunkBuilder;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
+import io.vicinal.core.rows.RowGroupBuilder;
 import io.vicinal.core.rows.SegmentSchema;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -14,21 +14,21 @@ import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Schema;
 import org.jspecify.annotations.Nullable;
 
-/** Gathers rows from many batches into as few chunks as they fit in. For one thread. */
+/** Gathers rows from many batches into as few row groups as they fit in. For one thread. */
 public final class RowGatherer implements AutoCloseable {
   private final Schema columns;
-  private final ChunkLimits limits;
+  private final RowGroupLimits limits;
   private final BufferAllocator allocator;
-  private final List<RowChunk> chunks = new ArrayList<>();
-  private @Nullable ChunkBuilder builder;
+  private final List<RowGroup> rowGroups = new ArrayList<>();
+  private @Nullable RowGroupBuilder builder;
   private long builderBytes;
 
   /** For the rows of a segment of a collection. */
   public RowGatherer(CollectionSchema schema, BufferAllocator allocator) {
-    this(SegmentSchema.of(schema), ChunkLimits.of(schema), allocator);
+    this(SegmentSchema.of(schema), RowGroupLimits.of(schema), allocator);
   }
 
-  public RowGatherer(Schema columns, ChunkLimits limits, BufferAllocator allocator) {
+  public RowGatherer(Schema columns, RowGroupLimits limits, BufferAllocator allocator) {
     this.columns = columns;
     this.limits = limits;
     this.allocator = allocator;
@@ -63,23 +63,23 @@ public final class RowGatherer implements AutoCloseable {
 
   private void add(VectorSchemaRoot batch, int from, int to, long sequenceNumber) {
     for (int row = from; row < to; ) {
-      ChunkBuilder target = builder(batch.getRowCount() - row);
+      RowGroupBuilder target = builder(batch.getRowCount() - row);
       int end = limits.endOfFitting(batch, row, to, target.rows(), builderBytes);
       if (end == row) {
         seal();
       } else {
         target.append(batch, row, end - row, sequenceNumber);
-        builderBytes += ChunkLimits.bytes(batch, row, end);
+        builderBytes += RowGroupLimits.bytes(batch, row, end);
         row = end;
       }
     }
   }
 
-  /** The chunks of all rows, of each of which the caller becomes the user. */
-  public List<RowChunk> finish() {
+  /** The row groups of all rows, of each of which the caller becomes the user. */
+  public List<RowGroup> finish() {
     seal();
-    List<RowChunk> finished = List.copyOf(chunks);
-    chunks.clear();
+    List<RowGroup> finished = List.copyOf(rowGroups);
+    rowGroups.clear();
     return finished;
   }
 
@@ -89,12 +89,12 @@ public final class RowGatherer implements AutoCloseable {
     if (builder != null) {
       builder.close();
     }
-    chunks.forEach(RowChunk::release);
+    rowGroups.forEach(RowGroup::release);
   }
 
-  private ChunkBuilder builder(int expectedRows) {
+  private RowGroupBuilder builder(int expectedRows) {
     if (builder == null) {
-      builder = ChunkBuilder.create(columns, Math.min(limits.rows(), expectedRows), allocator);
+      builder = RowGroupBuilder.create(columns, Math.min(limits.rows(), expectedRows), allocator);
       builderBytes = 0;
     }
     return builder;
@@ -102,7 +102,7 @@ public final class RowGatherer implements AutoCloseable {
 
   private void seal() {
     if (builder != null && builder.rows() > 0) {
-      chunks.add(builder.finish());
+      rowGroups.add(builder.finish());
       builder = null;
     }
   }

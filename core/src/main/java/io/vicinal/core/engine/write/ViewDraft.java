@@ -10,7 +10,7 @@ import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.view.StoredRow;
 import io.vicinal.core.memory.MemoryBudget;
-import io.vicinal.core.rows.OpenChunks;
+import io.vicinal.core.rows.OpenRowGroups;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.transaction.AttemptFences;
@@ -45,7 +45,7 @@ public final class ViewDraft implements AutoCloseable {
   private final BufferAllocator allocator;
   private final MemoryBudget budget;
   private final List<SealedSegment> added = new ArrayList<>();
-  private final OpenChunks chunks = new OpenChunks();
+  private final OpenRowGroups rowGroups = new OpenRowGroups();
   private List<SegmentView> segments;
   private Writers writers;
   private AttemptFences fences;
@@ -142,7 +142,7 @@ public final class ViewDraft implements AutoCloseable {
 
   private ChangeResolver resolver() {
     return new ChangeResolver(
-        schema, SegmentView.as(segments, version), chunks, tombstones, allocator, budget);
+        schema, SegmentView.as(segments, version), rowGroups, tombstones, allocator, budget);
   }
 
   /** What becomes of a transaction whose changes are not even looked at. */
@@ -167,7 +167,7 @@ public final class ViewDraft implements AutoCloseable {
     Deletions replaced = new Deletions(segments);
     RoaringBitmap outdated = new RoaringBitmap();
     Rows rows = new SegmentView(segment, segment.rows(), outdated).as(version).rows();
-    try (OpenChunks own = new OpenChunks()) {
+    try (OpenRowGroups own = new OpenRowGroups()) {
       IntFunction<StoredRow> rowAt =
           row -> {
             own.trim();
@@ -228,7 +228,7 @@ public final class ViewDraft implements AutoCloseable {
 
   @Override
   public void close() {
-    chunks.close();
+    rowGroups.close();
     added.forEach(SealedSegment::release);
   }
 }

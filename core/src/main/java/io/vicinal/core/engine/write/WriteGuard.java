@@ -11,7 +11,7 @@ import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.view.StoredRow;
 import io.vicinal.core.filter.FilterExtensions;
 import io.vicinal.core.filter.RowFilter;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.IntPredicate;
@@ -57,10 +57,10 @@ public record WriteGuard(String sql) {
     return new RowTest(RowFilter.verifying(FilterBinding.bind(FilterParser.parse(sql), schema)));
   }
 
-  /** Keeps the filter compiled for the last chunk: ids come in the order of a scan. */
+  /** Keeps the filter compiled for the last row group: ids come in the order of a scan. */
   private static final class RowTest implements Predicate<StoredRow> {
     private final RowFilter filter;
-    private @Nullable VectorSchemaRoot chunk;
+    private @Nullable VectorSchemaRoot rowGroup;
     private IntPredicate passes = row -> false;
 
     RowTest(RowFilter filter) {
@@ -69,9 +69,9 @@ public record WriteGuard(String sql) {
 
     @Override
     public boolean test(StoredRow row) {
-      if (row.columns() != chunk) {
-        chunk = row.columns();
-        passes = filter.on(row.chunk() == null ? RowChunk.of(row.columns()) : row.chunk());
+      if (row.columns() != rowGroup) {
+        rowGroup = row.columns();
+        passes = filter.on(row.rowGroup() == null ? RowGroup.of(row.columns()) : row.rowGroup());
       }
       return passes.test(row.row());
     }

@@ -18,7 +18,7 @@ import io.vicinal.api.filter.FilterBinding;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.WriteBatches;
-import io.vicinal.core.engine.ChunkLimits;
+import io.vicinal.core.engine.RowGroupLimits;
 import io.vicinal.core.engine.search.AcceptedRows;
 import io.vicinal.core.engine.search.FilterCache;
 import io.vicinal.core.engine.search.SegmentMatches;
@@ -26,8 +26,8 @@ import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.filter.FilterPlanner;
 import io.vicinal.core.filter.RowFilter;
 import io.vicinal.core.memory.MemoryBudget;
-import io.vicinal.core.rows.ChunkBuilder;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
+import io.vicinal.core.rows.RowGroupBuilder;
 import io.vicinal.core.rows.SegmentSchema;
 import io.vicinal.core.segment.IndexFormats;
 import java.util.ArrayList;
@@ -90,14 +90,18 @@ class GrowingSegmentTest {
     try (BufferAllocator allocator = new RootAllocator()) {
       GrowingSegment segment =
           GrowingSegment.create(
-              1, SchemaVersion.first(SCHEMA), ChunkLimits.of(SCHEMA), IndexFormats::of, allocator);
-      segment.append(List.of(chunk(allocator)));
+              1,
+              SchemaVersion.first(SCHEMA),
+              RowGroupLimits.of(SCHEMA),
+              IndexFormats::of,
+              allocator);
+      segment.append(List.of(rowGroup(allocator)));
       test.accept(segment);
       segment.release();
     }
   }
 
-  private static RowChunk chunk(BufferAllocator allocator) {
+  private static RowGroup rowGroup(BufferAllocator allocator) {
     List<Mutation> mutations = new ArrayList<>();
     for (int row = 0; row < ROWS; row++) {
       int first = row * COMPONENTS;
@@ -112,9 +116,10 @@ class GrowingSegmentTest {
                   Map.of("number", (long) row))));
     }
     try (VectorSchemaRoot batch = WriteBatches.of(SCHEMA).encode(mutations, allocator);
-        ChunkBuilder chunk = ChunkBuilder.create(SegmentSchema.of(SCHEMA), ROWS, allocator)) {
-      chunk.append(batch, 0, ROWS, 1);
-      return chunk.finish();
+        RowGroupBuilder rowGroup =
+            RowGroupBuilder.create(SegmentSchema.of(SCHEMA), ROWS, allocator)) {
+      rowGroup.append(batch, 0, ROWS, 1);
+      return rowGroup.finish();
     }
   }
 }

@@ -8,7 +8,7 @@ import io.vicinal.core.attribute.AttributeIndexes;
 import io.vicinal.core.engine.merge.Compaction.Policy;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.index.VectorIndex;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.rows.VectorOrdinals;
 import io.vicinal.core.segment.ProjectedSegment;
@@ -89,7 +89,7 @@ class CompactionChoiceTest {
   private static SegmentView segment(int rows) {
     VectorSchemaRoot columns = new VectorSchemaRoot(new Schema(List.of()), List.of(), rows);
     return new SegmentView(
-        new Unread(), Rows.of(List.of(RowChunk.of(columns))), new RoaringBitmap());
+        new Unread(), Rows.of(List.of(RowGroup.of(columns))), new RoaringBitmap());
   }
 
   private static final class Unread implements Segment {

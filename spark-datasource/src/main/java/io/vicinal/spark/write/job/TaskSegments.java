@@ -1,7 +1,7 @@
 package io.vicinal.spark.write.job;
 
 import io.vicinal.api.CollectionSpec;
-import io.vicinal.core.bulk.SegmentStyle;
+import io.vicinal.core.bulk.SegmentLayout;
 import io.vicinal.core.bulk.ShardRows;
 import io.vicinal.core.bulk.SpilledRows;
 import io.vicinal.core.bulk.StreamedSegments;
@@ -18,12 +18,12 @@ import org.apache.arrow.vector.VectorSchemaRoot;
 
 /**
  * Builds the segments of one task of a {@link SegmentJob}. Full buffers wait on the local disk, so
- * that the size of a segment does not depend on memory, and its style can depend on the size of the
- * job. That is taken for the task's rows times the tasks, where rows are spread by a hash of their
- * ids.
+ * that the size of a segment does not depend on memory, and its layout can depend on the size of
+ * the job. That is taken for the task's rows times the tasks, where rows are spread by a hash of
+ * their ids.
  */
 final class TaskSegments<T extends Serializable> implements AutoCloseable {
-  /** Each buffer gets a graph of its own, so they wait only in case the style changes. */
+  /** Each buffer gets a graph of its own, so they wait only in case the layout changes. */
   private static final long MOST_WAITING_FOR_GRAPHS = 256 << 20;
 
   private final CollectionSpec spec;
@@ -57,7 +57,7 @@ final class TaskSegments<T extends Serializable> implements AutoCloseable {
   /** Builds segments if enough rows are waiting. */
   void buildIfDue() {
     long most = job.sizes().segmentBytes();
-    if (style().buildsGraph(spec.schema())) {
+    if (layout().buildsGraph(spec.schema())) {
       most = Math.min(most, MOST_WAITING_FOR_GRAPHS);
     }
     if (waiting.stream().mapToLong(SpilledRows::bytes).sum() >= most
@@ -73,17 +73,17 @@ final class TaskSegments<T extends Serializable> implements AutoCloseable {
   }
 
   /** One value of a partition key may have most rows, so its task says nothing of the others. */
-  private SegmentStyle style() {
+  private SegmentLayout layout() {
     int alike = SegmentJob.shuffledPartitionKey(spec.schema()).isPresent() ? 1 : job.tasks();
-    return job.sizes().style(bytes * alike);
+    return job.sizes().layout(bytes * alike);
   }
 
   private void build() {
-    SegmentStyle style = style();
+    SegmentLayout layout = layout();
     StreamedSegments segments =
         new StreamedSegments(
-            spec.schema(), style, job.settings().bulk().threadsOfThisTask(), allocator);
-    if (style.buildsGraph(spec.schema())) {
+            spec.schema(), layout, job.settings().bulk().threadsOfThisTask(), allocator);
+    if (layout.buildsGraph(spec.schema())) {
       waiting.forEach(spill -> build(segments, List.of(spill)));
     } else {
       waiting.stream()

@@ -2,7 +2,7 @@ package io.vicinal.spark.directory;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.IndexType;
-import io.vicinal.core.bulk.SegmentStyle;
+import io.vicinal.core.bulk.SegmentLayout;
 import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.text.TextIndexes;
@@ -15,52 +15,52 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chooses the style of the segments that a job adds to a directory. Size decides for the first
+ * Chooses the layout of the segments that a job adds to a directory. Size decides for the first
  * segments, and wherever the job sets {@code large-directory-megabytes}. Otherwise the directory
- * keeps its style, so that its readers and its index change only on request.
+ * keeps its layout, so that its readers and its index change only on request.
  *
  * @param sizes what the job goes by
- * @param bySize what it would go by if the directory kept no style
+ * @param bySize what it would go by if the directory kept no layout
  */
-record DirectoryStyle(SegmentSizes sizes, SegmentSizes bySize) {
-  private static final Logger logger = LoggerFactory.getLogger(DirectoryStyle.class);
+record DirectoryLayout(SegmentSizes sizes, SegmentSizes bySize) {
+  private static final Logger logger = LoggerFactory.getLogger(DirectoryLayout.class);
 
   /**
    * The choice for a job.
    *
    * @param schema of the job's segments
-   * @param present the directory's style, if it has segments; asked only if it matters
+   * @param present the directory's layout, if it has segments; asked only if it matters
    */
-  static DirectoryStyle of(
-      SegmentSizes bySize, CollectionSchema schema, Supplier<Optional<SegmentStyle>> present) {
-    Optional<SegmentStyle> fixed;
+  static DirectoryLayout of(
+      SegmentSizes bySize, CollectionSchema schema, Supplier<Optional<SegmentLayout>> present) {
+    Optional<SegmentLayout> fixed;
     if (needsRanges(schema)) {
-      fixed = Optional.of(SegmentStyle.RANGED);
+      fixed = Optional.of(SegmentLayout.RANGED);
     } else if (bySize.isChosen()) {
       fixed = Optional.empty();
     } else {
       fixed = present.get();
     }
-    return new DirectoryStyle(fixed.map(bySize::always).orElse(bySize), bySize);
+    return new DirectoryLayout(fixed.map(bySize::always).orElse(bySize), bySize);
   }
 
-  /** The style of a version, if it has segments. Runs a job unless the manifest shows it. */
-  static Optional<SegmentStyle> in(HadoopDirectory files, DirectoryManifest manifest) {
+  /** The layout of a version, if it has segments. Runs a job unless the manifest shows it. */
+  static Optional<SegmentLayout> in(HadoopDirectory files, DirectoryManifest manifest) {
     if (manifest.segments().stream().anyMatch(ShippedSegment::searchedByRange)) {
-      return Optional.of(SegmentStyle.RANGED);
+      return Optional.of(SegmentLayout.RANGED);
     }
     SegmentSource source = new SegmentSource(files, SerialSpec.of(manifest.spec()));
     return in(manifest, source.ranged(manifest.segments()));
   }
 
   /** The same, given the folders of its {@linkplain SegmentSource#ranged ranged segments}. */
-  static Optional<SegmentStyle> in(DirectoryManifest manifest, Set<String> ranged) {
+  static Optional<SegmentLayout> in(DirectoryManifest manifest, Set<String> ranged) {
     if (manifest.segments().isEmpty()) {
       return Optional.empty();
     }
     // A small segment has no block checksums, even with IVF.
     boolean isRanged = !ranged.isEmpty() || needsRanges(manifest.spec().schema());
-    return Optional.of(isRanged ? SegmentStyle.RANGED : SegmentStyle.WHOLE);
+    return Optional.of(isRanged ? SegmentLayout.RANGED : SegmentLayout.WHOLE);
   }
 
   private static boolean needsRanges(CollectionSchema schema) {
@@ -68,9 +68,10 @@ record DirectoryStyle(SegmentSizes sizes, SegmentSizes bySize) {
         || !TextIndexes.Key.of(schema).isEmpty();
   }
 
-  /** Warns if only the directory's style keeps a job of so many bytes from being large. */
+  /** Warns if only the directory's layout keeps a job of so many bytes from being large. */
   void warnIfOutgrown(HadoopDirectory files, long bytes) {
-    if (sizes.style(bytes) == SegmentStyle.WHOLE && bySize.style(bytes) == SegmentStyle.RANGED) {
+    if (sizes.layout(bytes) == SegmentLayout.WHOLE
+        && bySize.layout(bytes) == SegmentLayout.RANGED) {
       logger.warn(
           "Directory {} is large, but keeps segments that readers fetch whole. To have it read by"
               + " range, which releases before 0.3.0 refuse, compact it once with the option"

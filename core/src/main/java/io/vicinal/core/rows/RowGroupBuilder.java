@@ -15,25 +15,25 @@ import org.apache.arrow.vector.types.pojo.ArrowType;
 import org.apache.arrow.vector.types.pojo.Field;
 import org.apache.arrow.vector.types.pojo.Schema;
 
-/** Gathers rows from Arrow batches into a chunk. For one thread. */
-public final class ChunkBuilder implements AutoCloseable {
+/** Gathers rows from Arrow batches into a row group. For one thread. */
+public final class RowGroupBuilder implements AutoCloseable {
   private final VectorSchemaRoot root;
   private int rows;
   private boolean finished;
 
-  private ChunkBuilder(VectorSchemaRoot root) {
+  private RowGroupBuilder(VectorSchemaRoot root) {
     this.root = root;
   }
 
-  /** A builder of chunks with that schema, with memory for about so many rows. */
-  public static ChunkBuilder create(Schema schema, int expectedRows, BufferAllocator allocator) {
+  /** A builder of row groups with that schema, with memory for about so many rows. */
+  public static RowGroupBuilder create(Schema schema, int expectedRows, BufferAllocator allocator) {
     return allocate(VectorSchemaRoot.create(schema, allocator), expectedRows);
   }
 
   /**
    * As above, for rows of one write batch. Vectors whose nulls take no room there take none here.
    */
-  public static ChunkBuilder forRowsOf(
+  public static RowGroupBuilder forRowsOf(
       VectorSchemaRoot batch, Schema schema, int expectedRows, BufferAllocator allocator) {
     Predicate<Field> isAbsent = field -> batch.getVector(field.getName()) instanceof AbsentVectors;
     List<Field> fields = schema.getFields().stream().map(field -> layoutIn(batch, field)).toList();
@@ -48,9 +48,9 @@ public final class ChunkBuilder implements AutoCloseable {
         : field;
   }
 
-  /** Some rows of a write batch, in a chunk whose first user is the caller. */
-  public static RowChunk copy(VectorSchemaRoot batch, BitSet rows, BufferAllocator allocator) {
-    try (ChunkBuilder builder =
+  /** Some rows of a write batch, in a row group whose first user is the caller. */
+  public static RowGroup copy(VectorSchemaRoot batch, BitSet rows, BufferAllocator allocator) {
+    try (RowGroupBuilder builder =
         forRowsOf(batch, batch.getSchema(), rows.cardinality(), allocator)) {
       for (int from = rows.nextSetBit(0); from >= 0; ) {
         int end = rows.nextClearBit(from);
@@ -61,13 +61,13 @@ public final class ChunkBuilder implements AutoCloseable {
     }
   }
 
-  private static ChunkBuilder allocate(VectorSchemaRoot root, int expectedRows) {
+  private static RowGroupBuilder allocate(VectorSchemaRoot root, int expectedRows) {
     try {
       for (FieldVector column : root.getFieldVectors()) {
         column.setInitialCapacity(Math.max(1, expectedRows));
         column.allocateNew();
       }
-      return new ChunkBuilder(root);
+      return new RowGroupBuilder(root);
     } catch (RuntimeException e) {
       root.close();
       throw e;
@@ -117,12 +117,14 @@ public final class ChunkBuilder implements AutoCloseable {
     return root;
   }
 
-  /** The chunk of all rows gathered, whose first user is the caller; the builder is then done. */
-  public RowChunk finish() {
+  /**
+   * The row group of all rows gathered, whose first user is the caller; the builder is then done.
+   */
+  public RowGroup finish() {
     root.setRowCount(rows);
-    RowChunk chunk = RowChunk.of(root);
+    RowGroup rowGroup = RowGroup.of(root);
     finished = true;
-    return chunk;
+    return rowGroup;
   }
 
   /** Frees what was gathered unless it was finished. */

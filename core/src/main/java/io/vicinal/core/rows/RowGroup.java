@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
  * Holds consecutive rows as Arrow columns, in memory or from a file. The columns never change: any
  * number of threads may read them. Their memory is freed after the last user.
  *
- * <p>A column of a file is verified before it is first handed out alone. Who reads a few rows takes
- * {@link #columns} instead, and has a {@link RowVerifier} verify these rows.
+ * <p>A stored column is verified whole when it is first requested by name. A caller that reads only
+ * a few rows uses {@link #columns} instead, and verifies those rows with a {@link RowVerifier}.
  *
- * <p>Readers of sealed segments {@link #open} a chunk first. An encrypted one that is read without
- * that stays in memory, whether or not there is room for it.
+ * <p>Readers of sealed segments must {@link #open} a row group first. Otherwise an encrypted row
+ * group stays decrypted in memory, even beyond the memory budget.
  */
-public final class RowChunk implements AutoCloseable {
+public final class RowGroup implements AutoCloseable {
   /** See {@link #prefetch}. Values behind more levels of offsets are fetched as they are read. */
   public static final int PREFETCH_STEPS = 2;
 
@@ -41,10 +41,10 @@ public final class RowChunk implements AutoCloseable {
   /** False only of a copy for {@link #openForRow}. */
   private final boolean verifiesIds;
 
-  /** What it shows, if these are another chunk's rows in another schema. */
+  /** What it shows, if these are another row group's rows in another schema. */
   private final @Nullable View view;
 
-  private record View(RowChunk source, RowMapping mapping, Supplier<VectorSchemaRoot> columns) {}
+  private record View(RowGroup source, RowMapping mapping, Supplier<VectorSchemaRoot> columns) {}
 
   private volatile @Nullable CachedColumn cachedIds;
 
@@ -63,7 +63,7 @@ public final class RowChunk implements AutoCloseable {
 
   private volatile @Nullable VectorSchemaRoot root;
 
-  private RowChunk(
+  private RowGroup(
       int rowCount,
       @Nullable StoredBatch stored,
       @Nullable VectorSchemaRoot root,
@@ -77,8 +77,8 @@ public final class RowChunk implements AutoCloseable {
     this.verified = stored != null && stored.isVerifiedOnUse() ? new ConcurrentHashMap<>() : null;
   }
 
-  private RowChunk(View view) {
-    RowChunk source = view.source();
+  private RowGroup(View view) {
+    RowGroup source = view.source();
     this.rowCount = source.rowCount;
     this.stored = source.stored;
     this.users = source.users;
@@ -87,21 +87,21 @@ public final class RowChunk implements AutoCloseable {
     this.verified = source.verified == null ? null : new ConcurrentHashMap<>();
   }
 
-  /** A chunk of these columns, which it takes over; the caller is its first user. */
-  public static RowChunk of(VectorSchemaRoot root) {
-    return new RowChunk(root.getRowCount(), null, root, true);
+  /** A row group of these columns, which it takes over; the caller is its first user. */
+  public static RowGroup of(VectorSchemaRoot root) {
+    return new RowGroup(root.getRowCount(), null, root, true);
   }
 
-  /** A chunk that takes over a batch, and loads it at its first use. */
-  static RowChunk unloaded(StoredBatch batch, int rowCount) {
-    return new RowChunk(rowCount, batch, null, true);
+  /** A row group that takes over a batch, and loads it at its first use. */
+  static RowGroup unloaded(StoredBatch batch, int rowCount) {
+    return new RowGroup(rowCount, batch, null, true);
   }
 
-  /** A chunk that takes over a batch of a file that was read whole, and loads it now. */
-  static RowChunk loaded(StoredBatch batch) {
+  /** A row group that takes over a batch of a file that was read whole, and loads it now. */
+  static RowGroup loaded(StoredBatch batch) {
     try {
       VectorSchemaRoot root = batch.load();
-      return new RowChunk(root.getRowCount(), batch, root, true);
+      return new RowGroup(root.getRowCount(), batch, root, true);
     } catch (RuntimeException | Error e) {
       batch.close();
       throw e;
@@ -109,9 +109,9 @@ public final class RowChunk implements AutoCloseable {
   }
 
   /** The same rows in another version of the schema. A user of either is a user of both. */
-  RowChunk as(RowMapping version) {
+  RowGroup as(RowMapping version) {
     ProjectedColumns known = projections;
-    return (known == null ? startMapping() : known).chunk(version);
+    return (known == null ? startMapping() : known).rowGroup(version);
   }
 
   private synchronized ProjectedColumns startMapping() {
@@ -122,8 +122,8 @@ public final class RowChunk implements AutoCloseable {
   }
 
   /** As {@link #as}, with columns that somebody else makes and frees. */
-  RowChunk reading(RowMapping mapping, Supplier<VectorSchemaRoot> columns) {
-    return new RowChunk(new View(this, mapping, columns));
+  RowGroup reading(RowMapping mapping, Supplier<VectorSchemaRoot> columns) {
+    return new RowGroup(new View(this, mapping, columns));
   }
 
   /** Whether it can be read as it is. Only encrypted rows for which there is no room cannot. */
@@ -132,20 +132,20 @@ public final class RowChunk implements AutoCloseable {
   }
 
   /**
-   * These rows for a user of this chunk to read, who closes the result. That is this chunk if it is
-   * {@linkplain #isInMemory in memory}, and otherwise a copy for one thread, which holds no more
-   * than has been verified.
+   * These rows for a user of this row group to read, who closes the result. That is this row group
+   * if it is {@linkplain #isInMemory in memory}, and otherwise a copy for one thread, which holds
+   * no more than has been verified.
    */
-  public RowChunk open() {
+  public RowGroup open() {
     return open(true);
   }
 
   /** As {@link #open}, but a copy loads no ids. A caller that reads a row's id must verify it. */
-  public RowChunk openForRow() {
+  public RowGroup openForRow() {
     return open(false);
   }
 
-  private RowChunk open(boolean withIds) {
+  private RowGroup open(boolean withIds) {
     if (isInMemory()) {
       if (isPartialCopy()) {
         retain();
@@ -153,7 +153,7 @@ public final class RowChunk implements AutoCloseable {
       return this;
     }
     return view == null
-        ? new RowChunk(rowCount, Objects.requireNonNull(stored).partialCopy(), null, withIds)
+        ? new RowGroup(rowCount, Objects.requireNonNull(stored).partialCopy(), null, withIds)
         : view.source().open(withIds).as(view.mapping());
   }
 
@@ -169,7 +169,7 @@ public final class RowChunk implements AutoCloseable {
     return stored != null && stored.isPartial();
   }
 
-  /** The id of a row; the chunk need not be open. */
+  /** The id of a row; the row group need not be open. */
   RecordId id(int row) {
     if (!isPositional() && isInMemory()) {
       return Keys.id(ids(), row);
@@ -183,7 +183,7 @@ public final class RowChunk implements AutoCloseable {
   }
 
   /**
-   * Reads single rows with some attributes through the block cache; the chunk need not be open.
+   * Reads single rows with some attributes through the block cache; the row group need not be open.
    * Empty unless its file is read by mapping and has them all, as they are and without children.
    */
   public Optional<CachedRecords> cachedRecords(List<Attribute> attributes) {
@@ -204,7 +204,7 @@ public final class RowChunk implements AutoCloseable {
     return known.records();
   }
 
-  /** Finds a column of vectors in the file of a chunk that is in its stored schema. */
+  /** Finds a column of vectors in the file of a row group that is in its stored schema. */
   CachedColumn locate(String name) {
     return Objects.requireNonNull(stored).layout().locate(name);
   }
@@ -217,7 +217,7 @@ public final class RowChunk implements AutoCloseable {
   /**
    * Announces a read of some columns of the rows {@code from} to {@code to − 1}, if they are
    * remote. Step 0 announces values of fixed size and offsets, and step 1 what these offsets lead
-   * to. A caller with rows in many chunks takes each step for all of them, in one round trip.
+   * to. A caller with rows in many row groups takes each step for all of them, in one round trip.
    */
   public void prefetch(List<Field> columns, int from, int to, int step) {
     prefetch(columns, from, to, step, verifiesIds);
@@ -333,7 +333,7 @@ public final class RowChunk implements AutoCloseable {
     }
   }
 
-  /** The ids, of a chunk of a segment or of a write batch. */
+  /** The ids, of a row group of a segment or of a write batch. */
   public FieldVector ids() {
     return WriteBatches.ids(columns());
   }
@@ -345,12 +345,12 @@ public final class RowChunk implements AutoCloseable {
 
   /** The memory of the columns, with the room that they have for more values. */
   public long memoryBytes() {
-    return columns().getFieldVectors().stream().mapToLong(RowChunk::memoryBytes).sum();
+    return columns().getFieldVectors().stream().mapToLong(RowGroup::memoryBytes).sum();
   }
 
   private static long memoryBytes(FieldVector column) {
     return column.getFieldBuffers().stream().mapToLong(ArrowBuf::capacity).sum()
-        + column.getChildrenFromFields().stream().mapToLong(RowChunk::memoryBytes).sum();
+        + column.getChildrenFromFields().stream().mapToLong(RowGroup::memoryBytes).sum();
   }
 
   /** Adds a user. */

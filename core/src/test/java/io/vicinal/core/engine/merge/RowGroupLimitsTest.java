@@ -12,12 +12,12 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.arrow.WriteBatches;
-import io.vicinal.core.engine.ChunkLimits;
+import io.vicinal.core.engine.RowGroupLimits;
 import io.vicinal.core.engine.collection.EngineFixture;
 import io.vicinal.core.engine.growing.GrowingSegment;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.write.RowGatherer;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.rows.SegmentSchema;
 import io.vicinal.core.segment.IndexFormats;
@@ -35,10 +35,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.roaringbitmap.RoaringBitmap;
 
-/** Chunks of attributes were once so large that no merge of them could be written. */
-class ChunkLimitsTest {
+/** Row groups of attributes were once so large that no merge of them could be written. */
+class RowGroupLimitsTest {
   private static final CollectionSchema SCHEMA = EngineFixture.schema(IdType.STRING);
-  private static final ChunkLimits LIMITS = new ChunkLimits(20, 10_000);
+  private static final RowGroupLimits LIMITS = new RowGroupLimits(20, 10_000);
   private static final int ROWS = 200;
 
   /** Sequence numbers, which a batch of writes does not have yet. */
@@ -60,7 +60,7 @@ class ChunkLimitsTest {
   }
 
   @Test
-  void endChunksThatAreGatheredFromWrites() {
+  void endRowGroupsThatAreGatheredFromWrites() {
     Seed.ofRun()
         .run(
             random -> {
@@ -72,15 +72,15 @@ class ChunkLimitsTest {
                   mutations.add(EngineFixture.delete(record.id()));
                 }
               }
-              List<RowChunk> chunks = gather(mutations);
-              assertFilled(chunks);
-              assertThat(read(chunks)).isEqualTo(records);
-              chunks.forEach(RowChunk::release);
+              List<RowGroup> rowGroups = gather(mutations);
+              assertFilled(rowGroups);
+              assertThat(read(rowGroups)).isEqualTo(records);
+              rowGroups.forEach(RowGroup::release);
             });
   }
 
   @Test
-  void endChunksThatAreMerged() {
+  void endRowGroupsThatAreMerged() {
     Seed.ofRun()
         .run(
             random -> {
@@ -90,7 +90,7 @@ class ChunkLimitsTest {
                   GrowingSegment.create(
                       1,
                       SchemaVersion.first(SCHEMA),
-                      ChunkLimits.of(SCHEMA),
+                      RowGroupLimits.of(SCHEMA),
                       IndexFormats::of,
                       allocator);
               RoaringBitmap deleted = RoaringBitmap.bitmapOf(3, 4, 50, 51, 52, 199);
@@ -98,25 +98,25 @@ class ChunkLimitsTest {
               deleted.forEach((int row) -> live.remove(records.get(row)));
               Compaction merge = new Compaction(List.of(new SegmentView(segment, rows, deleted)));
 
-              List<RowChunk> chunks = new ArrayList<>();
+              List<RowGroup> rowGroups = new ArrayList<>();
               try (LiveRows merged =
                   new LiveRows(merge.sources(), SegmentSchema.of(SCHEMA), LIMITS, allocator)) {
                 merged.forEachRemaining(
-                    chunk -> {
-                      chunk.retain();
-                      chunks.add(chunk);
+                    rowGroup -> {
+                      rowGroup.retain();
+                      rowGroups.add(rowGroup);
                     });
               }
-              assertFilled(chunks);
-              assertThat(read(chunks)).isEqualTo(live);
-              chunks.forEach(RowChunk::release);
+              assertFilled(rowGroups);
+              assertThat(read(rowGroups)).isEqualTo(live);
+              rowGroups.forEach(RowGroup::release);
               rows.release();
               segment.release();
             });
   }
 
   @Test
-  void endTheMergingOfSmallChunks() {
+  void endTheMergingOfSmallRowGroups() {
     Seed.ofRun()
         .run(
             random -> {
@@ -127,36 +127,38 @@ class ChunkLimitsTest {
               for (VectorRecord record : records) {
                 segment.append(gather(List.of(EngineFixture.upsert(record))));
               }
-              List<RowChunk> chunks = segment.rows().chunks();
-              assertThat(chunks).hasSizeLessThan(ROWS / 2).allMatch(ChunkLimitsTest::isWithin);
-              assertThat(read(chunks)).isEqualTo(records);
+              List<RowGroup> rowGroups = segment.rows().rowGroups();
+              assertThat(rowGroups)
+                  .hasSizeLessThan(ROWS / 2)
+                  .allMatch(RowGroupLimitsTest::isWithin);
+              assertThat(read(rowGroups)).isEqualTo(records);
               segment.release();
             });
   }
 
-  /** No chunk is over its limits, and none is so small that the next row would have fitted. */
-  private static void assertFilled(List<RowChunk> chunks) {
-    assertThat(chunks).allMatch(ChunkLimitsTest::isWithin);
-    for (int i = 0; i + 1 < chunks.size(); i++) {
-      VectorSchemaRoot next = chunks.get(i + 1).columns();
+  /** No row group is over its limits, and none is so small that the next row would have fitted. */
+  private static void assertFilled(List<RowGroup> rowGroups) {
+    assertThat(rowGroups).allMatch(RowGroupLimitsTest::isWithin);
+    for (int i = 0; i + 1 < rowGroups.size(); i++) {
+      VectorSchemaRoot next = rowGroups.get(i + 1).columns();
       assertThat(
-              chunks.get(i).rowCount() == LIMITS.rows()
-                  || bytes(chunks.get(i)) + ChunkLimits.bytes(next, 0, 1) > LIMITS.bytes())
-          .as("chunk %d is full", i)
+              rowGroups.get(i).rowCount() == LIMITS.rows()
+                  || bytes(rowGroups.get(i)) + RowGroupLimits.bytes(next, 0, 1) > LIMITS.bytes())
+          .as("row group %d is full", i)
           .isTrue();
     }
   }
 
-  private static boolean isWithin(RowChunk chunk) {
-    return chunk.rowCount() == 1
-        || (chunk.rowCount() <= LIMITS.rows() && bytes(chunk) <= LIMITS.bytes() + SLACK);
+  private static boolean isWithin(RowGroup rowGroup) {
+    return rowGroup.rowCount() == 1
+        || (rowGroup.rowCount() <= LIMITS.rows() && bytes(rowGroup) <= LIMITS.bytes() + SLACK);
   }
 
-  private static long bytes(RowChunk chunk) {
-    return ChunkLimits.bytes(chunk.columns(), 0, chunk.rowCount());
+  private static long bytes(RowGroup rowGroup) {
+    return RowGroupLimits.bytes(rowGroup.columns(), 0, rowGroup.rowCount());
   }
 
-  /** Records with texts of very different lengths, some larger than a chunk. */
+  /** Records with texts of very different lengths, some larger than a row group. */
   private static List<VectorRecord> records(SplittableRandom random) {
     List<VectorRecord> records = new ArrayList<>();
     for (int number = 0; number < ROWS; number++) {
@@ -170,7 +172,7 @@ class ChunkLimitsTest {
     return records;
   }
 
-  private List<RowChunk> gather(List<Mutation> mutations) {
+  private List<RowGroup> gather(List<Mutation> mutations) {
     try (VectorSchemaRoot batch = WriteBatches.of(SCHEMA).encode(mutations, allocator);
         RowGatherer rows = new RowGatherer(SegmentSchema.of(SCHEMA), LIMITS, allocator)) {
       rows.addRecords(batch, 1);
@@ -178,19 +180,19 @@ class ChunkLimitsTest {
     }
   }
 
-  private static List<VectorRecord> read(List<RowChunk> chunks) {
+  private static List<VectorRecord> read(List<RowGroup> rowGroups) {
     RecordBatches records = RecordBatches.of(SCHEMA, Projection.ALL);
     List<VectorRecord> found = new ArrayList<>();
-    for (RowChunk chunk : chunks) {
-      for (int row = 0; row < chunk.rowCount(); row++) {
-        found.add(records.read(chunk.columns(), row));
+    for (RowGroup rowGroup : rowGroups) {
+      for (int row = 0; row < rowGroup.rowCount(); row++) {
+        found.add(records.read(rowGroup.columns(), row));
       }
     }
     return found;
   }
 
-  private static ChunkLimits limitsOf(int dimension) {
-    return ChunkLimits.of(
+  private static RowGroupLimits limitsOf(int dimension) {
+    return RowGroupLimits.of(
         new CollectionSchema(
             IdType.INT64, List.of(VectorField.of("v", dimension, Metric.DOT)), List.of()));
   }

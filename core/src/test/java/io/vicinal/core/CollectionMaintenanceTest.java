@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class CollectionUpkeepTest {
+class CollectionMaintenanceTest {
   private static final Duration AGE = Duration.ofMinutes(5);
 
   private final SettableClock clock = new SettableClock();
@@ -59,7 +59,7 @@ class CollectionUpkeepTest {
 
   private long sealedAfter(Duration time, EmbeddedCollection collection) {
     clock.advance(time);
-    collection.upkeep().run();
+    collection.maintenance().run();
     return collection.engine().durableSequence();
   }
 }

@@ -9,12 +9,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What becomes due in an embedded collection while nobody calls: writes that have waited long are
- * sealed, expired snapshots deleted, the space of dead rows is taken back, and purges are made. For
- * one thread at a time.
+ * Runs the periodic work of an embedded collection: seals old writes, deletes expired snapshots,
+ * reclaims the space of deleted rows, and runs purges. For one thread at a time.
  */
-final class CollectionUpkeep {
-  private static final Logger logger = LoggerFactory.getLogger(CollectionUpkeep.class);
+final class CollectionMaintenance {
+  private static final Logger logger = LoggerFactory.getLogger(CollectionMaintenance.class);
 
   private final String name;
   private final CollectionEngine engine;
@@ -26,7 +25,7 @@ final class CollectionUpkeep {
   private long since;
   private long cut;
 
-  CollectionUpkeep(
+  CollectionMaintenance(
       String name,
       CollectionEngine engine,
       LoggedWrites writes,

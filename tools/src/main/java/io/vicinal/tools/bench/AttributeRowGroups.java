@@ -8,7 +8,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.convert.ScalarConverter;
 import io.vicinal.arrow.ColumnValues;
 import io.vicinal.arrow.ValueConversion;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.Rows;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,19 +20,19 @@ import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Schema;
 import org.jspecify.annotations.Nullable;
 
-/** Gathers rows of attributes in chunks of the engine's size. For one thread. */
-final class AttributeChunks implements AutoCloseable {
-  /** As many rows as a chunk of a segment has. */
-  private static final int CHUNK_ROWS = 8192;
+/** Gathers rows of attributes in row groups of the engine's size. For one thread. */
+final class AttributeRowGroups implements AutoCloseable {
+  /** As many rows as a row group of a segment has. */
+  private static final int GROUP_ROWS = 8192;
 
   private final CollectionSchema table;
   private final Schema schema;
   private final BufferAllocator allocator;
-  private final List<RowChunk> chunks = new ArrayList<>();
+  private final List<RowGroup> rowGroups = new ArrayList<>();
   private @Nullable VectorSchemaRoot open;
   private int openRows;
 
-  AttributeChunks(CollectionSchema table, Schema schema, BufferAllocator allocator) {
+  AttributeRowGroups(CollectionSchema table, Schema schema, BufferAllocator allocator) {
     this.table = table;
     this.schema = schema;
     this.allocator = allocator;
@@ -40,8 +40,8 @@ final class AttributeChunks implements AutoCloseable {
 
   /** Appends a row; {@code number} is its key unless a column holds keys. */
   void append(Map<String, @Nullable Object> row, int number) {
-    VectorSchemaRoot chunk = open == null ? begin() : open;
-    for (FieldVector target : chunk.getFieldVectors()) {
+    VectorSchemaRoot rowGroup = open == null ? begin() : open;
+    for (FieldVector target : rowGroup.getFieldVectors()) {
       String name = target.getName();
       Object value = row.get(name);
       if (name.equals(CollectionSchema.ID)) {
@@ -53,7 +53,7 @@ final class AttributeChunks implements AutoCloseable {
         ColumnValues.write(type, target, openRows, Objects.requireNonNull(stored));
       }
     }
-    if (++openRows == CHUNK_ROWS) {
+    if (++openRows == GROUP_ROWS) {
       seal();
     }
   }
@@ -61,7 +61,7 @@ final class AttributeChunks implements AutoCloseable {
   /** All rows, whose first user is the caller. */
   Rows finish() {
     seal();
-    return Rows.of(chunks);
+    return Rows.of(rowGroups);
   }
 
   @Override
@@ -70,8 +70,8 @@ final class AttributeChunks implements AutoCloseable {
       open.close();
       open = null;
     }
-    chunks.forEach(RowChunk::release);
-    chunks.clear();
+    rowGroups.forEach(RowGroup::release);
+    rowGroups.clear();
   }
 
   private VectorSchemaRoot begin() {
@@ -85,7 +85,7 @@ final class AttributeChunks implements AutoCloseable {
   private void seal() {
     if (open != null) {
       open.setRowCount(openRows);
-      chunks.add(RowChunk.of(open));
+      rowGroups.add(RowGroup.of(open));
       open = null;
     }
   }

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The chunks that the backups of one collection share, and the protocol by which any nodes upload
- * and delete them at the same time. Thread safe.
+ * Stores the deduplicated file chunks that the backups of one collection share. Several nodes may
+ * upload and delete chunks at the same time. Thread safe.
  *
  * <p>Each side announces itself, and then looks for the other:
  *
@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
  * fails, or U4 preceded G3. Clocks only decide when to give up on an upload, so neither a pause nor
  * a wrong clock damages a backup that was acknowledged.
  */
-record ChunkPool(EncryptedObjects objects, String collection) {
-  private static final Logger logger = LoggerFactory.getLogger(ChunkPool.class);
+record BackupChunkStore(EncryptedObjects objects, String collection) {
+  private static final Logger logger = LoggerFactory.getLogger(BackupChunkStore.class);
 
   String key(String chunk) {
     return ObjectLayout.chunks(collection) + chunk;

@@ -15,12 +15,12 @@ import org.apache.arrow.vector.types.pojo.ArrowType;
 import org.apache.arrow.vector.types.pojo.Schema;
 
 /**
- * Limits the rows and bytes of a chunk. A chunk of one row may have more bytes. Immutable.
+ * Limits the rows and bytes of a row group. A row group of one row may have more bytes. Immutable.
  *
  * @param rows rows at most
  * @param bytes bytes of the values of all columns at most
  */
-public record ChunkLimits(int rows, long bytes) {
+public record RowGroupLimits(int rows, long bytes) {
   /** Batches of this size are also good to send. */
   private static final int MOST_ROWS = 8192;
 
@@ -31,17 +31,17 @@ public record ChunkLimits(int rows, long bytes) {
   private static final long MOST_BATCH_BYTES = 16L << 20;
 
   /** The limits of a collection: not more rows than have room for their vectors. */
-  public static ChunkLimits of(CollectionSchema schema) {
+  public static RowGroupLimits of(CollectionSchema schema) {
     return of(schema, MOST_BYTES);
   }
 
-  /** As above, where memory may be too short for chunks of the usual size. */
-  public static ChunkLimits of(CollectionSchema schema, long room) {
+  /** As above, where memory may be too short for row groups of the usual size. */
+  public static RowGroupLimits of(CollectionSchema schema, long room) {
     long bytes = Math.min(MOST_BYTES, room);
     long bytesPerRow =
         schema.vectorFields().stream().mapToLong(f -> (long) f.dimension() * Float.BYTES).sum();
     int rows = (int) Math.max(1, Math.min(MOST_ROWS, bytes / bytesPerRow));
-    return new ChunkLimits(rows, bytes);
+    return new RowGroupLimits(rows, bytes);
   }
 
   /**
@@ -49,7 +49,7 @@ public record ChunkLimits(int rows, long bytes) {
    * size of a vector in them, which {@link #bytes(VectorSchemaRoot, int, int)} does not foresee.
    * They are lower for a request to a node with little memory.
    */
-  public static ChunkLimits ofBatches(Schema columns) {
+  public static RowGroupLimits ofBatches(Schema columns) {
     long bytesPerRow =
         columns.getFields().stream()
             .mapToLong(
@@ -60,14 +60,14 @@ public record ChunkLimits(int rows, long bytes) {
             .sum();
     long bytes = Math.min(MOST_BATCH_BYTES, RequestMeter.current().batchBytes());
     long rows = bytes / Math.max(1, bytesPerRow);
-    return new ChunkLimits((int) Math.max(1, Math.min(MOST_ROWS, rows)), bytes);
+    return new RowGroupLimits((int) Math.max(1, Math.min(MOST_ROWS, rows)), bytes);
   }
 
   /**
-   * Where those of a batch's rows {@code from} to {@code to − 1} end that a chunk has room for;
-   * {@code from} if there is no room. An empty chunk has room for a row of any size.
+   * Where those of a batch's rows {@code from} to {@code to − 1} end that a row group has room for;
+   * {@code from} if there is no room. An empty row group has room for a row of any size.
    *
-   * @param usedRows rows that the chunk has
+   * @param usedRows rows that the row group has
    * @param usedBytes the {@link #bytes(VectorSchemaRoot, int, int)} of them
    */
   public int endOfFitting(VectorSchemaRoot batch, int from, int to, int usedRows, long usedBytes) {

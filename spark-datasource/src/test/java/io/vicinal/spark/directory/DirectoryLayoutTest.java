@@ -3,7 +3,7 @@ package io.vicinal.spark.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.core.bulk.SegmentStyle;
+import io.vicinal.core.bulk.SegmentLayout;
 import io.vicinal.spark.table.definition.Dimensions;
 import io.vicinal.spark.table.definition.TableDefinition;
 import io.vicinal.spark.write.SegmentSizes;
@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class DirectoryStyleTest {
+final class DirectoryLayoutTest {
   @ParameterizedTest
   @CsvSource({
-    // The option, the index, the directory's style, the job's megabytes, and the result.
+    // The option, the index, the directory's layout, the job's megabytes, and the result.
     ", auto, , 255, WHOLE",
     ", auto, , 256, RANGED",
     ", auto, WHOLE, 100000, WHOLE",
@@ -31,9 +31,9 @@ final class DirectoryStyleTest {
   void sizeDecidesOnlyForTheFirstSegmentsOrWithTheOption(
       @Nullable String option,
       String index,
-      @Nullable SegmentStyle present,
+      @Nullable SegmentLayout present,
       long megabytes,
-      SegmentStyle expected) {
+      SegmentLayout expected) {
     Map<String, String> options =
         option == null ? Map.of() : Map.of("largeDirectoryMegabytes", option);
     CollectionSchema schema =
@@ -44,12 +44,12 @@ final class DirectoryStyleTest {
                 Dimensions.NONE)
             .schema();
 
-    DirectoryStyle style =
-        DirectoryStyle.of(
+    DirectoryLayout layout =
+        DirectoryLayout.of(
             SegmentSizes.of(new CaseInsensitiveStringMap(options)),
             schema,
             () -> Optional.ofNullable(present));
 
-    assertThat(style.sizes().style(megabytes << 20)).isEqualTo(expected);
+    assertThat(layout.sizes().layout(megabytes << 20)).isEqualTo(expected);
   }
 }

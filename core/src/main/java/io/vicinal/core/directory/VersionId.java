@@ -10,35 +10,37 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What one job has published in a directory. The greatest edition is the content.
+ * Identifies a version that a job has published in an index directory. The greatest id names the
+ * current version.
  *
  * @param number one more than the greatest that the job has seen
  * @param job decides between jobs of release 0.1.0, which can publish the same number
  */
-public record Edition(long number, UUID job) implements Comparable<Edition> {
+public record VersionId(long number, UUID job) implements Comparable<VersionId> {
   /** How the names of files spell a job. */
   public static final String JOB = "[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}";
 
   private static final Pattern MANIFEST =
       Pattern.compile("manifest-([1-9]\\d{0,17})-(" + JOB + ")\\.json");
-  private static final Comparator<Edition> ORDER =
-      Comparator.comparingLong(Edition::number).thenComparing(edition -> edition.job().toString());
+  private static final Comparator<VersionId> ORDER =
+      Comparator.comparingLong(VersionId::number)
+          .thenComparing(versionId -> versionId.job().toString());
 
-  /** The edition whose manifest has that name, if it is the name of one. */
-  public static Optional<Edition> ofManifest(String file) {
+  /** The version whose manifest has that name, if it is the name of one. */
+  public static Optional<VersionId> ofManifest(String file) {
     Matcher name = MANIFEST.matcher(file);
     return name.matches()
-        ? Optional.of(new Edition(Long.parseLong(name.group(1)), UUID.fromString(name.group(2))))
+        ? Optional.of(new VersionId(Long.parseLong(name.group(1)), UUID.fromString(name.group(2))))
         : Optional.empty();
   }
 
-  public static Optional<Edition> greatest(List<Edition> editions) {
-    return editions.stream().max(ORDER);
+  public static Optional<VersionId> greatest(List<VersionId> versionIds) {
+    return versionIds.stream().max(ORDER);
   }
 
-  /** The number of the version that follows an edition, or of the first. */
-  public static long after(Optional<Edition> base) {
-    return base.map(Edition::number).orElse(0L) + 1;
+  /** The number of the version that follows a version, or of the first. */
+  public static long after(Optional<VersionId> base) {
+    return base.map(VersionId::number).orElse(0L) + 1;
   }
 
   /** The error for a directory without a manifest. */
@@ -67,7 +69,7 @@ public record Edition(long number, UUID job) implements Comparable<Edition> {
   }
 
   @Override
-  public int compareTo(Edition other) {
+  public int compareTo(VersionId other) {
     return ORDER.compare(this, other);
   }
 }

@@ -8,7 +8,7 @@ import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.DenseColumn;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.memory.MemoryBudget;
-import io.vicinal.core.rows.RowChunk;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.segment.IndexFormats;
 import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.segment.SegmentVersions;
@@ -18,8 +18,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.apache.arrow.memory.BufferAllocator;
 
-/** Says how a segment that is built without a database is going to be read. */
-public enum SegmentStyle {
+/** Chooses the format version and the indexes of a segment that is built without a database. */
+public enum SegmentLayout {
   /** Fetched whole: version 1, which every release reads and every node takes. */
   WHOLE,
 
@@ -52,7 +52,7 @@ public enum SegmentStyle {
   Path write(
       Path home,
       CollectionSchema schema,
-      Iterable<RowChunk> chunks,
+      Iterable<RowGroup> rowGroups,
       BuildOptions options,
       BufferAllocator allocator) {
     new SegmentWriter(
@@ -64,7 +64,7 @@ public enum SegmentStyle {
             MemoryBudget.shared().blockCache())
         .write(
             SegmentBuilder.ID,
-            chunks,
+            rowGroups,
             row -> true,
             (column, build, output) -> IndexFormats.of(index(column)).write(column, build, output),
             SegmentWriter.Texts.built(this == RANGED ? TextIndexes.Key.of(schema) : List.of()))
