@@ -9,7 +9,13 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/** Lloyd's k-means; spherical under cosine. The result does not depend on the threads. */
+/**
+ * Runs Lloyd's k-means, which is spherical under cosine. The result does not depend on the threads.
+ *
+ * <p>Two trainers keep their own loops, because this one is slower for them. {@code Centroids} of
+ * the bulk linker needs only two rounds, reads rows in place, and can be cancelled. {@code
+ * CodebookTraining} clusters very short vectors, and reseeds empty clusters to use all 256 codes.
+ */
 public final class KMeans {
   /** Runs on the common fork-join pool, and assigns vectors by estimated distances if that pays. */
   public static final KMeans PARALLEL =
