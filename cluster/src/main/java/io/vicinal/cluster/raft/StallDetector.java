@@ -33,8 +33,13 @@ public final class StallDetector {
       return status;
     }
     return status.stalled(
-        "Cannot apply entry %s of %s: no progress for over %s s; check the node's disk and log"
-            .formatted(status.applied() + 1, status.name(), limit.toSeconds()));
+        "Cannot %s entry %s of %s: no progress for over %s s; check the node's disk and %s"
+            .formatted(
+                awaitsEntry ? "receive" : "apply",
+                status.applied() + 1,
+                status.name(),
+                limit.toSeconds(),
+                awaitsEntry ? "its link to the leader" : "log"));
   }
 
   private synchronized boolean isOverdue(long applied, Duration limit) {

@@ -32,7 +32,8 @@ class StallDetectorTest {
     clock.addAndGet(Duration.ofMinutes(2).toNanos());
 
     assertThat(patient.check(applying, 9).isReady()).isTrue();
-    assertThat(patient.check(waiting, 9).problem().orElseThrow()).contains("over 60 s");
+    assertThat(patient.check(waiting, 9).problem().orElseThrow())
+        .contains("Cannot receive entry 6", "over 60 s");
   }
 
   private LogStatus aMinuteLater(long applied, long committed) {

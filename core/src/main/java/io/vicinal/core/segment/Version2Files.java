@@ -59,6 +59,7 @@ final class Version2Files {
             rows.rowGroups().stream().map(RowGroup::rowCount).toList(),
             segment.version().id());
 
+    // The files that were not verified are read last, so damage that went into an index is found.
     SegmentDescriptor unchecked = before.with(files, layout);
     for (String name : unchecked.files().keySet().stream().sorted().toList()) {
       // Attribute indexes of any size are left unread until a filter needs them.
