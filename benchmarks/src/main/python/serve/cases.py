@@ -13,7 +13,7 @@ from cluster import processes
 RECALL = 0.95
 WIDTHS = (*range(10, 32), *range(32, 64, 4), *range(64, 257, 16))
 RESTING_SHARE = 0.05
-MOST_WARM_UP_TURNS = 30
+MOST_WARM_UP_TURNS = 150
 # Before so many, idle compilers only mean that no code is hot yet.
 LEAST_WARM_UP_QUERIES = 20_000
 
