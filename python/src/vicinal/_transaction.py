@@ -18,7 +18,7 @@ from vicinal._retry import RANDOM, Retry
 from vicinal._upload import Upload, WriteResult
 from vicinal.errors import ConflictError, InvalidInputError, UnknownOutcomeError, VicinalError
 
-# A collection keeps 4,096 writer ids, for ever. So transactions without one borrow one of these.
+# A collection keeps only so many writer ids. So transactions without one borrow one of these.
 SHARED_WRITERS = [f"python-shared-{number}" for number in range(32)]
 
 

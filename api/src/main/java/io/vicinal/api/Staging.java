@@ -31,7 +31,8 @@ public interface Staging {
    * on, as is {@link VectorCollection#commit} under this id. Afterwards {@link
    * VectorCollection#lastCommitted} says where to go on. Staged parts stay.
    *
-   * @throws VicinalException {@link ErrorCode#TOO_LARGE} if it is one writer too many
+   * @throws VicinalException {@link ErrorCode#TOO_LARGE} if it is one writer too many; {@link
+   *     ErrorCode#CONDITION_FAILED} if an admin has deleted the writer
    */
   WriterClaim claim(String writer);
 

@@ -8,7 +8,7 @@ import java.util.TreeMap;
  * Which transaction of which writer some changes are; see {@link VectorCollection#commit}.
  *
  * @param writer 1..{@value #MAX_WRITER_LENGTH} printable ASCII characters without spaces; the same
- *     after the writer's restarts, since a collection forgets none
+ *     after the writer's restarts, since a collection keeps it until an admin deletes it
  * @param number 1 or more, and larger than that of the writer's transaction before; with gaps or
  *     without, so that it may be an offset in a source
  * @param properties become durable with the changes, and stay until the writer's next transaction;
@@ -24,7 +24,10 @@ public record TransactionId(String writer, long number, Map<String, String> prop
   /** The characters of the longest id of a writer. */
   public static final int MAX_WRITER_LENGTH = 128;
 
-  /** The most writers of a collection. It decides what entries of a log do: part of the format. */
+  /**
+   * The most writers of a collection until a node raises the limit, which an embedded database
+   * never does. It decides what entries of a log do: part of the format.
+   */
   public static final int MAX_WRITERS = 4096;
 
   /** Refuses values outside the ranges above, with {@link ErrorCode#INVALID_ARGUMENT}. */

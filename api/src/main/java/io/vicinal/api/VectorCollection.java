@@ -98,9 +98,10 @@ public interface VectorCollection {
    * sends the same changes under the same number again before it goes on.
    *
    * @throws VicinalException as {@link #write} does; {@link ErrorCode#TOO_LARGE} if the collection
-   *     has {@value TransactionId#MAX_WRITERS} other writers; {@link ErrorCode#INVALID_ARGUMENT}
-   *     for a condition, if it has several shards; {@link ErrorCode#WRITER_REPLACED} if the writer
-   *     has been {@linkplain Staging#claim claimed}
+   *     has reached its {@linkplain TransactionId#MAX_WRITERS limit of writers}; {@link
+   *     ErrorCode#INVALID_ARGUMENT} for a condition, if it has several shards; {@link
+   *     ErrorCode#WRITER_REPLACED} if the writer has been {@linkplain Staging#claim claimed} or
+   *     deleted
    */
   WriteResult commit(TransactionId transaction, List<Mutation> mutations);
 
@@ -109,7 +110,8 @@ public interface VectorCollection {
    * none. Numbers belong to the records: a snapshot has those of its moment, and so has a
    * collection that is restored from it.
    *
-   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if it is no id of a writer
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if it is no id of a writer; {@link
+   *     ErrorCode#CONDITION_FAILED} if an admin has deleted the writer
    */
   long lastCommitted(String writer);
 

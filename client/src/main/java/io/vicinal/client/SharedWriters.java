@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Writer ids for jobs that commit once. A collection remembers each writer for ever, and only so
- * many, so such jobs share a few ids, each for the moment of its commit.
+ * Writer ids for jobs that commit once. A collection keeps only so many writers, so such jobs share
+ * a few ids, each for the moment of its commit.
  *
  * @param prefix of the ids, which end in a number below {@link #COUNT}
  */

@@ -18,7 +18,8 @@ import io.vicinal.cluster.transaction.TransactionMaintenance;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.catalog.ShardLayout;
-import io.vicinal.core.transaction.Writers;
+import io.vicinal.core.transaction.WriterListing;
+import io.vicinal.protocol.transaction.WriterSelection;
 import io.vicinal.protocol.transaction.WritersDocument;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,13 +63,13 @@ public final class ClusterAdmin {
 
   /** The writers of a collection, and the staged batches of it that this node holds. */
   public WritersDocument writers(String collection) {
-    Writers writers = new ShardedCollection(parts.lifecycle().bind(collection)).writers();
+    WriterListing writers = new ShardedCollection(parts.lifecycle().bind(collection)).writers();
     Optional<OpenCollection> open = parts.collections().find(collection);
     Optional<TransactionMaintenance> first = open.flatMap(OpenCollection::transactionsOfFirstShard);
     long now = System.nanoTime();
     List<WritersDocument.Writer> listed = new ArrayList<>();
     for (String name : writers.names()) {
-      long number = writers.lastCommitted(name);
+      long number = writers.number(name);
       Long idleMillis =
           first.isEmpty() || number == 0
               ? null
@@ -81,6 +82,19 @@ public final class ClusterAdmin {
     StagedUse use = open.orElseThrow().stagedUse(now);
     return new WritersDocument(
         listed, new WritersDocument.Staged(use.parts(), use.bytes(), use.oldest().toMillis()));
+  }
+
+  /**
+   * Deletes writers of a collection, and fences their ids for good. A call that fails may have
+   * deleted some of them, and can be repeated.
+   *
+   * @return the ids of the deleted writers, in order
+   */
+  public List<String> deleteWriters(String collection, WriterSelection selection) {
+    ShardedCollection bound = new ShardedCollection(parts.lifecycle().bind(collection));
+    List<String> selected = bound.writers().names().stream().filter(selection::contains).toList();
+    bound.staging().deleteWriters(selected);
+    return selected;
   }
 
   /**

@@ -52,7 +52,7 @@ import io.vicinal.cluster.transaction.ShardedStaging;
 import io.vicinal.cluster.write.ShardedWriter;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.write.WriteGuard;
-import io.vicinal.core.transaction.Writers;
+import io.vicinal.core.transaction.WriterListing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -320,7 +320,7 @@ public final class ShardedCollection implements VectorCollection {
     return first.follow(layout -> layout.shards().get(0).writer().logsTimes());
   }
 
-  Writers writers() {
+  WriterListing writers() {
     requirePresentName();
     return read(ShardedReader::writers);
   }

@@ -91,14 +91,25 @@ public final class TestNode implements AutoCloseable {
 
   public void setAlias(String alias, String collection) throws IOException, InterruptedException {
     String body = "{\"alias\": \"%s\", \"collection\": \"%s\"}".formatted(alias, collection);
+    call("POST", "/v1/aliases", body);
+  }
+
+  /** Deletes a writer, as an admin does. */
+  public void deleteWriter(String collection, String writer)
+      throws IOException, InterruptedException {
+    call("DELETE", "/v1/collections/" + collection + "/writers?writer=" + writer, "");
+  }
+
+  private void call(String method, String path, String body)
+      throws IOException, InterruptedException {
     HttpRequest request =
-        HttpRequest.newBuilder(URI.create(node.restUri() + "/v1/aliases"))
-            .POST(HttpRequest.BodyPublishers.ofString(body))
+        HttpRequest.newBuilder(URI.create(node.restUri() + path))
+            .method(method, HttpRequest.BodyPublishers.ofString(body))
             .build();
     HttpResponse<String> response =
         HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
     if (response.statusCode() >= 300) {
-      throw new IOException("Cannot set an alias: " + response.body());
+      throw new IOException("Cannot " + method + " " + path + ": " + response.body());
     }
   }
 

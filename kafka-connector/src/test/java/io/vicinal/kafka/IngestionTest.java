@@ -104,6 +104,22 @@ class IngestionTest {
   }
 
   @Test
+  void stopsWhenItsWriterIsDeletedAndDoesNotStartAgain() {
+    ScriptedConsumer running = owner();
+    running.reads(book("a", "first")).flushes();
+
+    String writers = "/v1/collections/" + books.name() + "/writers";
+    platform.rest().call("DELETE", writers + "?writer=" + books.writer(GROUP, 0), null);
+
+    assertThatThrownBy(running.reads(book("a", "second"))::flushes)
+        .hasMessageContaining("has deleted it");
+    assertThatThrownBy(this::owner).hasMessageContaining("a new Kafka group");
+    platform.rest().call("DELETE", writers + "?prefix=kafka:", null);
+    assertThatThrownBy(this::owner).hasMessageContaining("a new Kafka group");
+    assertThat(books.titles()).isEqualTo(Map.of("a", "first"));
+  }
+
+  @Test
   void claimsAgainWhatAZombieTookIfTheGroupLeavesItThePartition() {
     ScriptedConsumer owner = owner();
     owner().reads(book("a", "first")).flushes();

@@ -201,6 +201,8 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
               STAGE,
               DECIDE,
               CLAIM,
+              DELETE_WRITERS,
+              RAISE_WRITER_LIMIT,
               APPLY,
               FINISH,
               PURGE,

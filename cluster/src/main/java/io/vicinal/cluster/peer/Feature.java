@@ -91,6 +91,8 @@ public enum Feature {
   WRITE_ATTEMPTS(17),
   /** A snapshot keeps the properties of its collection. */
   SNAPSHOT_PROPERTIES(17),
+  /** Entries delete writers, and raise the limit of writers. */
+  WRITER_ENTRIES(17),
   /** Nodes tell each other that their disks are almost full. */
   DISK_SHORTAGE(17),
   /** Writes and commits follow other document rules than the basic ones. */

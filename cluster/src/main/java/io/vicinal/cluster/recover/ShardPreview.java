@@ -83,7 +83,7 @@ final class ShardPreview {
         return entry.parts().stream()
             .allMatch(part -> isKnown(EntryBatchFormat.schemaId(part, location)));
       }
-      case STAGE, DECIDE, CLAIM, APPLY, FINISH, PURGE -> {
+      case STAGE, DECIDE, CLAIM, APPLY, FINISH, PURGE, DELETE_WRITERS, RAISE_WRITER_LIMIT -> {
         slices.clear();
         return follow(StepEntries.decode(entry, location));
       }

@@ -97,7 +97,15 @@ public abstract sealed class LocalShard implements ServedShard
     SegmentAdmission room = context.room().counting(engine);
     this.asLeader =
         new ShardLeader(
-            name, engine, log, writes, machine.freeze(), participant, room, context.disk());
+            name,
+            engine,
+            log,
+            writes,
+            machine.freeze(),
+            participant,
+            room,
+            context.disk(),
+            new WriterLimit(name, writes, replica.peers()::features));
     this.purge = new ShardPurge(this, engine);
   }
 

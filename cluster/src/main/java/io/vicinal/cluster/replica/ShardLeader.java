@@ -40,7 +40,8 @@ record ShardLeader(
     Freeze freeze,
     SnapshotParticipant snapshots,
     SegmentAdmission room,
-    DiskGuard disk) {
+    DiskGuard disk,
+    WriterLimit writerLimit) {
   private static final Set<Kind> WHILE_FROZEN = Set.of(Kind.READ, Kind.FREEZE, Kind.FENCE);
 
   CompletableFuture<Applied> answer(PeerRequest request) {
@@ -128,6 +129,9 @@ record ShardLeader(
       return writes.writeAll(body).thenApply(ShardLeader::applied);
     }
     admit(kind, body);
+    if (kind == Kind.COMMIT) {
+      writerLimit.raiseIfNear(engine.transactions().writers());
+    }
     CompletableFuture<WriteResult> written =
         kind == Kind.WRITE_CONDITIONALLY ? writes.writeConditionally(body) : writes.write(body);
     return written.thenApply(result -> applied(List.of(result)));
@@ -153,6 +157,9 @@ record ShardLeader(
               });
     }
     room.admit(step);
+    if (step instanceof Step.Claim || step instanceof Step.Commit) {
+      writerLimit.raiseIfNear(engine.transactions().writers());
+    }
     if (step instanceof Step.Stage stage
         && stage.segmentFile().isEmpty()
         && stage.content().hasRemaining()) {

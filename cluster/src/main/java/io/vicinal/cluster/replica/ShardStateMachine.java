@@ -105,7 +105,7 @@ final class ShardStateMachine implements ReplicatedStateMachine {
             ? NO_RESULT
             : apply(position, LogEntry.decode(whole, location), location);
       }
-      case STAGE, DECIDE, CLAIM, APPLY, FINISH, PURGE -> {
+      case STAGE, DECIDE, CLAIM, APPLY, FINISH, PURGE, DELETE_WRITERS, RAISE_WRITER_LIMIT -> {
         slices.clear();
         yield StepEntries.result(step(position, StepEntries.decode(entry, location)));
       }

@@ -226,6 +226,8 @@ public record ShardWriter(
       requireKept(commit.transaction());
     } else if (step instanceof Step.Purge) {
       leader.features().require(Feature.PURGES, "a purge");
+    } else if (step instanceof Step.DeleteWriters) {
+      leader.features().require(Feature.WRITER_ENTRIES, "deleting a writer");
     } else if (step instanceof Step.Stage stage && ForeignRows.isNamedBy(stage.segmentFile())) {
       leader.features().require(Feature.FOREIGN_ROWS, "a segment that was built before a split");
     }

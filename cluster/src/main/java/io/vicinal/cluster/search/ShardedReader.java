@@ -27,7 +27,7 @@ import io.vicinal.core.engine.collection.ShardReader;
 import io.vicinal.core.engine.scan.IdPartition;
 import io.vicinal.core.key.KeyShards;
 import io.vicinal.core.key.ShardKeys;
-import io.vicinal.core.transaction.Writers;
+import io.vicinal.core.transaction.WriterListing;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -84,7 +84,7 @@ public record ShardedReader(
   }
 
   /** The writers of transactions, with every acknowledged commit. */
-  public Writers writers() {
+  public WriterListing writers() {
     awaitLatest(shards.subList(0, 1));
     return reader(0).writers();
   }

@@ -2,8 +2,8 @@ package io.vicinal.cluster.transaction;
 
 import io.vicinal.core.transaction.Writers;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * When a replica saw each writer commit last, in nanoseconds of the monotonic clock. Earlier
@@ -12,17 +12,21 @@ import java.util.concurrent.ConcurrentHashMap;
 final class CommitTimes {
   private record Seen(long number, long at) {}
 
-  private final Map<String, Seen> byWriter = new ConcurrentHashMap<>();
+  private volatile Map<String, Seen> byWriter = Map.of();
+  private Writers observed = Writers.NONE;
 
   void observe(Writers writers, long now) {
-    writers
-        .numbers()
-        .forEach(
-            (writer, number) ->
-                byWriter.compute(
-                    writer,
-                    (same, seen) ->
-                        seen != null && seen.number() == number ? seen : new Seen(number, now)));
+    if (writers.equals(observed)) {
+      return;
+    }
+    Map<String, Seen> next = new HashMap<>();
+    writers.forEachNumber(
+        (writer, number) -> {
+          Seen seen = byWriter.get(writer);
+          next.put(writer, seen != null && seen.number() == number ? seen : new Seen(number, now));
+        });
+    byWriter = next;
+    observed = writers;
   }
 
   /** The time since a writer's last commit; zero if that is newer than the last observation. */

@@ -28,6 +28,7 @@ import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.transaction.Conflict;
 import io.vicinal.core.transaction.StagedBatchHeader;
 import io.vicinal.core.transaction.Step;
+import io.vicinal.core.transaction.StepOutcome;
 import io.vicinal.core.transaction.Writers;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -57,6 +58,9 @@ public final class ShardedStaging implements Staging {
 
   /** So many ids of a segment are evicted by one log entry. */
   private static final int EVICTED_AT_ONCE = 16_384;
+
+  /** So many writers are deleted by one log entry, which then has at most 300 KB. */
+  private static final int DELETED_AT_ONCE = 1024;
 
   private final CollectionSpec spec;
   private final int schemaId;
@@ -117,6 +121,14 @@ public final class ShardedStaging implements Staging {
   public WriterClaim claim(String writer) {
     TransactionId.checkWriter(writer);
     return follow(layout -> layout.commits.claim(writer));
+  }
+
+  /** Deletes writers. When it returns, all that they have committed is visible. */
+  public void deleteWriters(List<String> writers) {
+    for (int from = 0; from < writers.size(); from += DELETED_AT_ONCE) {
+      List<String> some = writers.subList(from, Math.min(writers.size(), from + DELETED_AT_ONCE));
+      StepOutcome unused = follow(layout -> layout.commits.fence(new Step.DeleteWriters(some)));
+    }
   }
 
   /**

@@ -257,10 +257,15 @@ public final class TwoPhaseCommit {
 
   /** See {@link Staging#claim}. */
   WriterClaim claim(String writer) {
-    StepOutcome granted = FutureValue.of(submit(0, new Step.Claim(writer)));
-    // What the former claim has decided must not land on what this one writes.
-    FutureValue.of(finish(granted.unfinished()));
-    return Objects.requireNonNull(granted.claim());
+    return Objects.requireNonNull(fence(new Step.Claim(writer)).claim());
+  }
+
+  /** Submits a step that fences writers, and finishes the commits that were decided before it. */
+  StepOutcome fence(Step.Request step) {
+    StepOutcome fenced = FutureValue.of(submit(0, step));
+    // What a fenced writer has decided must not land on what its successor writes.
+    FutureValue.of(finish(fenced.unfinished()));
+    return fenced;
   }
 
   /**

@@ -5,9 +5,11 @@ import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.peer.Feature;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.manifest.ChecksummedJson;
+import io.vicinal.core.manifest.Manifest;
 import io.vicinal.core.manifest.ManifestStore;
 import io.vicinal.core.rows.SegmentSchema;
 import io.vicinal.core.segment.SegmentCopies;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Which nodes can read restored files, the only ones that no entry of this cluster has caused. */
@@ -19,6 +21,11 @@ public final class RestoredFormats {
 
   /** The newest feature that a node needs to read the shards in a directory. Thread safe. */
   public static Feature requiredFeature(StorageDirectory collection, SchemaHistory schemas) {
+    int manifest =
+        within(collection).flatMapToInt(RestoredFormats::manifestVersions).max().orElse(0);
+    if (manifest >= Manifest.WITH_DELETED_WRITERS) {
+      return Feature.WRITER_ENTRIES;
+    }
     if (schemas.hasEvolved()) {
       return Feature.SCHEMA_IDS;
     }
@@ -31,20 +38,16 @@ public final class RestoredFormats {
         .anyMatch(segment -> SegmentSchema.lacksColumns(segment, schema))) {
       return Feature.ADDED_ATTRIBUTES;
     }
-    return within(collection).anyMatch(RestoredFormats::isNewer)
-        ? Feature.LATER_MANIFESTS
-        : Feature.TRANSACTIONS;
+    return manifest > BASE_MANIFEST ? Feature.LATER_MANIFESTS : Feature.TRANSACTIONS;
   }
 
   private static Stream<StorageDirectory> within(StorageDirectory directory) {
     return directory.subdirectories().stream().map(directory::subdirectory);
   }
 
-  private static boolean isNewer(StorageDirectory shard) {
+  private static IntStream manifestVersions(StorageDirectory shard) {
     return shard.list().stream()
         .filter(ManifestStore::isName)
-        .anyMatch(
-            file ->
-                ChecksummedJson.read(shard, file).path("formatVersion").asInt() > BASE_MANIFEST);
+        .mapToInt(file -> ChecksummedJson.read(shard, file).path("formatVersion").asInt());
   }
 }

@@ -1,5 +1,6 @@
 package io.vicinal.cluster.transaction;
 
+import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,6 +21,7 @@ import io.vicinal.cluster.Points;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.SimulatedDatabase;
 import io.vicinal.cluster.TestCluster;
+import io.vicinal.protocol.transaction.WriterSelection;
 import io.vicinal.protocol.transaction.WritersDocument;
 import io.vicinal.testkit.Sample;
 import java.nio.file.Path;
@@ -55,6 +57,8 @@ class ClusterTransactionIT {
       points.commit(new TransactionId("first", 1), Points.upserts(0, RECORDS, 0));
       readWhileTwoWrite(
           NODES.stream().map(node -> cluster.node(node).collection("points")).toList());
+      WriterSelection first = new WriterSelection(List.of("first"), List.of());
+      repeated(() -> cluster.node("d").admin().deleteWriters("points", first));
 
       // The logs let go of the pieces, so that these have to come with the state.
       NODES.forEach(node -> cluster.node(node).collection("points").flush());
@@ -74,6 +78,15 @@ class ClusterTransactionIT {
       for (String node : NODES) {
         ShardedCollection each = cluster.node(node).collection("points");
         assertThat(each.lastCommitted("bulk")).isOne();
+        assertRefused(
+            ErrorCode.CONDITION_FAILED,
+            () -> repeated(() -> each.lastCommitted("first")),
+            "deleted");
+        assertRefused(
+            ErrorCode.WRITER_REPLACED,
+            () ->
+                repeated(() -> each.commit(new TransactionId("first", 1), Points.upserts(0, 9, 0))),
+            "deleted");
         assertThat(repeated(() -> cluster.node(node).admin().writers("points")).writers())
             .usingRecursiveFieldByFieldElementComparatorIgnoringFields("idleMillis")
             .contains(new WritersDocument.Writer("bulk", 1, claim.epoch(), null));

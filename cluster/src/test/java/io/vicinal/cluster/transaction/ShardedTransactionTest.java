@@ -1,6 +1,5 @@
 package io.vicinal.cluster.transaction;
 
-import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -18,9 +17,12 @@ import io.vicinal.cluster.raft.SimulatedReplicatedLog.Outcome;
 import io.vicinal.cluster.raft.SimulatedReplicatedLogs;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.core.transaction.TransactionState;
+import io.vicinal.protocol.transaction.WriterSelection;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transactions that a node refuses. */
 class ShardedTransactionTest {
@@ -65,16 +67,26 @@ class ShardedTransactionTest {
             e -> assertThat(e.code()).isNotEqualTo(ErrorCode.UNKNOWN_OUTCOME));
   }
 
-  @Test
-  void refusesOneWriterTooManyAndGoesOnWithTheOthers() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void raisesTheLimitOfWritersOnlyWhenItIsNear(boolean byClaims) {
     ShardedCollection points = database.createCollection(Points.spec(1));
+    points.commit(FIRST, CHANGES);
+    assertThat(Points.ledgers(points).get(0).writers().limit())
+        .isEqualTo(TransactionId.MAX_WRITERS);
+
     for (int i = 0; i < TransactionId.MAX_WRITERS; i++) {
-      points.commit(new TransactionId("w" + i, 1), List.of());
+      if (byClaims) {
+        points.staging().claim("w" + i);
+      } else {
+        points.commit(new TransactionId("w" + i, 1), List.of());
+      }
     }
 
-    assertRefused(ErrorCode.TOO_LARGE, () -> points.commit(FIRST, CHANGES), "'loader'", "4096");
-
-    assertThat(Points.all(points)).isEmpty();
-    assertThat(points.commit(new TransactionId("w0", 2), CHANGES).upserted()).isEqualTo(20);
+    assertThat(Points.ledgers(points).get(0).writers().limit()).isEqualTo(32_768);
+    assertThat(
+            database.admin().deleteWriters("points", new WriterSelection(List.of(), List.of("w"))))
+        .hasSize(TransactionId.MAX_WRITERS);
+    assertThat(Points.ledgers(points).get(0).writers().listing().names()).containsExactly("loader");
   }
 }

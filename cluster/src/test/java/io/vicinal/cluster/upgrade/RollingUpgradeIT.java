@@ -55,6 +55,7 @@ import io.vicinal.core.backup.Compression;
 import io.vicinal.core.backup.Progress;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.io.FaultyDirectory;
+import io.vicinal.protocol.transaction.WriterSelection;
 import io.vicinal.testkit.Pages;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -68,6 +69,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -125,6 +127,7 @@ class RollingUpgradeIT {
           "needs format version 16");
       assertPurgesWait(database);
       assertCommitsHaveOnlyNumbers(points);
+      assertDeletingWritersWaits(database);
 
       assertAttributesWait(database);
       assertKeyLimitsWait(database.apiKeys());
@@ -146,6 +149,41 @@ class RollingUpgradeIT {
       assertThat(cluster.node("c").admin().aliases().resolve("current")).isEqualTo("points");
       assertThat(cut(points).records()).isEqualTo(10);
       assertThat(Points.all(cluster.node("c").collection("points@mixed"))).hasSize(10);
+    }
+  }
+
+  @Test
+  @Tag("slow") // It commits 4,096 times on three nodes.
+  void keepsTheLimitOfWritersUntilTheUpgradeAndARefusedCommitStaysRefused(@TempDir Path folder) {
+    try (TestCluster cluster =
+        new TestCluster(
+            folder,
+            SimulatedDatabase.OPTIONS,
+            0,
+            List.of("a", "b", "c"),
+            (node, logs) -> node.equals(old) ? new OldRelease(logs) : logs)) {
+      ShardedCollection points = cluster.node("a").createCollection(Points.spec(1));
+      for (int i = 0; i < TransactionId.MAX_WRITERS; i++) {
+        points.commit(new TransactionId("w" + i, 1), List.of());
+      }
+      cluster.stop("c");
+      cluster.awaitCaughtUp("a");
+      TransactionId refused = new TransactionId("refused", 1);
+      assertRefused(
+          ErrorCode.TOO_LARGE, () -> points.commit(refused, Points.upserts(0, 9, 0)), "4096");
+
+      old = "";
+      cluster.start("c");
+      for (String node : List.of("a", "b", "c")) {
+        await()
+            .atMost(TestCluster.PATIENCE)
+            .until(() -> cluster.node(node).status().versions().agreed() == Feature.NEWEST_VERSION);
+      }
+      points.commit(new TransactionId("accepted", 1), Points.upserts(0, 3, 0));
+
+      ShardedCollection upgraded = cluster.node("c").collection("points");
+      assertThat(upgraded.lastCommitted("refused")).isZero();
+      assertThat(Points.all(upgraded)).hasSize(3);
     }
   }
 
@@ -341,6 +379,17 @@ class RollingUpgradeIT {
       return new VersionMessage(said.node(), 15, said.promised(), said.agreed(), said.members())
           .encode();
     }
+  }
+
+  private static void assertDeletingWritersWaits(ShardedDatabase database) {
+    database
+        .createCollection(Points.spec(1).named("single"))
+        .commit(new TransactionId("finished", 1), List.of());
+    WriterSelection finished = new WriterSelection(List.of("finished"), List.of());
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT,
+        () -> database.admin().deleteWriters("single", finished),
+        "needs format version 17");
   }
 
   private static void assertCommitsHaveOnlyNumbers(ShardedCollection points) {

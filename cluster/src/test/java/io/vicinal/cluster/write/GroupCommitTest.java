@@ -83,6 +83,8 @@ class GroupCommitTest {
             STAGE,
             DECIDE,
             CLAIM,
+            DELETE_WRITERS,
+            RAISE_WRITER_LIMIT,
             APPLY,
             FINISH,
             MOVE_SHARD,

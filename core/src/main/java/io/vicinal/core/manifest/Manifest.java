@@ -45,7 +45,10 @@ public record Manifest(
    */
   private static final int WITH_SCHEMAS = 4;
 
-  private static final FormatVersions VERSIONS = new FormatVersions(1, WITH_SCHEMAS);
+  /** The same of deleted writers, and of a raised limit of writers. */
+  public static final int WITH_DELETED_WRITERS = 5;
+
+  private static final FormatVersions VERSIONS = new FormatVersions(1, WITH_DELETED_WRITERS);
 
   /**
    * A segment of a manifest.
@@ -162,6 +165,9 @@ public record Manifest(
   }
 
   private int format() {
+    if (TransactionJson.hasDeletedWritersOrRaisedLimit(transactions)) {
+      return WITH_DELETED_WRITERS;
+    }
     if (schemaId > 0
         || !removals.equals(Removals.NONE)
         || TransactionJson.hasTimes(transactions)

@@ -14,6 +14,8 @@ import io.vicinal.core.rows.Rows;
 import io.vicinal.core.segment.KeyIndex;
 import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.segment.SegmentFiles;
+import io.vicinal.core.transaction.TransactionState;
+import io.vicinal.core.transaction.Writers;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -116,10 +118,12 @@ public final class StateDivider {
         .filter(file -> !target.list().contains(file))
         .ifPresent(file -> directory.link(file, target));
     target.sync();
+    // Only the first shard keeps writers. A copy elsewhere could never be deleted.
+    TransactionState inherited = whole.transactions().inherited();
     return new Manifest(
         version,
         position,
-        whole.transactions().inherited(),
+        part == 0 ? inherited : inherited.with(Writers.NONE),
         whole.schemaId(),
         whole.nextSegmentId(),
         kept,

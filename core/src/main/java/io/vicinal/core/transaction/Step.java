@@ -74,6 +74,22 @@ public sealed interface Step {
     }
   }
 
+  /** Deletes writers, and fences their ids for good. An id that no writer has is ignored. */
+  record DeleteWriters(List<String> writers) implements Request {
+    @Override
+    public Transition against(TransactionState transactions) {
+      return Transition.of(this, transactions);
+    }
+  }
+
+  /** Lets the collection have at least so many writers from this entry on. */
+  record RaiseWriterLimit(int limit) implements Request {
+    @Override
+    public Transition against(TransactionState transactions) {
+      return Transition.done(transactions.with(transactions.writers().withLimitOfAtLeast(limit)));
+    }
+  }
+
   /** Decides that parts are applied: the moment at which a transaction is committed. */
   record Commit(
       TransactionId transaction, long epoch, CommitMode mode, List<UUID> parts, OptionalLong time)

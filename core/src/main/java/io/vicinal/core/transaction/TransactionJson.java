@@ -2,6 +2,7 @@ package io.vicinal.core.transaction;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.request.WriteAttempt;
 import io.vicinal.core.io.DamagedFileException;
@@ -30,14 +31,22 @@ public final class TransactionJson {
   private static final String SUMMARIES = "summaries";
   private static final String ATTEMPT = "attempt";
   private static final String FENCES = "fences";
+  private static final String WRITER_LIMIT = "writerLimit";
+  private static final String DELETED_WRITERS = "deletedWriters";
 
   private TransactionJson() {}
 
   /** Whether a transaction state has a time, which older releases would lose. */
   public static boolean hasTimes(TransactionState transactions) {
     return !transactions.time().equals(LogTime.NONE)
-        || !transactions.writers().summaries().isEmpty()
+        || transactions.writers().hasSummaries()
         || transactions.unfinished().stream().anyMatch(each -> each.time().isPresent());
+  }
+
+  /** Whether releases before 0.4.0 would admit other writers than a transaction state does. */
+  public static boolean hasDeletedWritersOrRaisedLimit(TransactionState transactions) {
+    Writers writers = transactions.writers();
+    return writers.deleted().size() > 0 || writers.limit() != TransactionId.MAX_WRITERS;
   }
 
   /** Writes the time of a commit, if it has one. */
@@ -96,12 +105,10 @@ public final class TransactionJson {
         : AttemptFences.NONE;
   }
 
-  private static void writeTimes(TransactionState transactions, ObjectNode json) {
-    LogTime time = transactions.time();
+  private static void writeTimes(LogTime time, WriterListing writers, ObjectNode json) {
     json.putObject("time").put(MICROS, time.micros()).put("exact", time.isExact());
     ObjectNode summaries = json.putObject(SUMMARIES);
-    transactions
-        .writers()
+    writers
         .summaries()
         .forEach(
             (writer, summary) ->
@@ -127,27 +134,34 @@ public final class TransactionJson {
     return transactions.applied() == 0
         && transactions.isIdle()
         && transactions.fences().equals(AttemptFences.NONE)
-        && transactions.writers().epochs().isEmpty();
+        && !transactions.writers().hasEpochs();
   }
 
   /** Writes the numbers of the writers. */
   public static void writeNumbers(TransactionState transactions, ObjectNode json) {
-    transactions.writers().numbers().forEach(json.putObject("writers")::put);
+    transactions.writers().listing().numbers().forEach(json.putObject("writers")::put);
   }
 
   /** The inverse of {@link #writeNumbers}. */
   public static TransactionState readNumbers(StoredJson json) {
+    WriterListing listing =
+        new WriterListing(numbers(json.object("writers")), new TreeMap<>(), new TreeMap<>());
     return TransactionState.NONE.with(
-        new Writers(numbers(json.object("writers")), new TreeMap<>()));
+        Writers.of(listing, DeletedWriters.NONE, TransactionId.MAX_WRITERS));
   }
 
   /** Writes all of a transaction state. */
   public static void write(TransactionState transactions, ObjectNode json) {
-    writeNumbers(transactions, json);
-    transactions.writers().epochs().forEach(json.putObject("epochs")::put);
+    WriterListing listing = transactions.writers().listing();
+    listing.numbers().forEach(json.putObject("writers")::put);
+    listing.epochs().forEach(json.putObject("epochs")::put);
+    if (hasDeletedWritersOrRaisedLimit(transactions)) {
+      json.put(WRITER_LIMIT, transactions.writers().limit());
+      json.put(DELETED_WRITERS, transactions.writers().deleted().toBase64());
+    }
     json.put("commit", transactions.applied()).put("visible", transactions.visible());
     if (hasTimes(transactions)) {
-      writeTimes(transactions, json);
+      writeTimes(transactions.time(), listing, json);
     }
     writeFences(transactions.fences(), json);
     writeDecisions(transactions.unfinished(), json);
@@ -170,21 +184,38 @@ public final class TransactionJson {
           new HeldBatch(
               header, held.list("pieces").stream().map(TransactionJson::readPiece).toList()));
     }
-    Writers writers =
-        new Writers(
-            numbers(json.object("writers")), numbers(json.object("epochs")), readSummaries(json));
     LogTime time =
         json.findObject("time")
             .map(each -> new LogTime(each.number(MICROS), each.flag("exact")))
             .orElse(LogTime.NONE);
     return new TransactionState(
-        writers,
+        readWriters(json),
         json.number("commit"),
         json.number("visible"),
         readDecisions(json),
         parts,
         time,
         readFences(json));
+  }
+
+  private static Writers readWriters(StoredJson json) {
+    WriterListing listing =
+        new WriterListing(
+            numbers(json.object("writers")), numbers(json.object("epochs")), readSummaries(json));
+    return json.node().has(WRITER_LIMIT) || json.node().has(DELETED_WRITERS)
+        ? Writers.of(listing, readDeletedWriters(json), json.integer(WRITER_LIMIT))
+        : Writers.of(listing, DeletedWriters.NONE, TransactionId.MAX_WRITERS);
+  }
+
+  private static DeletedWriters readDeletedWriters(StoredJson json) {
+    try {
+      return DeletedWriters.ofBase64(json.text(DELETED_WRITERS));
+    } catch (IllegalArgumentException e) {
+      DamagedFileException damage =
+          json.damaged("digests of 8 bytes in '" + DELETED_WRITERS + "'", "other text");
+      damage.addSuppressed(e);
+      throw damage;
+    }
   }
 
   /** Writes decisions. */

@@ -33,7 +33,7 @@ public record Transition(TransactionState transactions, StepOutcome outcome) {
   static Transition of(Step.Claim request, TransactionState transactions) {
     Writers writers = transactions.writers();
     long epoch = writers.epoch(request.writer());
-    Optional<Conflict> conflict = writers.conflict(request.writer(), epoch);
+    Optional<Conflict> conflict = writers.claimConflict(request.writer());
     if (conflict.isPresent()) {
       return new Transition(transactions, StepOutcome.refused(conflict.get()));
     }
@@ -41,6 +41,19 @@ public record Transition(TransactionState transactions, StepOutcome outcome) {
     return new Transition(
         transactions.with(writers.after(claim)),
         new StepOutcome(null, transactions.unfinished(), claim, null));
+  }
+
+  static Transition of(Step.DeleteWriters request, TransactionState transactions) {
+    Writers rest = transactions.writers().without(request.writers());
+    if (rest.deleted().size() <= DeletedWriters.MAX_SIZE) {
+      return done(transactions.with(rest));
+    }
+    String message =
+        ("Cannot delete %d more writers: a collection remembers at most %d deleted writers."
+                + " Use existing ids, or copy the records into a new collection")
+            .formatted(request.writers().size(), DeletedWriters.MAX_SIZE);
+    return new Transition(
+        transactions, StepOutcome.refused(new Conflict(ErrorCode.TOO_LARGE, message)));
   }
 
   static Transition of(Step.Discard request, TransactionState transactions) {

@@ -120,6 +120,15 @@ class ManifestFormatTest {
   }
 
   @Test
+  void writesAndReadsDeletedWritersAsTheyWereReleased() {
+    TransactionState deleted =
+        new Step.DeleteWriters(List.of("loader")).against(manifest().transactions()).transactions();
+
+    assertReleased(
+        "v5", manifest(new Step.RaiseWriterLimit(32_768).against(deleted).transactions()));
+  }
+
+  @Test
   void aManifestThatLacksItsWritersOrTheirNumbersIsDamaged() {
     ObjectNode json = manifest().toJson();
     json.putObject("writers").put("loader", 0);

@@ -85,10 +85,10 @@ public final class TransactionCommitter implements Committer<Transaction> {
 
   /** With the links of all transactions of its checkpoint. */
   private Outcome settle(Transaction transaction, Set<Link> siblings, RemoteCollection collection) {
-    Link last = Link.last(collection, transaction.writer());
     if (!transaction.writer().equals(writer)) {
-      return settleOfFormerId(transaction, last, collection);
+      return settleOfFormerId(transaction, collection);
     }
+    Link last = Link.last(collection, writer);
     // The sequencer refuses a collection that is beyond all of a restored state. A job in batch
     // mode has no state: it gives its transactions to a new committer again.
     boolean ownIsLast = transaction.checkpoint() <= restoredCheckpoint || siblings.contains(last);
@@ -119,8 +119,8 @@ public final class TransactionCommitter implements Committer<Transaction> {
    * job, which must not be disturbed. Numbers prove little then; but a part is committed at most
    * once, so what is still staged was not.
    */
-  private Outcome settleOfFormerId(
-      Transaction transaction, Link last, RemoteCollection collection) {
+  private Outcome settleOfFormerId(Transaction transaction, RemoteCollection collection) {
+    Link last = lastOfFormerId(transaction.writer(), collection);
     if (last.equals(transaction.link())) {
       return Outcome.COMMITTED_BEFORE;
     }
@@ -129,13 +129,26 @@ public final class TransactionCommitter implements Committer<Transaction> {
     Optional<Outcome> outcome = apply(transaction, Link.of(number), heir, collection.staging());
     if (outcome.isEmpty() && last.number() < transaction.number()) {
       LOG.error(
-          "{} changes of checkpoint {} are no longer staged, and writer '{}' has not committed"
+          "{} changes of checkpoint {} are no longer staged, and writer '{}' has no commit of"
               + " them; the sink has a new id, and goes on",
           transaction.changes(),
           transaction.checkpoint(),
           transaction.writer());
     }
     return outcome.orElse(Outcome.COMMITTED_BEFORE);
+  }
+
+  /** A new id is the remedy for a deleted writer, so a deleted former id counts as empty. */
+  private static Link lastOfFormerId(String former, RemoteCollection collection) {
+    try {
+      return Link.last(collection, former);
+    } catch (VicinalException e) {
+      if (e.code() != ErrorCode.CONDITION_FAILED) {
+        throw e;
+      }
+      LOG.warn("former writer '{}' was deleted; committing only what is still staged", former);
+      return Link.of(0);
+    }
   }
 
   /** Empty if a part is no longer staged. */

@@ -144,6 +144,22 @@ final class TransactionCommitterTest {
   }
 
   @Test
+  void aDeletedWriterGoesOnOnlyUnderANewIdAndCommitsNothingTwice() throws Exception {
+    Transaction first = stage(Link.of(0), 1, 1, 3);
+    Transaction second = stage(first.link(), 2, 4, 6);
+    TransactionCommitter running = committer(NOT_RESTORED);
+    commit(running, first);
+
+    node.deleteWriter("points", WRITER);
+
+    assertThatThrownBy(() -> commit(running, second)).hasMessageContaining("has deleted it");
+    assertThatThrownBy(() -> commit(committer(2), first)).hasMessageContaining("has deleted it");
+    assertHolds(3);
+    assertThat(commit(committer("flink/renamed", 2), first, second)).isEqualTo(1);
+    assertHolds(6);
+  }
+
+  @Test
   void readsTheBytesOfVersion1() throws Exception {
     StagedBatch batch = new StagedBatch(new StagedPart(new UUID(1, -2)), 3, 4, 5);
     Transaction transaction =

@@ -22,4 +22,7 @@ public record WritersDocument(List<Writer> writers, @Nullable Staged staged) {
 
   /** Staged batches, with the age of the oldest. */
   public record Staged(long batches, long bytes, long oldestMillis) {}
+
+  /** Lists the ids of the writers that a request has deleted, in order. */
+  public record Deleted(List<String> deleted) {}
 }

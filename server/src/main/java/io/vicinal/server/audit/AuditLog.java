@@ -62,6 +62,8 @@ public final class AuditLog {
           "replace",
           "keys",
           "store",
+          "writer",
+          "prefix",
           "wait");
 
   private enum Trail {

@@ -162,6 +162,7 @@ class OpenApiTest {
           Map.entry("SampleAnswer", SampleDocument.Answer.class),
           Map.entry("Vectors", VectorsDocument.class),
           Map.entry("Writers", WritersDocument.class),
+          Map.entry("DeletedWriters", WritersDocument.Deleted.class),
           Map.entry("Key", KeyDocument.class),
           Map.entry("Alias", AliasDocument.class),
           Map.entry("AliasListing", AliasDocument.Listing.class),

@@ -62,7 +62,13 @@ public enum EntryType {
   RENAME_COLLECTION(29),
 
   /** Has every replica of a shard remove deleted values from its files; see {@link StepEntries}. */
-  PURGE(35);
+  PURGE(35),
+
+  /** Deletes writers, and fences their ids; see {@link StepEntries}. */
+  DELETE_WRITERS(36),
+
+  /** Lets a collection have more writers; see {@link StepEntries}. */
+  RAISE_WRITER_LIMIT(37);
 
   private final int code;
 

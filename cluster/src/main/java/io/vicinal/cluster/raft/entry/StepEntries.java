@@ -1,5 +1,6 @@
 package io.vicinal.cluster.raft.entry;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.TransactionId;
@@ -25,6 +26,8 @@ import java.util.OptionalLong;
  */
 public final class StepEntries {
   private static final String WRITER = "writer";
+  private static final String WRITERS = "writers";
+  private static final String LIMIT = "limit";
   private static final String SCHEMA_ID = "schemaId";
   private static final String MODE = "mode";
   private static final String DOCUMENT_RULES = "documentRules";
@@ -45,6 +48,9 @@ public final class StepEntries {
     TransactionJson.writeTime(step.time(), json);
     if (step instanceof Step.Purge) {
       return JsonPart.entry(Feature.PURGES, type, json);
+    }
+    if (step instanceof Step.DeleteWriters || step instanceof Step.RaiseWriterLimit) {
+      return JsonPart.entry(Feature.WRITER_ENTRIES, type, json);
     }
     if (step instanceof Step.Apply apply && apply.rules() != DocumentRules.BASIC) {
       json.put(DOCUMENT_RULES, apply.rules().name());
@@ -93,6 +99,13 @@ public final class StepEntries {
     } else if (step instanceof Step.Claim claim) {
       json.put(WRITER, claim.writer());
       return EntryType.CLAIM;
+    } else if (step instanceof Step.DeleteWriters deletion) {
+      ArrayNode writers = json.putArray(WRITERS);
+      deletion.writers().forEach(writer -> writers.addObject().put(WRITER, writer));
+      return EntryType.DELETE_WRITERS;
+    } else if (step instanceof Step.RaiseWriterLimit raise) {
+      json.put(LIMIT, raise.limit());
+      return EntryType.RAISE_WRITER_LIMIT;
     } else if (step instanceof Step.Apply apply) {
       TransactionJson.writeDecisions(apply.decisions(), json);
       return EntryType.APPLY;
@@ -125,6 +138,10 @@ public final class StepEntries {
               ? commit(json).at(TransactionJson.readTime(json))
               : new Step.Discard(TransactionJson.readParts(json));
       case CLAIM -> new Step.Claim(json.text(WRITER));
+      case DELETE_WRITERS ->
+          new Step.DeleteWriters(
+              json.list(WRITERS).stream().map(each -> each.text(WRITER)).toList());
+      case RAISE_WRITER_LIMIT -> new Step.RaiseWriterLimit(json.integer(LIMIT));
       case APPLY ->
           new Step.Apply(
               TransactionJson.readDecisions(json),

@@ -35,7 +35,7 @@ import io.vicinal.core.engine.memory.DatabaseMemory;
 import io.vicinal.core.engine.scan.IdPartition;
 import io.vicinal.core.transaction.PendingCommit;
 import io.vicinal.core.transaction.ReadOvertakenException;
-import io.vicinal.core.transaction.Writers;
+import io.vicinal.core.transaction.WriterListing;
 import io.vicinal.protocol.CountDocument;
 import io.vicinal.protocol.ScanDocument;
 import io.vicinal.protocol.snapshot.SnapshotDocument;
@@ -235,8 +235,8 @@ final class RemoteReader implements ShardReader {
   }
 
   @Override
-  public Writers writers() {
-    return askNow(Operation.WRITERS, null).message().as(Writers.class);
+  public WriterListing writers() {
+    return askNow(Operation.WRITERS, null).message().as(WriterListing.class);
   }
 
   @Override

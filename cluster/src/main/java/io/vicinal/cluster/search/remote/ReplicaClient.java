@@ -265,10 +265,10 @@ final class ReplicaClient {
         cause);
   }
 
-  /** Whether another node may well answer. */
+  /** Whether another node may well answer. Every replica refuses a deleted writer alike. */
   static boolean isOfNode(Throwable cause) {
     return !(cause instanceof VicinalException known)
-        || known.code().category() != ErrorCategory.USER;
+        || (known.category() != ErrorCategory.USER && known.code() != ErrorCode.CONDITION_FAILED);
   }
 
   /** The features that every replica supports. */

@@ -79,7 +79,7 @@ record ShardRequest(
     LAST_COMMITTED,
     /** For its {@code LastWrite}. Older releases refuse it. */
     LAST_WRITE,
-    /** For its {@code Writers}. Older releases refuse it. */
+    /** For its {@code WriterListing}. Older releases refuse it. */
     WRITERS,
     /** For the staged parts of a {@code PartOwner}. Older releases refuse it. */
     PARTS,

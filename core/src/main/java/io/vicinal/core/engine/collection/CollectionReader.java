@@ -57,6 +57,7 @@ import io.vicinal.core.filter.RowFilter;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.rows.OpenRowGroups;
 import io.vicinal.core.rows.RowVerifier;
+import io.vicinal.core.transaction.WriterListing;
 import io.vicinal.core.transaction.Writers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -344,17 +345,21 @@ public final class CollectionReader implements ShardReader {
       return new ShardContents(
           view.sequenceNumber(),
           view.segments().stream().map(SegmentView::statistics).toList(),
-          view.transactions().writers().numbers());
+          view.transactions().writers().listing().numbers());
     }
   }
 
   @Override
   public CommitSummary lastCommit(String writer) {
-    return writers().lastCommit(writer);
+    return currentWriters().lastCommit(writer);
   }
 
   @Override
-  public Writers writers() {
+  public WriterListing writers() {
+    return currentWriters().listing();
+  }
+
+  private Writers currentWriters() {
     try (EngineView view = stored.get()) {
       return view.transactions().writers();
     }

@@ -17,7 +17,7 @@ import io.vicinal.api.internal.scan.OrderedScan;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.scan.IdPartition;
-import io.vicinal.core.transaction.Writers;
+import io.vicinal.core.transaction.WriterListing;
 import java.util.List;
 import java.util.Optional;
 import org.apache.arrow.memory.BufferAllocator;
@@ -77,7 +77,7 @@ public interface ShardReader {
   CommitSummary lastCommit(String writer);
 
   /** The writers of transactions, as of now; the first shard knows all. */
-  Writers writers();
+  WriterListing writers();
 
   /** The staged parts of an owner, as of now; the first shard knows all. */
   List<StagedPart> partsOf(PartOwner owner);
