@@ -45,7 +45,7 @@ class ForbiddenCallsTest {
       Map.of(
           "java.lang.Thread.sleep(long)",
           Map.of(
-              "io.vicinal.flink.connection.Retries", "between attempts; an interrupt ends it",
+              "io.vicinal.client.Retries", "between attempts; an interrupt ends it",
               "io.vicinal.spark.functions.FolderModel", "between attempts; an interrupt ends it",
               "io.vicinal.spark.neighbors.index.NodeChannel",
                   "between attempts; an interrupt ends it",

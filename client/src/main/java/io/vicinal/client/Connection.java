@@ -261,7 +261,8 @@ final class Connection implements AutoCloseable {
   <T> T attempt(Effect effect, RetryPolicy policy, Supplier<T> request) {
     SplittableRandom random = new SplittableRandom(System.nanoTime());
     VicinalException reported = null;
-    for (int attempt = 1; ; attempt++) {
+    Retries retries = new Retries(policy);
+    while (true) {
       try {
         channel.verifyLateNode();
         return withinRateLimit(effect, policy, request, random);
@@ -274,13 +275,10 @@ final class Connection implements AutoCloseable {
         }
         if (closed.get()
             || Thread.currentThread().isInterrupted()
-            || attempt >= policy.attempts()
-            || !policy.isRetryable(error)) {
+            || !retries.allowsAnother(error)) {
           throw reported;
         }
-        Duration pause = policy.pauseAfter(attempt, random.nextDouble());
-        LOG.warn("attempt {} failed, next in {}: {}", attempt, pause, error.getMessage());
-        pause(pause, reported);
+        pause(retries.failed(error), reported);
         RETRIES.set(RETRIES.get() + 1);
       }
     }

@@ -3,8 +3,8 @@ package io.vicinal.flink;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.client.Retries;
 import io.vicinal.flink.connection.ConnectorClassLoader;
-import io.vicinal.flink.connection.Retries;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
@@ -252,13 +252,7 @@ final class Delivery implements AutoCloseable {
   /** Pauses before the next attempt; false when closed meanwhile. */
   private boolean awaitRetry(VicinalException error) throws InterruptedException {
     synchronized (lock) {
-      Duration pause = retries.pauseAfter(error);
-      LOG.warn(
-          "attempt {} failed with {} batches to send, next in {}: {}",
-          retries.failures(),
-          waiting.size(),
-          pause,
-          error.getMessage());
+      Duration pause = retries.failed(error);
       long end = nanoTime.getAsLong() + pause.toNanos();
       for (long left = pause.toNanos(); left > 0 && !closed; left = end - nanoTime.getAsLong()) {
         lock.wait(Math.max(1, left / 1_000_000));

@@ -1,8 +1,8 @@
 package io.vicinal.flink;
 
 import io.vicinal.api.VicinalException;
+import io.vicinal.client.Retries;
 import io.vicinal.flink.connection.Patience;
-import io.vicinal.flink.connection.Retries;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.flink.connection.Retries;
+import io.vicinal.client.Retries;
 import io.vicinal.flink.table.VicinalTableFactory;
 import java.io.IOException;
 import java.lang.reflect.Method;

@@ -2,10 +2,10 @@ package io.vicinal.kafka;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.client.Retries;
 import io.vicinal.client.deadletter.RefusalLog;
 import io.vicinal.kafka.batch.ChunkReader;
 import io.vicinal.kafka.batch.SchemaChoice;
-import io.vicinal.kafka.connection.Backoff;
 import io.vicinal.kafka.connection.Destination;
 import io.vicinal.kafka.connection.NodeConnection;
 import io.vicinal.kafka.consumer.Arrival;
@@ -72,7 +72,7 @@ public final class Ingestion<M> implements AutoCloseable {
   private final LongSupplier nanoTime;
   private final NodeConnection node;
   private final StoredOffsets offsets;
-  private final Backoff backoff;
+  private final Retries retries;
   private final RefusalLog refusals;
   private final Map<TopicPartition, PartitionPipeline<M>> pipelines = new LinkedHashMap<>();
 
@@ -101,7 +101,7 @@ public final class Ingestion<M> implements AutoCloseable {
     this.node = new NodeConnection(options.node());
     this.offsets = new StoredOffsets(options, node, brokers);
     this.nextWatch = nanoTime.getAsLong();
-    this.backoff = new Backoff(options.retryTimeout());
+    this.retries = new Retries(options.retryTimeout(), nanoTime);
     this.refusals = new RefusalLog(nanoTime);
   }
 
@@ -174,7 +174,7 @@ public final class Ingestion<M> implements AutoCloseable {
         (partition, pipeline) -> (pipeline.isBlocked() ? blocked : free).add(partition));
     feed.pause(blocked);
     feed.resume(free);
-    feed.progress().stalled(backoff.duration(nanoTime.getAsLong()));
+    feed.progress().stalled(retries.stalledFor());
     refusals.summarizeIfDue();
   }
 
@@ -228,7 +228,7 @@ public final class Ingestion<M> implements AutoCloseable {
 
   /** Does not count as an attempt: a reader with nothing to write outlasts any outage. */
   private void watchIfDue() {
-    if (backoff.isActive() || nanoTime.getAsLong() - nextWatch < 0) {
+    if (retries.isStalled() || nanoTime.getAsLong() - nextWatch < 0) {
       return;
     }
     try {
@@ -237,7 +237,7 @@ public final class Ingestion<M> implements AutoCloseable {
         followReplacement(pipeline.topic());
       }
     } catch (VicinalException e) {
-      if (!Backoff.isTransient(e)) {
+      if (!Retries.isRetryable(e)) {
         throw e;
       }
       LOG.warn("Cannot check whether a collection or topic was replaced: {}", e.getMessage());
@@ -273,14 +273,14 @@ public final class Ingestion<M> implements AutoCloseable {
 
   /** Runs a step, unless it is too early to try again. */
   private void attempt(Runnable step) {
-    if (!backoff.allowsAttempt(nanoTime.getAsLong())) {
+    if (!retries.isDue()) {
       return;
     }
     try {
       step.run();
-      backoff.reset();
+      retries.succeeded();
     } catch (VicinalException e) {
-      backoff.failed(e, nanoTime.getAsLong());
+      retries.failed(e);
       node.close();
     }
   }

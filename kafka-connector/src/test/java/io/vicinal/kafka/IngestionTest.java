@@ -199,7 +199,7 @@ class IngestionTest {
           consumer.reads(book("a", "second"));
           impatient.works();
           assertThatThrownBy(() -> impatient.worksAfter(RETRY_TIMEOUT))
-              .hasMessageContaining("within the retry timeout, PT10M: nothing answers at");
+              .hasMessageContaining("the retry timeout is PT10M: nothing answers at");
         });
     consumer.worksAfter(LONGEST_PAUSE);
     consumer.worksAfter(INTERVAL);

@@ -6,6 +6,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
+import io.vicinal.client.Retries;
 import io.vicinal.client.RetryPolicy;
 import io.vicinal.protocol.collection.CollectionDocument;
 import io.vicinal.protocol.json.Json;

@@ -3,8 +3,8 @@ package io.vicinal.flink.functions;
 import static org.apache.flink.table.api.config.ExecutionConfigOptions.TABLE_EXEC_ASYNC_SCALAR_TIMEOUT;
 
 import io.vicinal.api.VicinalException;
+import io.vicinal.client.Retries;
 import io.vicinal.flink.connection.Patience;
-import io.vicinal.flink.connection.Retries;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;

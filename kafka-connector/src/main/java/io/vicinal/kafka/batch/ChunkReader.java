@@ -5,7 +5,7 @@ import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.DocumentBatch.StoredChunks;
-import io.vicinal.kafka.connection.Backoff;
+import io.vicinal.client.Retries;
 import io.vicinal.kafka.connection.Destination;
 import io.vicinal.kafka.schema.KnownSchema;
 import java.util.function.Consumer;
@@ -44,7 +44,7 @@ public record ChunkReader(Destination destination, KnownSchema schema) implement
     try {
       StoredChunks.of(destination.collection()).scan(request, each);
     } catch (VicinalException e) {
-      if (!Backoff.isTransient(e)) {
+      if (!Retries.isRetryable(e)) {
         requireSameColumns();
       }
       throw e;

@@ -1,4 +1,4 @@
-/** Connects to a node, and schedules retries. Internal. */
+/** Connects to a node. Internal. */
 @NullMarked
 package io.vicinal.kafka.connection;
 

@@ -7,9 +7,9 @@ import io.vicinal.api.Staging;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriterClaim;
 import io.vicinal.client.RemoteCollection;
+import io.vicinal.client.Retries;
 import io.vicinal.formats.deadletter.DeadLetters;
 import io.vicinal.kafka.batch.Batch;
-import io.vicinal.kafka.connection.Backoff;
 import io.vicinal.kafka.consumer.Arrival;
 import java.time.Duration;
 import java.util.List;
@@ -76,7 +76,7 @@ public final class PartitionWriter {
       deadLetters.awaitDurable();
       requireNotRestored(collection);
     } catch (VicinalException e) {
-      if (!Backoff.isTransient(e)) {
+      if (!Retries.isRetryable(e)) {
         abandon(collection.staging(), staged, e);
       }
       throw e;

@@ -2,13 +2,12 @@ package io.vicinal.spark.neighbors.index;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
-import io.vicinal.api.RateLimitedException;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.NeighborStream;
 import io.vicinal.client.RemoteCollection;
-import io.vicinal.client.RetryPolicy;
+import io.vicinal.client.Retries;
 import io.vicinal.protocol.KeywordOptions;
 import io.vicinal.protocol.NearestColumns;
 import io.vicinal.protocol.NearestQuery;
@@ -20,28 +19,20 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import org.apache.arrow.vector.IntVector;
 import org.apache.arrow.vector.VarCharVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.complex.FixedSizeListVector;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Searches at a node, over one stream of Flight. If the node ends it for lack of memory, the
  * unanswered queries go on another stream after a pause.
  */
 final class NodeChannel implements SearchChannel {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeChannel.class);
-
   private final PinnedCollection pinned;
   private final RemoteCollection collection;
-  private final RetryPolicy retry;
-  private final SplittableRandom jitter = new SplittableRandom(System.nanoTime());
   private final ArrayDeque<List<NearestQuery>> unanswered = new ArrayDeque<>();
   private @Nullable Supplier<NeighborStream> opening;
   private @Nullable NeighborStream stream;
@@ -58,7 +49,6 @@ final class NodeChannel implements SearchChannel {
   NodeChannel(PinnedCollection pinned) {
     this.pinned = pinned;
     this.collection = pinned.openToRead();
-    this.retry = pinned.connection().retry();
   }
 
   @Override
@@ -120,26 +110,24 @@ final class NodeChannel implements SearchChannel {
   /** A node's error comes behind its answers, so sending never meets it. */
   @Override
   public Answer receive() {
-    int failures = 0;
+    Retries retries = new Retries(pinned.connection().retry());
     while (true) {
       try {
         return load();
       } catch (VicinalException e) {
-        Optional<Duration> told = RateLimitedException.retryAfter(e);
         // A node that has gone fails the task, whose next attempt goes to another.
-        if (e.code() != ErrorCode.OVERLOADED
-            || (told.isEmpty() && ++failures >= retry.attempts())) {
+        if (e.code() != ErrorCode.OVERLOADED) {
           throw e;
         }
+        Duration pause = retries.failed(e);
         close();
-        pause(told.isPresent() ? told.get() : retry.pauseAfter(failures, jitter.nextDouble()), e);
+        pause(pause, e);
         reopen();
       }
     }
   }
 
   private void pause(Duration pause, VicinalException refusal) {
-    LOG.warn("an attempt of a join failed, next in {}: {}", pause, refusal.getMessage());
     try {
       Thread.sleep(pause.toMillis());
     } catch (InterruptedException e) {
