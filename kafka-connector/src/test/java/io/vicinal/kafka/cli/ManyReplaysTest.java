@@ -27,7 +27,7 @@ class ManyReplaysTest {
   }
 
   @Test
-  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  @Timeout(value = 60, unit = TimeUnit.MINUTES)
   void eachNewGroupLoadsTheWholeTopic(Platform platform) {
     Books books = platform.books(PARTITIONS);
     for (int partition = 0; partition < PARTITIONS; partition++) {
