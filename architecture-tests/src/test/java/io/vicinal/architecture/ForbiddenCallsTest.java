@@ -60,7 +60,9 @@ class ForbiddenCallsTest {
           "java.util.concurrent.ThreadLocalRandom.current()",
           Map.of(
               "io.vicinal.cluster.write.GroupCommit",
-              "tells entries apart; nothing depends on it"));
+              "tells entries apart; nothing depends on it",
+              "io.vicinal.server.logging.RequestIds",
+              "tells requests apart; nothing depends on it"));
 
   private static final Reactor REACTOR = Reactor.read();
 

@@ -17,7 +17,6 @@ import org.slf4j.LoggerFactory;
  * Not thread safe.
  */
 public final class Retries {
-  private static final Logger LOG = LoggerFactory.getLogger(Retries.class);
 
   /**
    * Retries unknown outcomes too: a stream that repeats its changes in order has the same result.
@@ -32,6 +31,7 @@ public final class Retries {
   private final RetryPolicy policy;
   private final Duration timeout;
   private final LongSupplier nanoTime;
+  private Logger logger = LoggerFactory.getLogger(Retries.class);
   private State state = State.WORKING;
   private int failures;
   private long failingSince;
@@ -57,6 +57,12 @@ public final class Retries {
     this.policy = policy;
     this.timeout = timeout;
     this.nanoTime = nanoTime;
+  }
+
+  /** Logs under the name of a connector's class, so that the connector's log settings apply. */
+  public Retries loggedAs(Class<?> owner) {
+    logger = LoggerFactory.getLogger(owner);
+    return this;
   }
 
   /** Whether a stream tries again after an error. */
@@ -98,7 +104,7 @@ public final class Retries {
     Duration pause = told.orElseGet(() -> backOff(error, now));
     // A caller that polls may have other work, which a long rate limit must not hold up.
     nextAttempt = now + min(pause, policy.longestPause()).toNanos();
-    LOG.warn(
+    logger.warn(
         "stalled: attempt {} failed, next in {} ms: {}",
         attempt,
         pause.toMillis(),
@@ -127,7 +133,7 @@ public final class Retries {
   /** Forgets the failures so far. */
   public void succeeded() {
     if (failures > 0) {
-      LOG.info("going on after {} failed attempts", failures);
+      logger.info("going on after {} failed attempts", failures);
     }
     failures = 0;
     state = State.WORKING;

@@ -101,7 +101,8 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     this.delivery =
         Delivery.start(
             transport,
-            new Retries(options.patience().retryTimeout(), System::nanoTime),
+            new Retries(options.patience().retryTimeout(), System::nanoTime)
+                .loggedAs(Delivery.class),
             System::nanoTime,
             options.target().collection() + " " + task.writer().member(),
             this::postMail);
@@ -322,7 +323,8 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
 
   /** Writes tombstones that were held. Taking them asks the node, which is waited for. */
   private void release(Supplier<List<Mutation>> taking) throws IOException, InterruptedException {
-    Retries retries = new Retries(options.patience().retryTimeout(), System::nanoTime);
+    Retries retries =
+        new Retries(options.patience().retryTimeout(), System::nanoTime).loggedAs(Delivery.class);
     for (Mutation delete : retries.run(taking)) {
       if (conversion.isForBuffer(delete)) {
         stall.run(() -> documents.add(delete));

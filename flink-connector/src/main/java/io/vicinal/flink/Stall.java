@@ -31,7 +31,9 @@ final class Stall {
       }
       since = OptionalLong.of(System.nanoTime());
       try {
-        return new Retries(patience.retryTimeout(), System::nanoTime).run(step);
+        return new Retries(patience.retryTimeout(), System::nanoTime)
+            .loggedAs(Stall.class)
+            .run(step);
       } finally {
         since = OptionalLong.empty();
       }

@@ -101,7 +101,7 @@ public final class Ingestion<M> implements AutoCloseable {
     this.node = new NodeConnection(options.node());
     this.offsets = new StoredOffsets(options, node, brokers);
     this.nextWatch = nanoTime.getAsLong();
-    this.retries = new Retries(options.retryTimeout(), nanoTime);
+    this.retries = new Retries(options.retryTimeout(), nanoTime).loggedAs(Ingestion.class);
     this.refusals = new RefusalLog(nanoTime);
   }
 

@@ -30,7 +30,9 @@ public final class RetryingClient implements AutoCloseable {
    * @throws VicinalException an error that no retry helps, or the last one
    */
   public <T> T call(Function<RemoteCollection, T> step) throws InterruptedException {
-    return new Retries(patience.retryTimeout(), System::nanoTime).run(() -> attempt(step));
+    return new Retries(patience.retryTimeout(), System::nanoTime)
+        .loggedAs(RetryingClient.class)
+        .run(() -> attempt(step));
   }
 
   /** As {@link #call}, of a step without a result. */

@@ -115,6 +115,7 @@ final class EmbedQueue {
   private List<float[]> retry(Supplier<List<float[]>> attempt) throws InterruptedException {
     try {
       return new Retries(timeout, System::nanoTime)
+          .loggedAs(EmbedQueue.class)
           .run(
               () -> {
                 try {

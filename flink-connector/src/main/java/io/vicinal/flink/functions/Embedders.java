@@ -106,7 +106,10 @@ final class Embedders implements Serializable {
   float[] embed(EmbedCall call, String text) throws InterruptedException {
     noteTask();
     Supplier<List<float[]>> attempt = attempt(call, List.of(text));
-    return new Retries(Patience.OF_JOINS.retryTimeout(), System::nanoTime).run(attempt).get(0);
+    return new Retries(Patience.OF_JOINS.retryTimeout(), System::nanoTime)
+        .loggedAs(Embedders.class)
+        .run(attempt)
+        .get(0);
   }
 
   /**
@@ -212,6 +215,7 @@ final class Embedders implements Serializable {
     Patience patience = Patience.OF_JOINS;
     ConnectionOptions connection = target(field).connection(patience.requestTimeout(), 1);
     return new Retries(patience.retryTimeout(), System::nanoTime)
+        .loggedAs(Embedders.class)
         .run(() -> ShortConnection.ask(connection, database -> bind(embedder, field, database)));
   }
 

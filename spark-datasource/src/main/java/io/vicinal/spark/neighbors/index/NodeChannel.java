@@ -110,7 +110,7 @@ final class NodeChannel implements SearchChannel {
   /** A node's error comes behind its answers, so sending never meets it. */
   @Override
   public Answer receive() {
-    Retries retries = new Retries(pinned.connection().retry());
+    Retries retries = new Retries(pinned.connection().retry()).loggedAs(NodeChannel.class);
     while (true) {
       try {
         return load();
