@@ -48,6 +48,7 @@ import io.vicinal.protocol.Actions;
 import io.vicinal.protocol.AggregateDocument;
 import io.vicinal.protocol.CollectionCall;
 import io.vicinal.protocol.CountDocument;
+import io.vicinal.protocol.DigestDocument;
 import io.vicinal.protocol.EmbedDocument;
 import io.vicinal.protocol.FacetsDocument;
 import io.vicinal.protocol.FlightCommand;
@@ -718,6 +719,11 @@ public final class RemoteCollection implements VectorCollection {
   public List<ScanEndpoint> planAggregates(
       Optional<Filter> filter, List<AggregateDocument> wanted) {
     return plan(ScanDocument.of(name(), filter, wanted));
+  }
+
+  /** As above, with digests in place of the records. Nodes before release 0.4.0 refuse this. */
+  public List<ScanEndpoint> planDigests(DigestDocument wanted) {
+    return plan(ScanDocument.of(name(), wanted));
   }
 
   private List<ScanEndpoint> plan(ScanDocument scan) {

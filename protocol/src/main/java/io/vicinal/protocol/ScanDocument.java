@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param orderBy the order of which the first records are wanted, in it; needs a limit of 1 to
  *     {@value #MAX_ORDERED}. Any records, in any order, if absent
  * @param aggregates what is wanted in place of the records: one row, with a column for each
+ * @param digests asks for digests in place of the records
  */
 public record ScanDocument(
     String collection,
@@ -40,7 +41,8 @@ public record ScanDocument(
     @Nullable Long limit,
     @Nullable ReadDocument read,
     @Nullable List<SortKey> orderBy,
-    @Nullable List<AggregateDocument> aggregates) {
+    @Nullable List<AggregateDocument> aggregates,
+    @Nullable DigestDocument digests) {
   /** The largest limit of a scan in an order: a node keeps so many records on its heap. */
   public static final int MAX_ORDERED = 10_000;
 
@@ -71,6 +73,12 @@ public record ScanDocument(
           "key 'aggregates' is empty, or stands beside 'fields', 'limit' or 'orderBy'; expected one"
               + " or more, and none of these");
     }
+    if (digests != null && (fields != null || limit != null || aggregates != null)) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "key 'digests' stands beside 'fields', 'limit', 'orderBy' or 'aggregates'; expected none"
+              + " of these");
+    }
   }
 
   private static <T> List<T> terms(List<T> terms, String key) {
@@ -84,7 +92,7 @@ public record ScanDocument(
 
   /** The scan of a whole collection. */
   public static ScanDocument all(String collection) {
-    return new ScanDocument(collection, null, null, null, null, null, null, null, null);
+    return new ScanDocument(collection, null, null, null, null, null, null, null, null, null);
   }
 
   /** The document of a request. */
@@ -98,6 +106,7 @@ public record ScanDocument(
         request.limit().isPresent() ? request.limit().getAsLong() : null,
         null,
         null,
+        null,
         null);
   }
 
@@ -105,13 +114,19 @@ public record ScanDocument(
   public static ScanDocument of(
       String collection, Optional<Filter> filter, List<AggregateDocument> aggregates) {
     String condition = filter.map(FilterText::toSql).orElse(null);
-    return new ScanDocument(collection, null, null, null, condition, null, null, null, aggregates);
+    return new ScanDocument(
+        collection, null, null, null, condition, null, null, null, aggregates, null);
+  }
+
+  /** The digests of all records. */
+  public static ScanDocument of(String collection, DigestDocument digests) {
+    return new ScanDocument(collection, null, null, null, null, null, null, null, null, digests);
   }
 
   /** This scan, which has a limit, of the first records in an order. */
   public ScanDocument orderedBy(List<SortKey> order) {
     return new ScanDocument(
-        collection, shard, shards, fields, filter, limit, read, order, aggregates);
+        collection, shard, shards, fields, filter, limit, read, order, aggregates, digests);
   }
 
   /**
@@ -132,7 +147,8 @@ public record ScanDocument(
         limit,
         read,
         orderBy,
-        aggregates);
+        aggregates,
+        digests);
   }
 
   /**
@@ -146,7 +162,7 @@ public record ScanDocument(
   /** This scan with read options, or without any. */
   public ScanDocument reading(@Nullable ReadDocument options) {
     return new ScanDocument(
-        collection, shard, shards, fields, filter, limit, options, orderBy, aggregates);
+        collection, shard, shards, fields, filter, limit, options, orderBy, aggregates, digests);
   }
 
   /** What is returned beside the id. */

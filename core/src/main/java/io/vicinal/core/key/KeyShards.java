@@ -1,5 +1,8 @@
 package io.vicinal.core.key;
 
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.RecordId;
+
 /**
  * Which records are on which shard. Fixed for ever: the files on disk depend on it.
  *
@@ -13,6 +16,11 @@ public final class KeyShards {
   /** The shard, from 0 to {@code shards − 1}, of a key. */
   public static int of(long key, int shards) {
     return (int) Long.remainderUnsigned(Keys.mix(key), shards);
+  }
+
+  /** The shard of an id in a collection; see {@link ShardKeys#key(RecordId)}. */
+  public static int ofId(CollectionSpec spec, RecordId id) {
+    return of(ShardKeys.of(spec.schema()).key(id), spec.shards());
   }
 
   /** Whether automatic splits, none or more, can have made one number of shards of another. */

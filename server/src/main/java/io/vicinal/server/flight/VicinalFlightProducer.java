@@ -50,7 +50,6 @@ import io.vicinal.server.flight.scan.FusedSource;
 import io.vicinal.server.flight.scan.MeteredSource;
 import io.vicinal.server.flight.scan.PermittedSource;
 import io.vicinal.server.flight.scan.RecordSource;
-import io.vicinal.server.flight.scan.ReducedScan;
 import io.vicinal.server.flight.scan.Reduction;
 import io.vicinal.server.flight.scan.ScanStream;
 import io.vicinal.server.flight.scan.TableSource;
@@ -302,7 +301,9 @@ final class VicinalFlightProducer implements FlightProducer {
   }
 
   private static TableView view(CallContext context, ScanDocument scan, CollectionSchema schema) {
-    return scan.aggregates() == null ? CallOrigin.view(context, schema) : TableView.STORAGE;
+    return scan.aggregates() == null && scan.digests() == null
+        ? CallOrigin.view(context, schema)
+        : TableView.STORAGE;
   }
 
   private Supplier<BatchSource> open(BatchCollection batches, TicketDocument ticket) {
@@ -338,7 +339,7 @@ final class VicinalFlightProducer implements FlightProducer {
       return () -> records(collection, scan, scan.toRequest());
     }
     ScanRequest input = reduction.input(scan.toRequest());
-    return () -> new ReducedScan(records(collection, scan, input), reduction, limits.allocator());
+    return () -> reduction.apply(records(collection, scan, input), limits.allocator());
   }
 
   /** What a request finds in the shards of a scan. */

@@ -87,7 +87,7 @@ public final class TombstoneRules {
   }
 
   /** The version that a value of the version field is; of a timestamp, in microseconds. */
-  static OptionalLong version(@Nullable Object value) {
+  public static OptionalLong version(@Nullable Object value) {
     if (value instanceof Instant time) {
       return OptionalLong.of(Timestamps.micros(time));
     }

@@ -20,7 +20,7 @@ import org.apache.arrow.vector.types.pojo.Schema;
 import org.jspecify.annotations.Nullable;
 
 /** Reduces a scan to one row of counts, minima and maxima. */
-final class Aggregates implements Reduction {
+final class Aggregates implements Reduction.Blocking {
   private final List<Aggregate> aggregates;
 
   Aggregates(CollectionSchema schema, List<AggregateDocument> wanted) {

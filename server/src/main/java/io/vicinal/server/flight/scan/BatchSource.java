@@ -11,7 +11,7 @@ public interface BatchSource extends AutoCloseable {
   VectorSchemaRoot root();
 
   /**
-   * Loads the next batch; false after the last. Only changes and a {@link ReducedScan} have empty
+   * Loads the next batch; false after the last. Only changes and a {@link Reduction} have empty
    * ones.
    */
   boolean loadNext();

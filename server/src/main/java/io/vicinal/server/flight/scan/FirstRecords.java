@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps the first records of a scan in a sort order. Rows compete by their keys alone, and only
  * those that are still among the first after their batch become records.
  */
-final class FirstRecords implements Reduction {
+final class FirstRecords implements Reduction.Blocking {
   /** A candidate, the header of its key and its entry in the set. */
   private static final long CANDIDATE_BYTES = 112;
 

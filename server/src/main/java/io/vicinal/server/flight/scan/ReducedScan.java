@@ -14,12 +14,12 @@ public final class ReducedScan implements BatchSource {
   static final int BATCHES_BETWEEN_SIGNS = 16;
 
   private final BatchSource records;
-  private final Reduction reduction;
+  private final Reduction.Blocking reduction;
   private final BatchSource result;
   private boolean exhausted;
 
   /** A scan that owns the records from now on. */
-  public ReducedScan(BatchSource records, Reduction reduction, BufferAllocator allocator) {
+  public ReducedScan(BatchSource records, Reduction.Blocking reduction, BufferAllocator allocator) {
     this.records = records;
     this.reduction = reduction;
     this.result = reduction.result(allocator);

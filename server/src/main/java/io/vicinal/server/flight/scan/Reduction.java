@@ -20,6 +20,9 @@ public interface Reduction {
    * @throws io.vicinal.api.VicinalException if it does not fit the schema
    */
   static Optional<Reduction> of(ScanDocument scan, CollectionSchema schema) {
+    if (scan.digests() != null) {
+      return Optional.of(new Digests(schema, scan.digests()));
+    }
     if (scan.aggregates() != null) {
       return Optional.of(new Aggregates(schema, scan.aggregates()));
     }
@@ -33,14 +36,25 @@ public interface Reduction {
   /** The columns of its result. */
   Schema columns();
 
-  /** Takes in a batch, which stays the caller's. */
-  void add(VectorSchemaRoot batch);
-
-  /** The result, of what has been added by the time that its first batch is loaded. */
-  BatchSource result(BufferAllocator allocator);
+  /** The batches of its result. They own the records from now on. */
+  BatchSource apply(BatchSource records, BufferAllocator allocator);
 
   /** The scan that it is made of: every record that passes the filter of a request. */
   default ScanRequest input(ScanRequest asked) {
     return new ScanRequest(asked.filter(), fields(), OptionalLong.empty());
+  }
+
+  /** A reduction that has no result before it has seen every record. */
+  interface Blocking extends Reduction {
+    /** Takes in a batch, which stays the caller's. */
+    void add(VectorSchemaRoot batch);
+
+    /** The result, of what has been added by the time that its first batch is loaded. */
+    BatchSource result(BufferAllocator allocator);
+
+    @Override
+    default BatchSource apply(BatchSource records, BufferAllocator allocator) {
+      return new ReducedScan(records, this, allocator);
+    }
   }
 }

@@ -6,29 +6,39 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordCursor;
+import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.RecordBatches;
+import io.vicinal.arrow.digest.DigestBatches;
+import io.vicinal.arrow.digest.RangeDigests;
 import io.vicinal.client.BatchStream;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.ScanEndpoint;
+import io.vicinal.client.verify.ComparedState;
 import io.vicinal.cluster.admission.Admission;
 import io.vicinal.cluster.admission.RequestAccount;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.protocol.AggregateDocument;
 import io.vicinal.protocol.AggregateDocument.Kind;
+import io.vicinal.protocol.DigestDocument;
 import io.vicinal.protocol.SortKey;
+import io.vicinal.protocol.json.Json;
 import io.vicinal.server.flight.FlightFixture;
 import io.vicinal.server.flight.FlightOptions;
 import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.apache.arrow.memory.BufferAllocator;
@@ -61,6 +71,51 @@ final class ReducedScanTest {
       }
     }
     return rows;
+  }
+
+  @Test
+  void digestsLocateAChangeAndCarryOnlyNumbers() {
+    DigestDocument wanted = new DigestDocument(points.schema().fieldNames(), new TreeMap<>(), null);
+    ScanEndpoint ranges = points.planDigests(wanted).get(0);
+    points.delete(List.of(RecordId.of(7)));
+    RangeDigests before = ComparedState.readRanges(points, ranges);
+    points.upsert(List.of(FlightFixture.point(7)));
+
+    BitSet changed = ComparedState.readRanges(points, ranges).differingFrom(before);
+
+    assertThat(before.records()).isEqualTo(RECORDS - 1);
+    assertThat(read(List.of(ranges), (batch, row) -> batch.getSchema()))
+        .containsOnly(DigestBatches.rangeColumns());
+    assertThat(emptyBatches).isEqualTo(2);
+    assertThat(
+            read(
+                points.planDigests(wanted.ofRecordsIn(changed)),
+                (batch, row) -> batch.contentToTSVString()))
+        .singleElement()
+        .asString()
+        .matches("id\tattributes\tvectors\tversion\n7\t-?\\d+\t-?\\d+\tnull\n");
+  }
+
+  @Test
+  void digestsOfUnknownColumnsOrRangesAreRefused() {
+    Map.of(
+            "{}",
+            "fields",
+            "{'fields': ['nope']}",
+            "nope",
+            "{'fields': [], 'ranges': [4096]}",
+            "0..4095",
+            "{'fields': [], 'embedded': {'title': null}}",
+            "embedded")
+        .forEach(
+            (json, message) ->
+                assertThatThrownBy(
+                        () ->
+                            points.planDigests(
+                                Json.read(
+                                    json.replace('\'', '"'), DigestDocument.class, "digests")))
+                    .isInstanceOf(VicinalException.class)
+                    .hasMessageContaining(message));
   }
 
   @Test
@@ -131,7 +186,8 @@ final class ReducedScanTest {
 
   private void keepLast(int limit) {
     List<SortKey> order = List.of(new SortKey("id", true, null));
-    Reduction last = new FirstRecords(points.schema(), order, ScanRequest.ALL.limit(limit));
+    Reduction.Blocking last =
+        new FirstRecords(points.schema(), order, ScanRequest.ALL.limit(limit));
     try (BatchStream stream = points.openScan(points.planScan(ScanRequest.ALL).get(0))) {
       while (stream.loadNext()) {
         last.add(stream.root());

@@ -1,0 +1,67 @@
+package io.vicinal.client.verify;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.VectorRecord;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the embeddings for one batch of repairs. A record keeps its vector while its text stays the
+ * same, and equal texts are embedded once. For one thread.
+ */
+public final class RepairVectors {
+  private final CollectionSchema schema;
+  private final ComparedColumns columns;
+  private final Embedder embedder;
+  private final Map<FieldText, DenseVector> embedded = new HashMap<>();
+
+  /** Computes the vectors of texts, in their order, with the model of a vector field. */
+  public interface Embedder {
+    List<float[]> embed(String field, List<String> texts);
+  }
+
+  private record FieldText(String field, String text) {}
+
+  public RepairVectors(CollectionSchema schema, ComparedColumns columns, Embedder embedder) {
+    this.schema = schema;
+    this.columns = columns;
+    this.embedder = embedder;
+  }
+
+  /** Embeds the texts of some rows that have no vector yet. A blank text needs none. */
+  public void embed(List<VectorRecord> rows, Map<RecordId, VectorRecord> stored) {
+    for (String field : columns.texts().keySet()) {
+      List<String> texts =
+          rows.stream()
+              .filter(row -> find(field, row, stored.get(row.id())).isEmpty())
+              .flatMap(row -> text(field, row).stream())
+              .filter(text -> !text.isBlank() || !schema.vectorField(field).nullable())
+              .distinct()
+              .toList();
+      List<float[]> vectors = texts.isEmpty() ? List.of() : embedder.embed(field, texts);
+      for (int i = 0; i < texts.size(); i++) {
+        embedded.put(new FieldText(field, texts.get(i)), DenseVector.of(vectors.get(i)));
+      }
+    }
+  }
+
+  /** The vector of a row's text, if its record has it or {@link #embed} has computed it. */
+  public Optional<DenseVector> find(String field, VectorRecord row, @Nullable VectorRecord stored) {
+    Optional<String> text = text(field, row);
+    return Optional.ofNullable(stored)
+        .filter(record -> text.isPresent() && text(field, record).equals(text))
+        .map(record -> record.vectors().get(field))
+        .or(() -> text.map(value -> embedded.get(new FieldText(field, value))));
+  }
+
+  private Optional<String> text(String field, VectorRecord record) {
+    String column = columns.texts().get(field);
+    Object value = schema.idColumn().equals(column) ? record.id() : record.attributes().get(column);
+    return Optional.ofNullable(value).map(Object::toString);
+  }
+}
