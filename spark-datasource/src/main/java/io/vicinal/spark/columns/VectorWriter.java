@@ -22,9 +22,20 @@ public final class VectorWriter {
         .order(ByteOrder.LITTLE_ENDIAN)
         .asFloatBuffer()
         .put(components);
-    ArrowBuf validity = data.getValidityBuffer();
-    for (int i = start; i < start + components.length; i++) {
-      BitVectorHelper.setBit(validity, i);
+    setValid(data.getValidityBuffer(), start, start + components.length);
+  }
+
+  /** Sets whole bytes at once: bit by bit, this would cost more than the copy of the components. */
+  private static void setValid(ArrowBuf validity, int start, int end) {
+    int bit = start;
+    for (; bit < end && bit % Byte.SIZE != 0; bit++) {
+      BitVectorHelper.setBit(validity, bit);
+    }
+    for (; bit + Byte.SIZE <= end; bit += Byte.SIZE) {
+      validity.setByte(bit / Byte.SIZE, 0xFF);
+    }
+    for (; bit < end; bit++) {
+      BitVectorHelper.setBit(validity, bit);
     }
   }
 }
