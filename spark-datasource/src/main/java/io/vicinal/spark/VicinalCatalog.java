@@ -23,6 +23,7 @@ import io.vicinal.spark.table.definition.Dimensions;
 import io.vicinal.spark.table.definition.ForeignOptions;
 import io.vicinal.spark.table.definition.StagedCollection;
 import io.vicinal.spark.table.definition.TableClauses;
+import io.vicinal.spark.verify.VerifyProcedure;
 import io.vicinal.spark.write.ShuffleKeyFunction;
 import io.vicinal.spark.write.WriteSettings;
 import java.util.Arrays;
@@ -334,7 +335,10 @@ public final class VicinalCatalog extends Spark42Catalog
     return new SystemProcedures(
         names(),
         (collection, path) -> DirectoryLoad.run(collection, path, WriteSettings.of(options)),
-        List.of(TableSync.procedure(this), DirectoryCompaction.procedure(this)));
+        List.of(
+            TableSync.procedure(this),
+            DirectoryCompaction.procedure(this),
+            VerifyProcedure.of(names(), options)));
   }
 
   @Override

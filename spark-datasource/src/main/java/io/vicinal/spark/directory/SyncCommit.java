@@ -50,6 +50,16 @@ public final class SyncCommit {
     return new SyncCommit(files, options, commit, commit.beginOnLatest());
   }
 
+  /** Reads the latest version of a directory that must exist, and writes nothing. */
+  public static SyncCommit beginOnExisting(String path, CaseInsensitiveStringMap options) {
+    HadoopDirectory files = HadoopDirectory.at(path, options.asCaseSensitiveMap());
+    return new SyncCommit(
+        files,
+        options,
+        DirectoryCommit.revising(files, options),
+        Optional.of(DirectoryHandle.find(files)));
+  }
+
   /** The version that the sync starts from. */
   public Optional<DirectoryManifest> base() {
     return base.map(DirectoryHandle::manifest);

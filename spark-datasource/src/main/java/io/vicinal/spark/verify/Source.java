@@ -1,0 +1,133 @@
+package io.vicinal.spark.verify;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Printable;
+import io.vicinal.api.VicinalException;
+import io.vicinal.client.verify.ComparedColumns;
+import io.vicinal.spark.columns.ColumnNames;
+import io.vicinal.spark.columns.SparkTypes;
+import io.vicinal.spark.columns.SparseVectors;
+import io.vicinal.spark.columns.StoredTypes;
+import io.vicinal.spark.interop.Seqs;
+import io.vicinal.spark.interop.Spark40;
+import io.vicinal.spark.sync.StoredModel;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.util.CharVarcharUtils;
+import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.ArrayType;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.MapType;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
+
+/**
+ * Reads a table or a query in the names and types of the target, as an INSERT by name does.
+ *
+ * @param text the table's name or the query
+ */
+record Source(String text, ComparedColumns columns, HashedRows rows) {
+  private static final Pattern TABLE_NAME = Pattern.compile("(?:[\\w.]++|`[^`]*+`)++");
+
+  /**
+   * Analyzes the source, and leaves out the columns that the target lacks.
+   *
+   * @param embedded text columns by vector field, beside those that the target declares
+   */
+  static Source resolve(String text, CollectionSpec target, Map<String, String> embedded) {
+    SparkSession session = SparkSession.active();
+    // The parentheses refuse a statement that is no query.
+    Dataset<Row> given =
+        session.sql(
+            "SELECT * FROM "
+                + (TABLE_NAME.matcher(text.strip()).matches() ? text : "(" + text + "\n)"));
+    CollectionSchema schema = target.schema();
+    Dataset<Row> rows = converted(given, schema);
+    Map<String, String> texts = new HashMap<>(StoredModel.syncedTexts(schema));
+    texts.putAll(embedded);
+    ComparedColumns columns = ComparedColumns.of(schema, Set.of(rows.columns()), texts);
+    CollectionSpec spec = new CollectionSpec(target.name(), columns.sourceSchema(schema), 1);
+    return new Source(text, columns, HashedRows.of(rows, spec, columns.fields(), new TreeMap<>()));
+  }
+
+  private static Dataset<Row> converted(Dataset<Row> given, CollectionSchema schema) {
+    StructType table = SparkTypes.table(schema);
+    List<Column> renamed = new ArrayList<>();
+    StructType types = new StructType();
+    for (StructField column : given.schema().fields()) {
+      Optional<StructField> own = ColumnNames.find(table, column.name());
+      if (own.isPresent()) {
+        renamed.add(functions.col(ColumnNames.quoted(column.name())).as(own.get().name()));
+        types = types.add(own.get().name(), writtenType(column.dataType(), own.get(), schema));
+      }
+    }
+    return padded(
+        given
+            .select(renamed.toArray(Column[]::new))
+            .to(CharVarcharUtils.replaceCharVarcharWithStringInSchema(types)),
+        types);
+  }
+
+  /** The writer converts vectors itself, and also checks for nulls. */
+  private static DataType writtenType(DataType given, StructField own, CollectionSchema schema) {
+    boolean isDense =
+        schema.findVectorField(own.name()).isPresent()
+            && StoredTypes.vectorElements(given).isPresent();
+    boolean isSparse = schema.findSparseField(own.name()).isPresent() && SparseVectors.fits(given);
+    if (isDense || isSparse) {
+      return given;
+    }
+    requireFields(given, own.dataType(), own.name());
+    return own.dataType().asNullable();
+  }
+
+  /** Spark would fill an absent field of a struct with null, and a repair would then erase it. */
+  private static void requireFields(DataType given, DataType own, String path) {
+    if (given instanceof ArrayType array && own instanceof ArrayType wanted) {
+      requireFields(array.elementType(), wanted.elementType(), path);
+    } else if (given instanceof MapType map && own instanceof MapType wanted) {
+      requireFields(map.keyType(), wanted.keyType(), path);
+      requireFields(map.valueType(), wanted.valueType(), path);
+    } else if (given instanceof StructType struct && own instanceof StructType wanted) {
+      for (StructField field : wanted.fields()) {
+        String child = path + "." + field.name();
+        Optional<StructField> found = ColumnNames.find(struct, field.name());
+        if (found.isEmpty()) {
+          throw new VicinalException(
+              ErrorCode.INVALID_ARGUMENT,
+              "Cannot verify: the source lacks the field '%s'; add it, or leave out its column"
+                  .formatted(Printable.of(child)));
+        }
+        requireFields(found.get().dataType(), field.dataType(), child);
+      }
+    }
+  }
+
+  /** Applies the lengths of CHAR and VARCHAR. */
+  private static Dataset<Row> padded(Dataset<Row> rows, StructType types) {
+    List<Expression> values = List.copyOf(Seqs.toList(rows.queryExecution().analyzed().output()));
+    Column[] columns = new Column[values.size()];
+    for (int i = 0; i < columns.length; i++) {
+      StructField field = types.fields()[i];
+      Expression value =
+          CharVarcharUtils.hasCharVarchar(field.dataType())
+              ? CharVarcharUtils.stringLengthCheck(values.get(i), field.dataType())
+              : values.get(i);
+      columns[i] = Spark40.column(value).as(field.name());
+    }
+    return rows.select(columns);
+  }
+}
