@@ -36,6 +36,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "",
       "Exit codes: 0 done, 1 failed, 2 wrong command line, 3 wrong configuration, 4 data directory",
       "in use, 5 port in use, 6 damaged or unreadable files, 7 node unavailable.",
+      "The command collections verify exits with 8 if differences remain.",
       "The command check has its own exit codes: see vicinal help check."
     })
 public final class Vicinal implements Runnable {

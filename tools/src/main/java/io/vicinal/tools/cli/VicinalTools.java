@@ -24,6 +24,8 @@ public final class VicinalTools {
           Objects.requireNonNull(root.getSubcommands().get("snapshot"))
               .addSubcommand(new SnapshotExport())
               .addSubcommand(new SnapshotImport());
+          Objects.requireNonNull(root.getSubcommands().get("collections"))
+              .addSubcommand(new VerifyCommand());
           root.addSubcommand(new ImportCommand());
           root.addSubcommand(new ExportCommand());
           root.addSubcommand(new BenchCommand());

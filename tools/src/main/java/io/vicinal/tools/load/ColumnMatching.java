@@ -58,6 +58,15 @@ final class ColumnMatching {
     return matching.sources;
   }
 
+  /** As {@link #of}, for files that may lack any column. No column feeds a computed field. */
+  static Map<String, String> partial(
+      DataSet data, CollectionSpec collection, TableOptions options, Set<String> computed) {
+    ColumnMatching matching = new ColumnMatching(data, collection);
+    matching.match(options, computed);
+    matching.sources.keySet().removeAll(computed);
+    return matching.sources;
+  }
+
   private void match(TableOptions options, Set<String> computed) {
     CollectionSchema schema = collection.schema();
     unused.removeAll(TableOptions.resolve("--ignore", options.ignored(), data));

@@ -151,6 +151,26 @@ public final class ImportEmbedding implements AutoCloseable {
         collection, input, field -> documents(collection.schema(), field, notes), endless);
   }
 
+  /**
+   * Embeds texts for a field that already has vectors.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION} if the field has another
+   *     model, or if neither the field nor the options name one
+   */
+  public List<float[]> embed(
+      CollectionSchema schema, String field, List<String> texts, Consumer<String> notes) {
+    if (options.model().isEmpty() && EmbeddingModel.nameIn(schema, field).isEmpty()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_CONFIGURATION,
+          "Cannot embed into '%s': it names no model. Pass its model with --embed-model"
+              .formatted(field));
+    }
+    Set<String> distinct = new LinkedHashSet<>();
+    List<float[]> vectors = documents(schema, field, distinct::add).calls().apply(texts);
+    distinct.forEach(notes);
+    return vectors;
+  }
+
   private DocumentModel documents(CollectionSchema schema, String field, Consumer<String> notes) {
     FieldEmbedder embedder = of(schema, field);
     String truncated =

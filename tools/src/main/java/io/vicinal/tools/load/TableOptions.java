@@ -43,7 +43,11 @@ public record TableOptions(
       boolean nullableVectors,
       Map<String, AttributeType> types,
       Optional<Integer> shards,
-      Optional<String> partitionKey) {}
+      Optional<String> partitionKey) {
+    /** Nothing is said. */
+    public static final Creation NONE =
+        new Creation(Optional.empty(), false, Map.of(), Optional.empty(), Optional.empty());
+  }
 
   /** As below, of one column. */
   static String resolve(String flag, String name, DataSet data) {

@@ -1,0 +1,93 @@
+package io.vicinal.tools.verify;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Projection;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.size.WireSize;
+import io.vicinal.arrow.RecordBatches;
+import io.vicinal.arrow.digest.HashedBatch;
+import io.vicinal.client.MutationSize;
+import io.vicinal.client.verify.ComparedColumns;
+import io.vicinal.tools.load.FileRecords;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.vector.VectorSchemaRoot;
+
+/**
+ * Reads and hashes the rows of several paths as one table.
+ *
+ * @param schema that the rows must fit
+ */
+public record FileSource(
+    List<FileRecords> files, ComparedColumns columns, CollectionSchema schema) {
+  private static final int BATCH_ROWS = 1024;
+  private static final long BATCH_BYTES = 4L << 20;
+
+  /**
+   * The source of a collection.
+   *
+   * @param embedded text columns by vector field, beside those that the collection declares
+   * @throws VicinalException if the paths do not have the same columns, or lack the key
+   */
+  public static FileSource of(
+      List<FileRecords> files, CollectionSchema collection, Map<String, String> embedded) {
+    FileRecords first = files.get(0);
+    for (FileRecords other : files) {
+      if (!other.columns().equals(first.columns())) {
+        throw new VicinalException(
+            ErrorCode.INVALID_ARGUMENT,
+            "Cannot verify: %s has the columns %s, and %s has %s; expected the same in every path"
+                .formatted(first.path(), first.columns(), other.path(), other.columns()));
+      }
+    }
+    ComparedColumns columns = ComparedColumns.of(collection, first.columns(), embedded);
+    return new FileSource(files, columns, columns.sourceSchema(collection));
+  }
+
+  void read(Consumer<VectorRecord> each) {
+    files.forEach(file -> file.read(schema, each));
+  }
+
+  void hash(BufferAllocator allocator, Consumer<HashedBatch> each) {
+    Batches batches = new Batches(allocator, each);
+    read(batches::add);
+    batches.flush();
+  }
+
+  private final class Batches {
+    private final BufferAllocator allocator;
+    private final Consumer<HashedBatch> each;
+    private final RecordBatches layout = RecordBatches.of(schema, Projection.ALL);
+    private final long vectorBytes = MutationSize.ofVectors(schema);
+    private final List<VectorRecord> records = new ArrayList<>();
+    private long bytes;
+
+    Batches(BufferAllocator allocator, Consumer<HashedBatch> each) {
+      this.allocator = allocator;
+      this.each = each;
+    }
+
+    void add(VectorRecord record) {
+      records.add(record);
+      bytes += vectorBytes + WireSize.VALUES.ofFields(record);
+      if (records.size() == BATCH_ROWS || bytes >= BATCH_BYTES) {
+        flush();
+      }
+    }
+
+    void flush() {
+      try (VectorSchemaRoot batch = VectorSchemaRoot.create(layout.schema(), allocator)) {
+        layout.fill(batch, records);
+        each.accept(new HashedBatch(schema, columns.fields(), Collections.emptySortedMap(), batch));
+      }
+      records.clear();
+      bytes = 0;
+    }
+  }
+}

@@ -1,0 +1,152 @@
+package io.vicinal.tools.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vicinal.api.Attribute;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.IdType;
+import io.vicinal.api.Metric;
+import io.vicinal.api.Projection;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.ScalarType;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.client.RemoteCollection;
+import io.vicinal.client.RemoteDatabase;
+import io.vicinal.server.Node;
+import io.vicinal.testkit.MockEndpoint;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compares collections with files, and repairs them. */
+class VerifyCommandTest {
+  private static Path folder;
+  private static Node node;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) {
+    folder = directory;
+    node = LocalNode.start(folder.resolve("data"));
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  @Test
+  void findsAndRepairsAHundredDifferencesOfEachKind() throws IOException {
+    List<String> kinds = List.of("missing", "extra", "differing", "stale");
+    StringBuilder drifted = new StringBuilder("id;title;v\n");
+    List<StringBuilder> halves = List.of(new StringBuilder(drifted), new StringBuilder(drifted));
+    List<String> expected = new ArrayList<>();
+    for (int id = 0; id < 2000; id++) {
+      int kind = id % 20;
+      if (kind != 0) {
+        drifted.append(
+            id + (kind == 2 ? ";old" : ";t") + (kind == 3 ? ";[1,2.5]\n" : ";[1,1.5]\n"));
+      }
+      if (kind != 1) {
+        halves.get(id % 2).append(id + ";t;[1,1.5]\n");
+      }
+      if (kind < kinds.size()) {
+        expected.add(kinds.get(kind) + " " + id);
+      }
+    }
+    expected.add(
+        "compared 1900 rows with 1900 records: 100 missing, 100 extra, 100 differing, 100 stale");
+    run(0, "import " + file("books.csv", drifted) + " --shards=2");
+    String verify =
+        "collections verify books "
+            + file("a.csv", halves.get(0))
+            + " "
+            + file("b.csv", halves.get(1));
+
+    assertThat(run(VerifyCommand.DIFFERENT, verify).out().lines()).isEqualTo(expected);
+    assertThat(run(0, verify + " --repair").out()).contains("repaired 400 records");
+    assertThat(run(0, verify).out()).contains("1900 records: no differences");
+
+    Path one = file("one.csv", "id;title\n0;t\n");
+    assertThat(run(1, verify + " " + one).err()).contains("the same in every path");
+    String shrink = "collections verify books --repair " + one;
+    assertThat(run(1, shrink).err()).contains("delete 1899 of its 1900", "max-deletes");
+    assertThat(run(0, shrink + " --max-deletes=1899").out()).contains("repaired 1899");
+    assertThat(run(1, "collections verify books " + file("bad.csv", "id;v\n0;[1.5]\n")).err())
+        .contains("bad.csv", "expected 2");
+  }
+
+  @Test
+  void embedsAChangedTextWithTheModelOfItsField() throws IOException {
+    try (MockEndpoint endpoint = MockEndpoint.start()) {
+      String model = " --embed-model=" + endpoint.folder(folder.resolve("model"));
+      Path other = endpoint.folder(folder.resolve("other"), "'document_prompt': 'd: '");
+      run(0, "import --embed=body=v " + file("notes.csv", "id,body,n\na,x,1\nb,y,1\n") + model);
+      String repair =
+          "collections verify notes --repair "
+              + file("notes.csv", "id,body,n\na,x,2\nb,z,1\nc,z,1\n");
+
+      assertThat(run(3, repair + " --embed-model=" + other).err())
+          .contains("holds vectors of model");
+      assertThat(run(0, repair + model).out()).contains("repaired 3");
+      assertThat(endpoint.inputs()).last().isEqualTo(List.of("z"));
+      assertThat(run(0, repair).out()).contains("no differences");
+    }
+  }
+
+  @Test
+  void keepsAWriteThatOvertakesARepair() throws IOException {
+    CollectionSchema schema =
+        new CollectionSchema(
+                IdType.INT64,
+                List.of(VectorField.of("v", 3, Metric.DOT)),
+                List.of(
+                    new Attribute("body", ScalarType.STRING), new Attribute("n", ScalarType.INT64)))
+            .withVersionField("n");
+    try (MockEndpoint endpoint = MockEndpoint.start();
+        RemoteDatabase database = RemoteDatabase.connect(node.flightUri())) {
+      RemoteCollection raced = database.createCollection(new CollectionSpec("raced", schema, 2));
+      raced.upsert(List.of(note(1, "old", 1), note(2, "old", 1), note(3, "old", 1)));
+      // The model runs between the repair's last read and its write.
+      endpoint.refuses(
+          texts -> raced.upsert(List.of(note(3, "streamed", 3))).upserted() == 0, 400, "{}");
+
+      Outcome outcome =
+          run(
+              VerifyCommand.DIFFERENT,
+              "collections verify raced --repair --embed=body=v --embed-model=%s %s"
+                  .formatted(
+                      endpoint.folder(folder.resolve("racing")),
+                      file("raced.csv", "id,body,n\n1,new,2\n2,new,2\n")));
+
+      assertThat(outcome.out()).contains("extra 3", "repaired 2");
+      assertThat(raced.get(List.of(RecordId.of(1), RecordId.of(2), RecordId.of(3)), Projection.ALL))
+          .containsExactly(note(1, "new", 2), note(2, "new", 2), note(3, "streamed", 3));
+      assertThat(endpoint.inputs()).hasSize(1);
+    }
+  }
+
+  private static VectorRecord note(long id, String body, long version) {
+    return VectorRecord.of(RecordId.of(id), "v", DenseVector.of(MockEndpoint.vector(body)))
+        .withAttributes(Map.of("body", body, "n", version));
+  }
+
+  private static Path file(String name, CharSequence text) throws IOException {
+    return Files.writeString(folder.resolve(name), text);
+  }
+
+  private static Outcome run(int code, String command) {
+    Outcome outcome = Outcome.of((command + " --node=" + node.restUri()).split(" ", -1));
+    assertThat(outcome.code()).as(outcome.err()).isEqualTo(code);
+    return outcome;
+  }
+}
