@@ -94,7 +94,7 @@ final class NestedConversion {
   }
 
   /** Polars has no maps, and makes lists of structs of them. */
-  private static List<?> pair(@Nullable Object entry) {
+  static List<?> pair(@Nullable Object entry) {
     if (entry instanceof Map.Entry<?, ?> pair) {
       return Arrays.asList(pair.getKey(), pair.getValue());
     }

@@ -14,6 +14,7 @@ import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -99,6 +100,11 @@ public final class ValueConversion {
     } catch (IllegalArgumentException e) {
       throw refusal(text, "bytes in base64");
     }
+  }
+
+  /** The key and the value of a map's entry, in any form that {@link #convert} takes. */
+  public static List<?> mapEntry(Object entry) {
+    return NestedConversion.pair(entry);
   }
 
   /** Whether a type of numbers holds a number in all of its digits. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param fields the columns whose values are hashed after the id, in this order
  * @param embedded text columns by vector field. The digest of the vectors changes where a record
- *     has only one of the two
+ *     has the text and lacks the vector
  * @param ranges the key ranges for which the digest of each record is wanted; one digest for each
  *     range if absent
  */

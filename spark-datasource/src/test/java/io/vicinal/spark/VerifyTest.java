@@ -47,6 +47,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class VerifyTest {
   private static final AtomicInteger TARGETS = new AtomicInteger();
   private static final String REPAIR = "'repair', 'true'";
+  private static final CollectionSchema VERSIONED =
+      new CollectionSchema(
+              IdType.INT64,
+              List.of(VectorField.of("v", 1, Metric.DOT)),
+              List.of(new Attribute("n", ScalarType.INT64)))
+          .withVersionField("n");
 
   private final SparkFixture spark;
   private final SparkSession session;
@@ -150,6 +156,8 @@ final class VerifyTest {
             + " (5, ' ', 0) AS t(id, body, n)";
     assertThatThrownBy(() -> verify(source, REPAIR))
         .hasStackTraceContaining("lacks the vectors [v]");
+    assertThatThrownBy(() -> verify("SELECT id, 'old' AS body FROM range(5)", REPAIR))
+        .hasStackTraceContaining("lacks the vectors [v]");
 
     try (MockEndpoint endpoint = MockEndpoint.start()) {
       String options =
@@ -210,15 +218,9 @@ final class VerifyTest {
 
   @Test
   void keepsWhatAStreamWritesMeanwhile() {
-    CollectionSchema schema =
-        new CollectionSchema(
-                IdType.INT64,
-                List.of(VectorField.of("v", 1, Metric.DOT)),
-                List.of(new Attribute("n", ScalarType.INT64)))
-            .withVersionField("n");
     spark
         .database()
-        .createCollection(new CollectionSpec(target, schema, 3))
+        .createCollection(new CollectionSpec(target, VERSIONED, 3))
         .upsert(List.of(at(1, 1), at(2, 1), at(4, 9), at(5, 9), at(7, 1), at(8, 1)));
     ConnectionSettings node = new ConnectionSettings(spark.uri(), null, 30, 10);
     String name = target;
@@ -235,10 +237,64 @@ final class VerifyTest {
         "SELECT id, array(1F) AS v, 2 AS n FROM VALUES 1, 3, 4, 6, 7 AS t(id) WHERE streaming(id)";
 
     assertThat(verify(source, REPAIR))
-        .isEqualTo("missing=2 extra=2 differing=2 newer=2 repaired=3");
+        .isEqualTo("missing=2 extra=2 differing=2 newer=2 repaired=2 undone=1");
     assertStored(
         "SELECT col1, array(1F), col2"
             + " FROM VALUES (1, 3), (2, 2), (3, 3), (4, 9), (5, 9), (7, 2), (9, 1)");
+  }
+
+  @Test
+  void undoesOnlyItsOwnInsertsAndWithinTheLimit() {
+    spark.database().createCollection(CollectionSpec.of(target, VERSIONED));
+    ConnectionSettings node = new ConnectionSettings(spark.uri(), null, 30, 10);
+    String name = target;
+    // The stream inserts the row 1. The source is empty once the repair has inserted the row 2.
+    UDF1<Integer, Boolean> vanishing =
+        id -> {
+          RemoteCollection collection = Connections.to(node).collection(name);
+          collection.upsert(List.of(at(1, 2)));
+          return collection.get(List.of(RecordId.of(2)), Projection.ID_ONLY).isEmpty();
+        };
+    session.udf().register("vanishing", vanishing, DataTypes.BooleanType);
+    String source =
+        "SELECT id, array(1F) AS v, 2 AS n FROM VALUES 1, 2 AS t(id) WHERE vanishing(id)";
+
+    assertThat(verify(source, REPAIR)).isEqualTo("missing=2 repaired=1 undone=1");
+    assertStored("SELECT 1, array(1F), 2");
+    assertThatThrownBy(() -> verify(source, REPAIR + ", 'max-deletes', '0'"))
+        .hasStackTraceContaining("would exceed max-deletes");
+    assertThat(stored().count()).isEqualTo(2);
+  }
+
+  @Test
+  void repairsARecordWithoutAVersionOnlyIfWritersAreStopped() {
+    spark
+        .database()
+        .createCollection(CollectionSpec.of(target, VERSIONED))
+        .upsert(List.of(VectorRecord.of(RecordId.of(1), "v", DenseVector.of(1))));
+    String source = "SELECT 1 AS id, array(1F) AS v, 2 AS n";
+
+    assertThatThrownBy(() -> verify(source, REPAIR)).hasStackTraceContaining("lacks the version");
+    assertThat(verify(source, REPAIR + ", 'writers-stopped', 'true'"))
+        .isEqualTo("differing=1 repaired=1");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void keepsAVectorThatNeverHadAText(Kind kind) {
+    create(
+        kind,
+        "SELECT id, string(NULL) AS body, 0 AS n, array(9F, 9F) AS v FROM range(2)",
+        Map.of("vector.v.nullable", "false", "refused-placeholder", "?"));
+    String source = "SELECT id, string(NULL) AS body, id AS n FROM range(2)";
+    String options = REPAIR + ", 'embed', 'body=v'";
+
+    assertThatThrownBy(() -> verify(source.replace("NULL", "'?'"), ""))
+        .hasStackTraceContaining("placeholder '?'");
+    assertThatThrownBy(() -> verify(source.replace("2", "3"), options))
+        .hasStackTraceContaining(kind == Kind.COLLECTION ? "row 2 has no 'body'" : "'v'");
+    assertThat(verify(source, options)).isEqualTo("differing=1 repaired=1");
+    assertStored("SELECT id, NULL, id, array(9F, 9F) FROM range(2)");
   }
 
   private static VectorRecord at(long id, long version) {
@@ -308,7 +364,7 @@ final class VerifyTest {
         rows("CALL vec.system.verify(\"%s\", '%s'%s)"
                 .formatted(source, target, options.isEmpty() ? "" : ", map(" + options + ")"))
             .get(0);
-    return IntStream.rangeClosed(result.fieldIndex("missing"), result.fieldIndex("repaired"))
+    return IntStream.rangeClosed(result.fieldIndex("missing"), result.fieldIndex("undone"))
         .filter(i -> result.getLong(i) > 0)
         .mapToObj(i -> result.schema().fieldNames()[i] + "=" + result.getLong(i))
         .collect(Collectors.joining(" "));

@@ -48,15 +48,13 @@ interface ColumnHash {
   }
 
   /**
-   * Changes the hash only where a text lacks its vector, or a vector its text. A blank text fits
-   * either way, because only some writers embed it.
+   * Changes the hash only where a text lacks its vector. A blank text needs none, because only some
+   * writers embed it. A vector without a text is the writer's own.
    */
   static ColumnHash ofMismatch(FieldVector vectors, FieldVector texts) {
     return (row, seed) -> {
       boolean fits =
-          texts.isNull(row)
-              ? vectors.isNull(row)
-              : !vectors.isNull(row) || texts.getObject(row).toString().isBlank();
+          texts.isNull(row) || !vectors.isNull(row) || texts.getObject(row).toString().isBlank();
       return fits ? seed : Xxh64.hash(1, seed);
     };
   }

@@ -27,7 +27,7 @@ public final class HashedBatch {
    *
    * @param fields the columns whose values count, in this order
    * @param embedded text columns by vector field. The digest of the vectors changes where a record
-   *     has only one of the two
+   *     has the text and lacks the vector
    */
   public HashedBatch(
       CollectionSchema schema,

@@ -1,8 +1,10 @@
 package io.vicinal.arrow.digest;
 
 import java.io.Serializable;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -77,5 +79,24 @@ public final class RangeDigests implements Serializable {
           range, counts[range] != other.counts[range] || sums[range] != other.sums[range]);
     }
     return differing;
+  }
+
+  /**
+   * Divides the differing ranges into groups. Both sides together have at most {@code maxRecords}
+   * in a group, unless it is a single range.
+   */
+  public List<BitSet> differingGroups(RangeDigests other, long maxRecords) {
+    List<BitSet> groups = new ArrayList<>();
+    long room = 0;
+    for (int range : differingFrom(other).stream().toArray()) {
+      long records = counts[range] + other.counts[range];
+      if (records > room) {
+        groups.add(new BitSet(RANGES));
+        room = maxRecords;
+      }
+      groups.get(groups.size() - 1).set(range);
+      room -= records;
+    }
+    return groups;
   }
 }

@@ -81,6 +81,17 @@ final class HashedBatchTest {
     assertThat(Xxh64.hash(text, 3, 11, 7)).isEqualTo(Xxh64.hash(text.getLong(3), 7));
   }
 
+  @Test
+  void groupsDifferingRangesUpToALimit() {
+    RangeDigests one = new RangeDigests();
+    RangeDigests other = new RangeDigests();
+    Map.of(0, 2, 1, 50, 2, 3, 3, 1, 4, 9).forEach((range, count) -> one.add(range, count, 7));
+    Map.of(0, 1, 1, 50, 5, 1).forEach((range, count) -> other.add(range, count, 7));
+
+    assertThat(one.differingGroups(other, 6)).hasToString("[{0, 2}, {3}, {4}, {5}]");
+    assertThat(one.differingGroups(one, 6)).isEmpty();
+  }
+
   private static long digest(List<VectorRecord> records) {
     RecordBatches layout = RecordBatches.of(SCHEMA, Projection.ALL);
     RangeDigests digests = new RangeDigests();

@@ -10,8 +10,10 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.ColumnProperties;
+import io.vicinal.api.internal.rules.PlaceholderProperty;
 import io.vicinal.protocol.DigestDocument;
 import java.io.Serializable;
 import java.util.ArrayList;
@@ -99,6 +101,12 @@ public record ComparedColumns(List<String> fields, SortedMap<String, String> tex
       columns.add(VectorField.of(schema.vectorFields().get(0).name(), 1, Metric.DOT).asNullable());
     }
     CollectionSchema table = CollectionSchema.ofTable(columns, schema.key().names());
+    Optional<String> placeholder = PlaceholderProperty.in(schema);
+    if (placeholder.isPresent()) {
+      table =
+          table.withLayout(
+              table.layout().withProperties(Map.of(PlaceholderProperty.NAME, placeholder.get())));
+    }
     return schema
         .versionField()
         .filter(fields::contains)
@@ -115,16 +123,28 @@ public record ComparedColumns(List<String> fields, SortedMap<String, String> tex
         .toList();
   }
 
+  /** The columns that the source lacks, and that a repair does not embed either. */
+  List<TableColumn> unwritten(CollectionSchema schema) {
+    return uncompared(schema).stream().filter(column -> !texts.containsKey(column.name())).toList();
+  }
+
   /** The vector fields that the source lacks, and that may embed any of the compared strings. */
   List<String> vectorsOfUnknownText(CollectionSchema schema) {
     if (Collections.disjoint(fields, stringColumns(schema))) {
       return List.of();
     }
-    return uncompared(schema).stream()
+    return unwritten(schema).stream()
         .filter(column -> !(column instanceof Attribute))
         .map(TableColumn::name)
-        .filter(name -> !texts.containsKey(name) && declaredText(schema, name).isEmpty())
+        .filter(name -> declaredText(schema, name).isEmpty())
         .toList();
+  }
+
+  /** The text that a vector field of {@link #texts} embeds in a record. */
+  Optional<String> text(CollectionSchema schema, String field, VectorRecord record) {
+    String column = texts.get(field);
+    Object value = schema.idColumn().equals(column) ? record.id() : record.attributes().get(column);
+    return Optional.ofNullable(value).map(Object::toString);
   }
 
   /** What is hashed of the stored records. */

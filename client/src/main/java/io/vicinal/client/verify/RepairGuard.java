@@ -1,13 +1,12 @@
 package io.vicinal.client.verify;
 
 import io.vicinal.api.Chunking;
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Printable;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VicinalException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 
 /**
@@ -15,8 +14,10 @@ import java.util.OptionalLong;
  *
  * @param keptVectors the vector fields that, as the user says, embed no compared column
  * @param maxDeletes the most records that the repair may delete; half of all records if empty
+ * @param writersStopped whether, as the user says, no write is under way or still to be delivered
  */
-public record RepairGuard(List<String> keptVectors, OptionalLong maxDeletes) {
+public record RepairGuard(
+    List<String> keptVectors, OptionalLong maxDeletes, boolean writersStopped) {
   /** Refuses a negative limit. */
   public RepairGuard {
     if (maxDeletes.orElse(0) < 0) {
@@ -26,54 +27,106 @@ public record RepairGuard(List<String> keptVectors, OptionalLong maxDeletes) {
     }
   }
 
+  /** The guard of an atomic repair, which fails by itself beside another writer. */
+  public RepairGuard forAtomicRepair() {
+    return new RepairGuard(keptVectors, maxDeletes, true);
+  }
+
   /**
-   * Checks the repair of the differences that were found among some number of records.
+   * Checks a repair before its first write.
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT}, naming the remedy
    */
-  public void check(
-      String name,
-      CollectionSchema schema,
-      ComparedColumns columns,
-      long records,
-      Map<Difference, Long> found) {
-    if (Chunking.in(schema).isPresent()) {
+  public void check(RepairPlan plan) {
+    if (Chunking.in(plan.schema()).isPresent()) {
       throw refusal(
-          name, "its records are chunks of documents. Write the reported documents again");
+          plan.name(), "its records are chunks of documents. Write the reported documents again");
     }
-    long extra = found.getOrDefault(Difference.EXTRA, 0L);
-    if (extra > maxDeletes.orElse(records / 2)) {
+    long extra = plan.count(Difference.EXTRA);
+    if (extra > maxDeletes.orElse(plan.records() / 2)) {
       throw refusal(
-          name,
+          plan.name(),
           ("that would delete %d of its %d records. If the source is complete, confirm with the"
                   + " option max-deletes set to %d")
-              .formatted(extra, records, extra));
+              .formatted(extra, plan.records(), extra));
     }
+    checkColumns(plan);
+    checkVectors(plan);
+    if (!writersStopped) {
+      plan.schema().versionField().ifPresent(field -> checkVersions(plan, field));
+    }
+  }
+
+  /** Checks that a repair may also delete some of the records that it has inserted. */
+  public void checkUndo(RepairPlan plan, long vanished) {
+    long limit = maxDeletes.orElse((plan.records() + plan.count(Difference.MISSING)) / 2);
+    if (plan.count(Difference.EXTRA) + vanished > limit) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          ("Cannot finish the repair of '%s': the source has lost the rows of %d inserted records,"
+                  + " and deleting them would exceed max-deletes, which is %d. The records stay;"
+                  + " check the source, and verify again")
+              .formatted(plan.name(), vanished, limit));
+    }
+  }
+
+  private static void checkColumns(RepairPlan plan) {
     List<String> required =
-        columns.uncompared(schema).stream()
-            .filter(column -> !column.nullable() && !columns.texts().containsKey(column.name()))
+        plan.columns().unwritten(plan.schema()).stream()
+            .filter(column -> !column.nullable())
             .map(TableColumn::name)
             .toList();
-    if (found.containsKey(Difference.MISSING) && !required.isEmpty()) {
+    if (plan.count(Difference.MISSING) > 0 && !required.isEmpty()) {
       throw refusal(
-          name,
+          plan.name(),
           ("the missing records need the columns %s. Add them to the source, or name a vector's"
                   + " text with the option embed")
               .formatted(required));
     }
-    List<String> unknown = new ArrayList<>(columns.vectorsOfUnknownText(schema));
-    unknown.removeAll(keptVectors);
-    if (found.containsKey(Difference.DIFFERING) && !unknown.isEmpty()) {
+    if (plan.count(Difference.DIFFERING) > 0 && !plan.lackingFields().isEmpty()) {
       throw refusal(
-          name,
-          ("the source lacks the vectors %s, whose texts the repair may change. Add them to the"
+          plan.name(),
+          ("the source lacks the field '%s', which the repair would erase. Add it, or leave out"
+                  + " its column")
+              .formatted(Printable.of(plan.lackingFields().get(0))));
+    }
+  }
+
+  private void checkVectors(RepairPlan plan) {
+    List<String> unknown = new ArrayList<>(plan.columns().vectorsOfUnknownText(plan.schema()));
+    unknown.removeAll(keptVectors);
+    if (plan.changesAttributes() && !unknown.isEmpty()) {
+      throw refusal(
+          plan.name(),
+          ("the source lacks the vectors %s, whose texts the repair may write. Add them to the"
                   + " source, name their texts with the option embed, or list them in the option"
                   + " keep-vectors")
               .formatted(unknown));
     }
   }
 
-  private static VicinalException refusal(String name, String reason) {
+  private static void checkVersions(RepairPlan plan, String field) {
+    String remedy =
+        "Let the writers catch up, stop them, and confirm with the option writers-stopped";
+    if (!plan.isVersioned()) {
+      throw refusal(
+          plan.name(),
+          ("the source or a record to repair lacks the version '%s', so the repair could undo a"
+                  + " newer write. %s")
+              .formatted(field, remedy));
+    }
+    List<String> unwritten =
+        plan.columns().unwritten(plan.schema()).stream().map(TableColumn::name).toList();
+    if (plan.changesAttributes() && !unwritten.isEmpty()) {
+      throw refusal(
+          plan.name(),
+          ("the source lacks the columns %s, and a stream's pending changes of them would be"
+                  + " dropped once the repair has raised the version '%s'. %s")
+              .formatted(unwritten, field, remedy));
+    }
+  }
+
+  static VicinalException refusal(String name, String reason) {
     return new VicinalException(
         ErrorCode.INVALID_ARGUMENT,
         "Cannot repair '%s': %s. Nothing was changed".formatted(name, reason));

@@ -21,9 +21,6 @@ record RepairMutations(CollectionSchema schema, ComparedColumns columns, RepairV
     List<String> names = new ArrayList<>(columns.texts().keySet());
     names.addAll(columns.texts().values());
     schema.versionField().ifPresent(names::add);
-    if (schema.hasMutablePartitionKey()) {
-      columns.uncompared(schema).forEach(column -> names.add(column.name()));
-    }
     return Projection.of(names.stream().distinct().toArray(String[]::new));
   }
 
@@ -39,28 +36,8 @@ record RepairMutations(CollectionSchema schema, ComparedColumns columns, RepairV
     }
     Set<String> written = new HashSet<>(columns.fields());
     written.addAll(columns.texts().keySet());
-    if (schema.hasMutablePartitionKey()) {
-      // A patch cannot move a record to another shard.
-      return new Mutation.Upsert(overlay(stored, wanted, written), condition);
-    }
     Set<String> removed = new HashSet<>(written);
     removed.removeAll(new Mutation.Patch(wanted).fields());
     return new Mutation.Patch(wanted.only(written), removed, condition);
-  }
-
-  private static VectorRecord overlay(VectorRecord stored, VectorRecord row, Set<String> written) {
-    return new VectorRecord(
-        row.id(),
-        overlay(stored.vectors(), row.vectors(), written),
-        overlay(stored.sparseVectors(), row.sparseVectors(), written),
-        overlay(stored.attributes(), row.attributes(), written));
-  }
-
-  private static <V> Map<String, V> overlay(
-      Map<String, V> stored, Map<String, V> row, Set<String> written) {
-    Map<String, V> values = new HashMap<>(stored);
-    values.keySet().removeAll(written);
-    values.putAll(row);
-    return values;
   }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the embeddings for one batch of repairs. A record keeps its vector while its text stays the
- * same, and equal texts are embedded once. For one thread.
+ * same or stays null, and equal texts are embedded once. For one thread.
  */
 public final class RepairVectors {
   private final CollectionSchema schema;
@@ -54,14 +54,12 @@ public final class RepairVectors {
   public Optional<DenseVector> find(String field, VectorRecord row, @Nullable VectorRecord stored) {
     Optional<String> text = text(field, row);
     return Optional.ofNullable(stored)
-        .filter(record -> text.isPresent() && text(field, record).equals(text))
+        .filter(record -> text(field, record).equals(text))
         .map(record -> record.vectors().get(field))
         .or(() -> text.map(value -> embedded.get(new FieldText(field, value))));
   }
 
   private Optional<String> text(String field, VectorRecord record) {
-    String column = columns.texts().get(field);
-    Object value = schema.idColumn().equals(column) ? record.id() : record.attributes().get(column);
-    return Optional.ofNullable(value).map(Object::toString);
+    return columns.text(schema, field, record);
   }
 }

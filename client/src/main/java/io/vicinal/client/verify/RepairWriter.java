@@ -46,8 +46,19 @@ public final class RepairWriter {
   private final RepairVectors.Embedder embedder;
   private final Router router;
   private final List<Repair> batch = new ArrayList<>();
+  private final List<RecordId> inserted = new ArrayList<>();
   private long bytes;
   private long repaired;
+  private long deleted;
+
+  /**
+   * Says what a writer did.
+   *
+   * @param repaired the number of records that now equal their rows
+   * @param deleted the number of records that this writer deleted
+   * @param inserted the ids that were still absent when this writer sent their rows
+   */
+  public record Result(long repaired, long deleted, List<RecordId> inserted) {}
 
   /** Finds the shard of an id. The nodes take conditions only in a write to one shard. */
   public interface Router {
@@ -85,10 +96,10 @@ public final class RepairWriter {
     }
   }
 
-  /** Writes the last batch, and returns the number of all repaired records. */
-  public long finish() {
+  /** Writes the last batch. */
+  public Result finish() {
     flush();
-    return repaired;
+    return new Result(repaired, deleted, List.copyOf(inserted));
   }
 
   private void flush() {
@@ -152,6 +163,11 @@ public final class RepairWriter {
     for (List<Mutation> changes : writes.values()) {
       WriteResult result = collection.write(changes);
       repaired += result.upserted() + result.deleted();
+      deleted += result.deleted();
+      changes.stream()
+          .filter(Mutation.Upsert.class::isInstance)
+          .map(Mutation::id)
+          .forEach(inserted::add);
       Set<RecordId> written = changes.stream().map(Mutation::id).collect(Collectors.toSet());
       batch.removeIf(repair -> written.contains(repair.id()));
     }

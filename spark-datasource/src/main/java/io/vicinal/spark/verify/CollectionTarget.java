@@ -9,7 +9,8 @@ import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.ScanEndpoint;
 import io.vicinal.client.verify.ComparedColumns;
 import io.vicinal.client.verify.ComparedState;
-import io.vicinal.client.verify.Difference;
+import io.vicinal.client.verify.RepairPlan;
+import io.vicinal.client.verify.RequiredVectorCheck;
 import io.vicinal.protocol.DigestDocument;
 import io.vicinal.spark.connection.CachedReads;
 import io.vicinal.spark.connection.CollectionHandle;
@@ -17,11 +18,11 @@ import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.connection.Connections;
 import io.vicinal.spark.connection.PinnedCollection;
 import io.vicinal.spark.neighbors.FlatIterator;
-import io.vicinal.spark.sync.StoredModel;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.spark.TaskContext;
@@ -95,25 +96,53 @@ record CollectionTarget(CollectionHandle collection, ComparedState state) implem
   }
 
   @Override
-  public long repair(
-      JavaPairRDD<String, Finding> findings, BitSet ranges, Source source, StoredModel model) {
+  public Repaired repair(
+      RepairPlan plan,
+      JavaPairRDD<String, Finding> findings,
+      BitSet ranges,
+      Source source,
+      VerifyOptions options) {
+    options.guard().check(plan);
     CollectionRepair task =
-        new CollectionRepair(collection.pinned(), source.columns(), source.rows().hasher(), model);
+        new CollectionRepair(
+            collection.pinned(), source.columns(), source.rows().hasher(), options.model());
+    if (RequiredVectorCheck.isNeeded(plan.schema(), plan.columns())) {
+      findings.values().foreachPartition(task::checkVectors);
+    }
+    JavaRDD<CollectionRepair.Written> written = findings.mapPartitions(task::write);
+    // The second use must not write again.
+    written.rdd().localCheckpoint();
     try {
-      long repaired = findings.mapPartitions(task::write).fold(0L, Long::sum);
-      JavaPairRDD<String, Finding> inserted =
-          findings.filter(each -> each._2().kind == Difference.MISSING);
-      if (collection.schema().versionField().isPresent() && !inserted.isEmpty()) {
-        // A stream may have deleted a key between the read of its row and the insert. The source
-        // lost such a row before the insert, so a read that begins now finds all of them.
-        Source now = Source.resolve(source.text(), spec(), source.columns().texts());
-        inserted
-            .subtractByKey(now.rows().in(ranges).mapValues(Tuple2::_1))
-            .foreachPartition(task::undoInserts);
+      long repaired = written.map(each -> each.repaired).fold(0L, Long::sum);
+      JavaPairRDD<String, RecordHash> inserted =
+          written.flatMapToPair(each -> each.inserted.iterator());
+      if (plan.schema().versionField().isEmpty() || inserted.isEmpty()) {
+        return new Repaired(repaired, 0);
       }
-      return repaired;
+      // A stream may have deleted a key between the read of its row and the insert. The source
+      // lost such a row before the insert, so a read that begins now finds all of them.
+      Source now = Source.resolve(source.text(), spec(), source.columns().texts());
+      long undone =
+          undo(
+              inserted.subtractByKey(now.rows().in(ranges).mapValues(Tuple2::_1)),
+              task,
+              count -> options.guard().checkUndo(plan, count));
+      return new Repaired(repaired - undone, undone);
     } finally {
+      written.unpersist(false);
       CachedReads.refresh(collection.connection(), collection.name());
+    }
+  }
+
+  /** Deletes inserted records if the guard accepts their number, and counts the deletes. */
+  private static long undo(
+      JavaPairRDD<String, RecordHash> vanished, CollectionRepair task, LongConsumer guard) {
+    vanished.rdd().localCheckpoint();
+    try {
+      guard.accept(vanished.count());
+      return vanished.mapPartitions(task::undoInserts).fold(0L, Long::sum);
+    } finally {
+      vanished.unpersist(false);
     }
   }
 

@@ -2,9 +2,11 @@ package io.vicinal.spark.verify;
 
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CommitMode;
+import io.vicinal.api.internal.rules.PlaceholderProperty;
 import io.vicinal.arrow.digest.RangeDigests;
 import io.vicinal.arrow.digest.RecordHash;
 import io.vicinal.client.verify.ComparedColumns;
+import io.vicinal.client.verify.RepairPlan;
 import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.spark.directory.SyncCommit;
 import io.vicinal.spark.interop.Spark40;
@@ -54,15 +56,26 @@ record DirectoryTarget(SyncCommit directory, DirectoryManifest manifest, WriteSe
   }
 
   private HashedRows stored(ComparedColumns columns) {
-    return HashedRows.of(directory.rows(), spec(), columns.fields(), columns.texts());
+    CollectionSpec spec = spec();
+    return HashedRows.of(
+        directory.rows(),
+        spec.withSchema(PlaceholderProperty.without(spec.schema())),
+        columns.fields(),
+        columns.texts());
   }
 
   @Override
-  public long repair(
-      JavaPairRDD<String, Finding> findings, BitSet ranges, Source source, StoredModel model) {
+  public Repaired repair(
+      RepairPlan plan,
+      JavaPairRDD<String, Finding> findings,
+      BitSet ranges,
+      Source source,
+      VerifyOptions options) {
+    options.guard().forAtomicRepair().check(plan);
     HashedRows stored = stored(source.columns());
     DirectoryRepair tasks =
-        new DirectoryRepair(source.columns(), source.rows().hasher(), stored.hasher(), model);
+        new DirectoryRepair(
+            source.columns(), source.rows().hasher(), stored.hasher(), options.model());
     JavaRDD<InternalRow> changes =
         findings
             .leftOuterJoin(stored.in(ranges).mapValues(Tuple2::_2))
@@ -75,7 +88,7 @@ record DirectoryTarget(SyncCommit directory, DirectoryManifest manifest, WriteSe
         manifest.spec(),
         settings,
         directory.changing(manifest::sync, records -> {}));
-    return findings.count() - refused.get();
+    return new Repaired(findings.count() - refused.get(), 0);
   }
 
   /** Frees nothing, because a directory keeps its versions for some hours. */

@@ -5,6 +5,7 @@ import io.vicinal.api.IdType;
 import io.vicinal.api.RecordId;
 import io.vicinal.arrow.digest.RecordHash;
 import io.vicinal.client.verify.Difference;
+import io.vicinal.client.verify.RepairPlan;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -50,6 +51,10 @@ final class Finding implements Serializable {
   private static <T> @Nullable T first(Iterable<T> values) {
     Iterator<T> all = values.iterator();
     return all.hasNext() ? all.next() : null;
+  }
+
+  boolean lacksVersion() {
+    return RepairPlan.lacksVersion(source == null ? null : source._1(), stored);
   }
 
   /** The id that a key stands for. */

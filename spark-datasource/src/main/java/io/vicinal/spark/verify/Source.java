@@ -2,9 +2,6 @@ package io.vicinal.spark.verify;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
-import io.vicinal.api.ErrorCode;
-import io.vicinal.api.Printable;
-import io.vicinal.api.VicinalException;
 import io.vicinal.client.verify.ComparedColumns;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.SparkTypes;
@@ -38,8 +35,9 @@ import org.apache.spark.sql.types.StructType;
  * Reads a table or a query in the names and types of the target, as an INSERT by name does.
  *
  * @param text the table's name or the query
+ * @param lackingFields the paths of the target's struct fields that the source's structs lack
  */
-record Source(String text, ComparedColumns columns, HashedRows rows) {
+record Source(String text, ComparedColumns columns, List<String> lackingFields, HashedRows rows) {
   private static final Pattern TABLE_NAME = Pattern.compile("(?:[\\w.]++|`[^`]*+`)++");
 
   /**
@@ -60,7 +58,15 @@ record Source(String text, ComparedColumns columns, HashedRows rows) {
     texts.putAll(embedded);
     ComparedColumns columns = ComparedColumns.of(schema, Set.of(rows.columns()), texts);
     CollectionSpec spec = new CollectionSpec(target.name(), columns.sourceSchema(schema), 1);
-    return new Source(text, columns, HashedRows.of(rows, spec, columns.fields(), new TreeMap<>()));
+    List<String> lacking = new ArrayList<>();
+    StructType table = SparkTypes.table(schema);
+    for (StructField column : given.schema().fields()) {
+      ColumnNames.find(table, column.name())
+          .filter(own -> schema.findAttribute(own.name()).isPresent())
+          .ifPresent(own -> findLacking(column.dataType(), own.dataType(), own.name(), lacking));
+    }
+    return new Source(
+        text, columns, lacking, HashedRows.of(rows, spec, columns.fields(), new TreeMap<>()));
   }
 
   private static Dataset<Row> converted(Dataset<Row> given, CollectionSchema schema) {
@@ -90,28 +96,23 @@ record Source(String text, ComparedColumns columns, HashedRows rows) {
     if (isDense || isSparse) {
       return given;
     }
-    requireFields(given, own.dataType(), own.name());
     return own.dataType().asNullable();
   }
 
-  /** Spark would fill an absent field of a struct with null, and a repair would then erase it. */
-  private static void requireFields(DataType given, DataType own, String path) {
+  /** Collects the fields of structs that Spark will fill with null. */
+  private static void findLacking(DataType given, DataType own, String path, List<String> lacking) {
     if (given instanceof ArrayType array && own instanceof ArrayType wanted) {
-      requireFields(array.elementType(), wanted.elementType(), path);
+      findLacking(array.elementType(), wanted.elementType(), path, lacking);
     } else if (given instanceof MapType map && own instanceof MapType wanted) {
-      requireFields(map.keyType(), wanted.keyType(), path);
-      requireFields(map.valueType(), wanted.valueType(), path);
+      findLacking(map.keyType(), wanted.keyType(), path, lacking);
+      findLacking(map.valueType(), wanted.valueType(), path, lacking);
     } else if (given instanceof StructType struct && own instanceof StructType wanted) {
       for (StructField field : wanted.fields()) {
         String child = path + "." + field.name();
-        Optional<StructField> found = ColumnNames.find(struct, field.name());
-        if (found.isEmpty()) {
-          throw new VicinalException(
-              ErrorCode.INVALID_ARGUMENT,
-              "Cannot verify: the source lacks the field '%s'; add it, or leave out its column"
-                  .formatted(Printable.of(child)));
-        }
-        requireFields(found.get().dataType(), field.dataType(), child);
+        ColumnNames.find(struct, field.name())
+            .ifPresentOrElse(
+                found -> findLacking(found.dataType(), field.dataType(), child, lacking),
+                () -> lacking.add(child));
       }
     }
   }

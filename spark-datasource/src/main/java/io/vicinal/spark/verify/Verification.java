@@ -4,7 +4,9 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.arrow.digest.RangeDigests;
 import io.vicinal.arrow.digest.RecordHash;
 import io.vicinal.client.verify.Difference;
+import io.vicinal.client.verify.RepairPlan;
 import io.vicinal.spark.interop.Spark40;
+import io.vicinal.spark.verify.Target.Repaired;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.EnumMap;
@@ -37,6 +39,7 @@ record Verification(Source source, Target target, VerifyOptions options) {
     }
     return columns
         .add("repaired", DataTypes.LongType, false)
+        .add("undone", DataTypes.LongType, false)
         .add("uncompared", DataTypes.StringType, false);
   }
 
@@ -50,7 +53,7 @@ record Verification(Source source, Target target, VerifyOptions options) {
           .ifPresent(
               SparkSession.active().createDataFrame(List.<Row>of(), REPORT)
                   ::createOrReplaceTempView);
-      return result(given, stored, Map.of(), 0);
+      return result(given, stored, Map.of(), Repaired.NOTHING);
     }
     JavaPairRDD<String, Finding> findings = compare(ranges, given);
     // A lost partition must fail the call. Computed again from a source that has changed, it could
@@ -59,18 +62,23 @@ record Verification(Source source, Target target, VerifyOptions options) {
     try {
       Map<Difference, Long> counts = count(findings);
       options.report().ifPresent(view -> report(findings, view));
-      long repaired = 0;
+      Repaired repaired = Repaired.NOTHING;
       if (options.repairs() && counts.keySet().stream().anyMatch(Difference::isRepairable)) {
-        options
-            .guard()
-            .check(
-                target.name(), target.spec().schema(), source.columns(), stored.records(), counts);
-        repaired =
-            target.repair(
-                findings.filter(each -> each._2().kind.isRepairable()),
-                ranges,
-                source,
-                options.model());
+        JavaPairRDD<String, Finding> repairs =
+            findings.filter(each -> each._2().kind.isRepairable());
+        boolean isVersioned =
+            given.highestVersion().isPresent()
+                && repairs.values().filter(Finding::lacksVersion).isEmpty();
+        RepairPlan plan =
+            new RepairPlan(
+                target.name(),
+                target.spec().schema(),
+                source.columns(),
+                source.lackingFields(),
+                stored.records(),
+                counts,
+                isVersioned);
+        repaired = target.repair(plan, repairs, ranges, source, options);
       }
       return result(given, stored, counts, repaired);
     } finally {
@@ -113,12 +121,13 @@ record Verification(Source source, Target target, VerifyOptions options) {
   }
 
   private Row result(
-      RangeDigests given, RangeDigests stored, Map<Difference, Long> counts, long repaired) {
+      RangeDigests given, RangeDigests stored, Map<Difference, Long> counts, Repaired repaired) {
     List<Object> values = new ArrayList<>(List.of(given.records(), stored.records()));
     for (Difference kind : Difference.values()) {
       values.add(counts.getOrDefault(kind, 0L));
     }
-    values.add(repaired);
+    values.add(repaired.records());
+    values.add(repaired.undone());
     values.add(
         source.columns().uncompared(target.spec().schema()).stream()
             .map(TableColumn::name)

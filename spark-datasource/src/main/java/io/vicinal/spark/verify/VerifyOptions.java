@@ -31,8 +31,9 @@ record VerifyOptions(
   private static final String EMBED_MODEL = "embed-model";
   private static final String KEEP_VECTORS = "keep-vectors";
   private static final String MAX_DELETES = "max-deletes";
+  private static final String WRITERS_STOPPED = "writers-stopped";
   private static final List<String> NAMES =
-      List.of(REPAIR, REPORT, EMBED, EMBED_MODEL, KEEP_VECTORS, MAX_DELETES);
+      List.of(REPAIR, REPORT, EMBED, EMBED_MODEL, KEEP_VECTORS, MAX_DELETES, WRITERS_STOPPED);
 
   static VerifyOptions of(Map<String, String> call) {
     CaseInsensitiveStringMap given = new CaseInsensitiveStringMap(call);
@@ -54,13 +55,17 @@ record VerifyOptions(
             .mapToLong(Long::parseLong)
             .findAny();
     return new VerifyOptions(
-        find(given, REPAIR, "(?i)true|false", "'true' or 'false'")
-            .map(Boolean::valueOf)
-            .orElse(false),
+        flag(given, REPAIR),
         find(given, REPORT, "[A-Za-z_]\\w*", "the name of a temporary view, such as drift"),
         embedded,
         new StoredModel(given.get(EMBED_MODEL)),
-        new RepairGuard(list(given, KEEP_VECTORS), maxDeletes));
+        new RepairGuard(list(given, KEEP_VECTORS), maxDeletes, flag(given, WRITERS_STOPPED)));
+  }
+
+  private static boolean flag(Map<String, String> given, String name) {
+    return find(given, name, "(?i)true|false", "'true' or 'false'")
+        .map(Boolean::valueOf)
+        .orElse(false);
   }
 
   private static Optional<String> find(

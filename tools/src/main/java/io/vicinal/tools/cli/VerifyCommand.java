@@ -81,6 +81,12 @@ final class VerifyCommand implements Callable<Integer> {
       description = "Vector fields that the files lack, and that embed none of their columns.")
   private List<String> keptVectors = List.of();
 
+  @Option(
+      names = "--writers-stopped",
+      description =
+          "Confirm that all writers have caught up and stopped, and the files are current.")
+  private boolean writersStopped;
+
   @Override
   public Integer call() {
     RepairGuard guard =
@@ -88,7 +94,8 @@ final class VerifyCommand implements Callable<Integer> {
             () ->
                 new RepairGuard(
                     keptVectors,
-                    maxDeletes == null ? OptionalLong.empty() : OptionalLong.of(maxDeletes)));
+                    maxDeletes == null ? OptionalLong.empty() : OptionalLong.of(maxDeletes),
+                    writersStopped));
     TextOptions texts = target.usage(model::options);
     try (ImportEmbedding embedding = new ImportEmbedding(texts);
         RemoteDatabase database = flight.connect(target)) {

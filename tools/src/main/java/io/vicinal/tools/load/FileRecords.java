@@ -1,13 +1,17 @@
 package io.vicinal.tools.load;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.PlaceholderProperty;
 import io.vicinal.arrow.Faults;
 import io.vicinal.tools.files.DataSet;
+import io.vicinal.tools.files.FileKind;
 import io.vicinal.tools.files.RowReader;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -40,6 +44,11 @@ public final class FileRecords {
     return data.path();
   }
 
+  /** Whether the ids are the numbers of the rows, which start at 0 in each path. */
+  public boolean hasRowNumbersAsIds() {
+    return data.kind() == FileKind.NPY;
+  }
+
   /** The collection's columns that the files have. */
   public Set<String> columns() {
     return new TreeSet<>(sources.keySet());
@@ -48,18 +57,32 @@ public final class FileRecords {
   /**
    * Reads all rows as records of a schema that has the {@link #columns}.
    *
+   * @return the paths of the struct fields that the files lack, which were read as null
    * @throws VicinalException at the first row that does not fit
    */
-  public void read(CollectionSchema schema, Consumer<VectorRecord> each) {
+  public List<String> read(CollectionSchema schema, Consumer<VectorRecord> each) {
     Faults faults = new Faults();
     RecordConversion conversion =
         new RecordConversion(schema, data, sources, options.epochUnit(), faults);
+    List<Attribute> nested =
+        schema.attributes().stream().filter(column -> StructFields.areIn(column.type())).toList();
+    StructFields fields = new StructFields();
     try (RowReader reader = data.read(Set.copyOf(sources.values()))) {
       for (var row = reader.next(); row != null; row = reader.next()) {
         VectorRecord record = conversion.convert(row, reader::place);
         faults.check("Cannot compare a row that does not fit the collection:");
-        each.accept(Objects.requireNonNull(record));
+        PlaceholderProperty.check(schema, Objects.requireNonNull(record));
+        for (Attribute column : nested) {
+          String name = Objects.requireNonNull(sources.get(column.name()));
+          Object value = row.get(name);
+          if (value != null && record.attributes().containsKey(column.name())) {
+            fields.add(
+                column.name(), column.type(), data.encoding(name).unpack(column.type(), value));
+          }
+        }
+        each.accept(record);
       }
     }
+    return fields.lacking();
   }
 }

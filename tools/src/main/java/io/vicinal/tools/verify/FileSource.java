@@ -11,11 +11,12 @@ import io.vicinal.arrow.digest.HashedBatch;
 import io.vicinal.client.MutationSize;
 import io.vicinal.client.verify.ComparedColumns;
 import io.vicinal.tools.load.FileRecords;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
@@ -33,10 +34,20 @@ public record FileSource(
    * The source of a collection.
    *
    * @param embedded text columns by vector field, beside those that the collection declares
-   * @throws VicinalException if the paths do not have the same columns, or lack the key
+   * @throws VicinalException if the paths do not have the same columns, lack the key, or number
+   *     their rows separately
    */
   public static FileSource of(
       List<FileRecords> files, CollectionSchema collection, Map<String, String> embedded) {
+    List<Path> numbered =
+        files.stream().filter(FileRecords::hasRowNumbersAsIds).map(FileRecords::path).toList();
+    if (numbered.size() > 1) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          ("Cannot verify: the ids of %s and %s would both start at 0; pass the one directory"
+                  + " that holds all .npy files")
+              .formatted(numbered.get(0), numbered.get(1)));
+    }
     FileRecords first = files.get(0);
     for (FileRecords other : files) {
       if (!other.columns().equals(first.columns())) {
@@ -50,25 +61,24 @@ public record FileSource(
     return new FileSource(files, columns, columns.sourceSchema(collection));
   }
 
-  void read(Consumer<VectorRecord> each) {
-    files.forEach(file -> file.read(schema, each));
-  }
-
-  void hash(BufferAllocator allocator, Consumer<HashedBatch> each) {
+  /** Reads all rows in hashed batches, and returns the struct fields that any path lacks. */
+  List<String> read(BufferAllocator allocator, BiConsumer<HashedBatch, List<VectorRecord>> each) {
     Batches batches = new Batches(allocator, each);
-    read(batches::add);
+    List<String> lacking = new ArrayList<>();
+    files.forEach(file -> lacking.addAll(file.read(schema, batches::add)));
     batches.flush();
+    return lacking;
   }
 
   private final class Batches {
     private final BufferAllocator allocator;
-    private final Consumer<HashedBatch> each;
+    private final BiConsumer<HashedBatch, List<VectorRecord>> each;
     private final RecordBatches layout = RecordBatches.of(schema, Projection.ALL);
     private final long vectorBytes = MutationSize.ofVectors(schema);
     private final List<VectorRecord> records = new ArrayList<>();
     private long bytes;
 
-    Batches(BufferAllocator allocator, Consumer<HashedBatch> each) {
+    Batches(BufferAllocator allocator, BiConsumer<HashedBatch, List<VectorRecord>> each) {
       this.allocator = allocator;
       this.each = each;
     }
@@ -84,7 +94,9 @@ public record FileSource(
     void flush() {
       try (VectorSchemaRoot batch = VectorSchemaRoot.create(layout.schema(), allocator)) {
         layout.fill(batch, records);
-        each.accept(new HashedBatch(schema, columns.fields(), Collections.emptySortedMap(), batch));
+        each.accept(
+            new HashedBatch(schema, columns.fields(), Collections.emptySortedMap(), batch),
+            records);
       }
       records.clear();
       bytes = 0;

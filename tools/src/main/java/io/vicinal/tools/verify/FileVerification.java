@@ -1,7 +1,11 @@
 package io.vicinal.tools.verify;
 
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.digest.DigestBatches;
+import io.vicinal.arrow.digest.HashedBatch;
 import io.vicinal.arrow.digest.RangeDigests;
 import io.vicinal.arrow.digest.RecordHash;
 import io.vicinal.client.BatchStream;
@@ -11,8 +15,10 @@ import io.vicinal.client.ScanEndpoint;
 import io.vicinal.client.verify.ComparedState;
 import io.vicinal.client.verify.Difference;
 import io.vicinal.client.verify.RepairGuard;
+import io.vicinal.client.verify.RepairPlan;
 import io.vicinal.client.verify.RepairVectors;
 import io.vicinal.client.verify.RepairWriter;
+import io.vicinal.client.verify.RequiredVectorCheck;
 import io.vicinal.core.key.KeyShards;
 import io.vicinal.protocol.DigestDocument;
 import java.util.ArrayList;
@@ -24,18 +30,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares a collection with files: first by the digests of key ranges, and then record by record
- * in the ranges that differ. The digests of those records are held on the heap. For one thread.
+ * in the ranges that differ. The heap holds the differences, and the digests of one group of ranges
+ * at a time. For one thread.
  */
 public final class FileVerification {
+  /** A digest takes about 250 bytes with its id, so a group fills a quarter of the heap. */
+  private static final long GROUP_DIGESTS = Runtime.getRuntime().maxMemory() / 1024;
+
   private final RemoteCollection collection;
   private final FileSource source;
   private final RangeDigests stored = new RangeDigests();
   private final RangeDigests given = new RangeDigests();
-  private final Map<RecordId, RecordHash> records = new HashMap<>();
+  private final Map<RecordId, Repair> repairs = new HashMap<>();
   private final SortedMap<RecordId, Difference> differences = new TreeMap<>();
+  private List<String> lackingFields = List.of();
+
+  /** Both sides of a repairable key, as they were compared. */
+  private record Repair(@Nullable RecordHash row, @Nullable RecordHash stored) {
+    boolean hasRow(RecordHash other) {
+      return row != null
+          && row.attributes() == other.attributes()
+          && row.vectors() == other.vectors();
+    }
+  }
 
   private FileVerification(RemoteCollection collection, FileSource source) {
     this.collection = collection;
@@ -50,21 +72,19 @@ public final class FileVerification {
       FileSource source) {
     FileVerification verification = new FileVerification(collection, source);
     DigestDocument wanted = source.columns().ofStored();
-    BitSet ranges = verification.compareRanges(state.plan(database, wanted));
-    if (!ranges.isEmpty()) {
-      state.plan(database, wanted.ofRecordsIn(ranges)).forEach(verification::readRecords);
-      verification.compareRecords(ranges);
+    for (BitSet ranges : verification.compareRanges(state.plan(database, wanted))) {
+      verification.compareRecords(ranges, state.plan(database, wanted.ofRecordsIn(ranges)));
     }
     return verification;
   }
 
-  private BitSet compareRanges(List<ScanEndpoint> endpoints) {
+  private List<BitSet> compareRanges(List<ScanEndpoint> endpoints) {
     endpoints.forEach(endpoint -> stored.merge(ComparedState.readRanges(collection, endpoint)));
-    source.hash(collection.allocator(), given::add);
-    return given.differingFrom(stored);
+    lackingFields = source.read(collection.allocator(), (batch, rows) -> given.add(batch));
+    return given.differingGroups(stored, GROUP_DIGESTS);
   }
 
-  private void readRecords(ScanEndpoint endpoint) {
+  private void readRecords(ScanEndpoint endpoint, Map<RecordId, RecordHash> records) {
     try (BatchStream batches = collection.openScan(endpoint)) {
       while (batches.loadNext()) {
         DigestBatches.readRecords(batches.root(), records::put);
@@ -72,11 +92,12 @@ public final class FileVerification {
     }
   }
 
-  private void compareRecords(BitSet ranges) {
+  private void compareRecords(BitSet ranges, List<ScanEndpoint> endpoints) {
+    Map<RecordId, RecordHash> records = new HashMap<>();
+    endpoints.forEach(endpoint -> readRecords(endpoint, records));
     Map<RecordId, List<RecordHash>> rows = new HashMap<>();
-    source.hash(
-        collection.allocator(),
-        batch -> {
+    readAgain(
+        (batch, values) -> {
           for (int row = 0; row < batch.rows(); row++) {
             if (ranges.get(batch.range(row))) {
               rows.computeIfAbsent(batch.id(row), id -> new ArrayList<>(1)).add(batch.hash(row));
@@ -84,10 +105,35 @@ public final class FileVerification {
           }
         });
     records.keySet().forEach(id -> rows.putIfAbsent(id, List.of()));
-    rows.forEach(
-        (id, hashes) ->
-            Difference.between(hashes, records.get(id), given.highestVersion())
-                .ifPresent(kind -> differences.put(id, kind)));
+    rows.forEach((id, hashes) -> compare(id, hashes, records.get(id)));
+  }
+
+  private void compare(RecordId id, List<RecordHash> rows, @Nullable RecordHash record) {
+    Difference.between(rows, record, given.highestVersion())
+        .ifPresent(
+            kind -> {
+              differences.put(id, kind);
+              if (kind.isRepairable()) {
+                repairs.put(id, new Repair(rows.isEmpty() ? null : rows.get(0), record));
+              }
+            });
+  }
+
+  /** Reads the files, and fails at their end unless they still had the rows of the first read. */
+  private void readAgain(BiConsumer<HashedBatch, List<VectorRecord>> each) {
+    RangeDigests now = new RangeDigests();
+    source.read(collection.allocator(), each.andThen((batch, rows) -> now.add(batch)));
+    if (!now.differingFrom(given).isEmpty()) {
+      throw filesChanged();
+    }
+  }
+
+  private VicinalException filesChanged() {
+    return new VicinalException(
+        ErrorCode.INVALID_ARGUMENT,
+        ("Cannot verify '%s': the files changed while they were read. No record was deleted;"
+                + " run the command again when the files are complete")
+            .formatted(collection.name()));
   }
 
   /** The number of rows in the files. */
@@ -114,26 +160,57 @@ public final class FileVerification {
 
   /** Repairs the differences, and returns the number of repaired records. */
   public long repair(RepairGuard guard, RepairVectors.Embedder embedder) {
-    if (differences.values().stream().noneMatch(Difference::isRepairable)) {
+    if (repairs.isEmpty()) {
       return 0;
     }
-    guard.check(collection.name(), collection.schema(), source.columns(), records(), counts());
+    guard.check(plan());
+    if (RequiredVectorCheck.isNeeded(collection.schema(), source.columns())) {
+      RequiredVectorCheck check = new RequiredVectorCheck(collection, source.columns());
+      readRepairs((row, repair) -> check.add(row));
+      check.finish();
+    }
     RepairWriter writer =
         new RepairWriter(
             collection, collection.knownUuid(), source.columns(), embedder, KeyShards::ofId);
-    source.read(
-        row -> {
-          Difference kind = differences.get(row.id());
-          if (kind != null && kind.isRepairable()) {
-            writer.add(row.id(), row, records.get(row.id()));
+    readRepairs((row, repair) -> writer.add(row.id(), row, repair.stored()));
+    repairs.forEach(
+        (id, repair) -> {
+          if (repair.row() == null) {
+            writer.add(id, null, repair.stored());
           }
         });
-    differences.forEach(
-        (id, kind) -> {
-          if (kind == Difference.EXTRA) {
-            writer.add(id, null, records.get(id));
+    return writer.finish().repaired();
+  }
+
+  private RepairPlan plan() {
+    boolean isVersioned =
+        given.highestVersion().isPresent()
+            && repairs.values().stream()
+                .noneMatch(each -> RepairPlan.lacksVersion(each.row(), each.stored()));
+    return new RepairPlan(
+        collection.name(),
+        collection.schema(),
+        source.columns(),
+        lackingFields,
+        records(),
+        counts(),
+        isVersioned);
+  }
+
+  /** Reads the rows to write, and fails at the first that is not the one that was compared. */
+  private void readRepairs(BiConsumer<VectorRecord, Repair> each) {
+    readAgain(
+        (batch, rows) -> {
+          for (int row = 0; row < batch.rows(); row++) {
+            Repair repair = repairs.get(batch.id(row));
+            if (repair == null) {
+              continue;
+            }
+            if (!repair.hasRow(batch.hash(row))) {
+              throw filesChanged();
+            }
+            each.accept(rows.get(row), repair);
           }
         });
-    return writer.finish();
   }
 }

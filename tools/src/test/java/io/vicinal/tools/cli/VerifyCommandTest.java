@@ -18,6 +18,8 @@ import io.vicinal.client.RemoteDatabase;
 import io.vicinal.server.Node;
 import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,9 +29,19 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares collections with files, and repairs them. */
 class VerifyCommandTest {
+  private static final CollectionSchema NOTES =
+      new CollectionSchema(
+              IdType.INT64,
+              List.of(VectorField.of("v", 3, Metric.DOT)),
+              List.of(
+                  new Attribute("body", ScalarType.STRING), new Attribute("n", ScalarType.INT64)))
+          .withVersionField("n");
+
   private static Path folder;
   private static Node node;
 
@@ -105,16 +117,9 @@ class VerifyCommandTest {
 
   @Test
   void keepsAWriteThatOvertakesARepair() throws IOException {
-    CollectionSchema schema =
-        new CollectionSchema(
-                IdType.INT64,
-                List.of(VectorField.of("v", 3, Metric.DOT)),
-                List.of(
-                    new Attribute("body", ScalarType.STRING), new Attribute("n", ScalarType.INT64)))
-            .withVersionField("n");
     try (MockEndpoint endpoint = MockEndpoint.start();
         RemoteDatabase database = RemoteDatabase.connect(node.flightUri())) {
-      RemoteCollection raced = database.createCollection(new CollectionSpec("raced", schema, 2));
+      RemoteCollection raced = database.createCollection(new CollectionSpec("raced", NOTES, 2));
       raced.upsert(List.of(note(1, "old", 1), note(2, "old", 1), note(3, "old", 1)));
       // The model runs between the repair's last read and its write.
       endpoint.refuses(
@@ -133,6 +138,122 @@ class VerifyCommandTest {
           .containsExactly(note(1, "new", 2), note(2, "new", 2), note(3, "streamed", 3));
       assertThat(endpoint.inputs()).hasSize(1);
     }
+  }
+
+  @Test
+  void refusesSeveralPathsWhoseIdsStartAtZero() throws IOException {
+    Path parts = Files.createDirectory(folder.resolve("parts"));
+    String header = "{'descr': '|u1', 'fortran_order': False, 'shape': (1, 2)}";
+    byte[] matrix =
+        ("\223NUMPY\1\0" + (char) header.length() + "\0" + header + "\1\2")
+            .getBytes(StandardCharsets.ISO_8859_1);
+    Path first = Files.write(parts.resolve("a.npy"), matrix);
+    Path second = Files.write(parts.resolve("b.npy"), matrix);
+    run(0, "import --as=parts " + parts);
+
+    assertThat(run(1, "collections verify parts --repair " + first + " " + second).err())
+        .contains("pass the one directory");
+    assertThat(run(0, "collections verify parts " + parts).out()).contains("2 records");
+  }
+
+  @Test
+  void refusesToEraseAFieldOfAStruct() throws IOException {
+    Path whole = json("places", "{'id':1,'v':[1.5,2],'at':[{'a':1,'b':2}]}");
+    run(0, "import " + whole);
+    String repair = "collections verify places --repair ";
+
+    for (Path part :
+        List.of(
+            json("part", "{'id':1,'at':[{'a':5}]}"), file("part.csv", "id;at\n1;[{'a': 5}]\n"))) {
+      assertThat(run(1, repair + part).err()).contains("lacks the field 'at.b'");
+    }
+    run(0, "collections verify places " + whole);
+    assertThat(run(0, repair + json("nulls", "{'id':1,'at':[{'a':5},{'B':null}]}")).out())
+        .contains("repaired 1");
+  }
+
+  @Test
+  void asksForStoppedWritersWhereVersionsCannotProtectThem() throws IOException {
+    try (RemoteDatabase database = RemoteDatabase.connect(node.flightUri())) {
+      RemoteCollection notes = database.createCollection(CollectionSpec.of("asked", NOTES));
+      notes.upsert(List.of(note(1, "x", 1)));
+      String repair = "collections verify asked --repair --keep-vectors=v ";
+      Path partial = file("partial.csv", "id,n\n1,2\n");
+
+      assertThat(run(1, repair + file("plain.csv", "id,body\n1,y\n")).err())
+          .contains("lacks the version 'n'", "writers-stopped");
+      assertThat(run(1, repair + partial).err()).contains("pending changes", "writers-stopped");
+      assertThat(run(0, repair + partial + " --writers-stopped").out()).contains("repaired 1");
+      notes.upsert(List.of(VectorRecord.of(RecordId.of(2), "v", DenseVector.of(1, 2, 3))));
+      assertThat(run(1, repair + partial).err()).contains("lacks the version 'n'");
+      assertThat(run(0, repair + partial + " --writers-stopped").out())
+          .contains("extra 2", "repaired 1");
+    }
+  }
+
+  @Test
+  void refusesARowThatCannotBeWrittenBeforeTheFirstWrite() throws IOException {
+    CollectionSchema schema =
+        NOTES.withLayout(NOTES.layout().withProperties(Map.of("refused-placeholder", "?")));
+    try (RemoteDatabase database = RemoteDatabase.connect(node.flightUri())) {
+      VectorRecord own = VectorRecord.of(RecordId.of(1), "v", DenseVector.of(1, 2, 3));
+      RemoteCollection notes = database.createCollection(CollectionSpec.of("strict", schema));
+      notes.upsert(List.of(own.withAttributes(Map.of("n", 1L)), note(2, "x", 1)));
+      String repair = "collections verify strict --repair --embed=body=v ";
+      String start = "{'id':1,'n':2}\n{'id':2,'n':1,'body':";
+
+      assertThat(run(1, repair + json("cleared", start + "null}")).err())
+          .contains("row 2 has no 'body'", "Nothing was changed");
+      assertThat(run(1, repair + json("new", start + "'x'}\n{'id':3,'n':1}")).err())
+          .contains("row 3 has no 'body'");
+      assertThat(run(1, "collections verify strict " + json("gap", start + "'?'}")).err())
+          .contains("placeholder '?'");
+      assertThat(run(0, repair + json("fits", start + "'x'}")).out()).contains("repaired 1");
+      assertThat(notes.get(List.of(own.id()), Projection.ALL))
+          .containsExactly(own.withAttributes(Map.of("n", 2L)));
+    }
+  }
+
+  /** The new row has the key of the extra record, or another. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void deletesNothingIfTheFilesChangeDuringARepair(int appearing) throws IOException {
+    String name = "changing" + appearing;
+    String header = "id,body,n\n";
+    StringBuilder rows = new StringBuilder(header);
+    for (int id = 10; id < 1100; id++) {
+      rows.append(id).append(",x,1\n");
+    }
+    Path first = file("first.csv", rows);
+    Path last = file("last.csv", header + "2,x,1\n");
+    try (MockEndpoint endpoint = MockEndpoint.start();
+        RemoteDatabase database = RemoteDatabase.connect(node.flightUri())) {
+      RemoteCollection notes = database.createCollection(CollectionSpec.of(name, NOTES));
+      notes.upsert(List.of(note(0, "x", 1), note(2, "x", 1)));
+      // The model runs for the first batch of rows, before the last file is opened.
+      endpoint.refuses(
+          texts -> {
+            try {
+              Files.writeString(last, header + "2,x,1\n" + appearing + ",y,1\n");
+              return false;
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          },
+          400,
+          "{}");
+      String repair =
+          "collections verify %s --repair --embed=body=v --embed-model=%s %s %s"
+              .formatted(name, endpoint.folder(folder.resolve(name)), first, last);
+
+      assertThat(run(1, repair).err()).contains("the files changed");
+      assertThat(notes.get(List.of(RecordId.of(0)), Projection.ALL))
+          .containsExactly(note(0, "x", 1));
+    }
+  }
+
+  private static Path json(String name, String lines) throws IOException {
+    return file(name + ".jsonl", lines.replace('\'', '"') + "\n");
   }
 
   private static VectorRecord note(long id, String body, long version) {
