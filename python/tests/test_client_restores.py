@@ -78,6 +78,19 @@ def test_a_search_by_text_uses_the_model_that_a_rollback_brings_back(node, db, n
     assert [restored.search(row["title"], k=1)[0]["id"] for row in rows] == [1, 2]
 
 
+def test_a_backup_and_a_rollback_bring_back_the_source_of_a_vector(node, db, name):
+    films = db.create_collection(name, {"id": [1], "title": ["Stocks fell"]}, embed="title")
+    set_properties(node, name, {"embedding.embedding.source": "title"})
+    films.create_snapshot("before")
+    films.drop_columns("title")
+    post(node, "backups", {"snapshot": f"{name}@before"})
+    post(node, f"backups/{name}@before/restore", {"collection": f"{name}-copy"})
+
+    for restored in (db[f"{name}-copy"], db.restore(f"{name}@before", name, replace=True)):
+        restored.upsert({"id": 2, "title": "A pump"})
+        assert restored.search("pump", k=1)[0]["id"] == 2
+
+
 def test_a_hybrid_search_uses_the_vector_field_that_a_rollback_brings_back(node, db, name):
     rows = [{"doc": "a", "body": "Stocks fell."}, {"doc": "b", "body": "Prime the pump."}]
     chunks = db.create_collection(name, rows, key="doc", chunk="body", text={"body": "english"})

@@ -229,6 +229,28 @@ def test_a_text_without_its_vector_warns_also_in_a_later_process(node, db, name)
     db.drop_collection(quiet)
 
 
+def test_a_collection_embeds_its_source_in_every_later_write(db, name):
+    source = {
+        "embedding.embedding.source": "Title",
+        "embedding.embedding.model": "all-MiniLM-L6-v2",
+    }
+    first = {"id": [1, 2, 3], "Title": ["Alien"] * 3}
+    db.create_collection(name, first, embed="title", properties=source)
+    films = db.collection(name)
+    films.rename_columns({"Title": "name"})
+
+    films.patch({"id": 1, "name": "A pump"})
+    films.update({"name": "A valve"}, filter="id = 2")
+    films.upsert(films.get([3]).to_pandas().assign(name="A seal"))
+    films.upsert({"id": 4, "name": "A rotor"})
+    films.merge({"id": 5, "name": "A shaft"})
+    with films.transaction() as transaction:
+        transaction.upsert({"id": 6, "name": "A motor"})
+
+    assert len(films.search("pump").to_list()) == 6
+    assert_vectors_are_of(films, "name")
+
+
 def test_the_placeholder_of_debezium_is_logged_or_refused_as_the_collection_says(node, db, name):
     unchanged = "__debezium_unavailable_value"
     rows = {"id": [1], "body": ["Long."]}

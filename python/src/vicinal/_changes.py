@@ -153,14 +153,14 @@ def warn_of_duplicates(definition: Definition, rows: int) -> None:
 
 
 def warn_of_unembedded(definition: Definition, table: pa.Table) -> None:
-    """Records and chunks that bring their text are embedded only if the caller asks for it."""
+    """Records and chunks that bring their text are embedded only if the caller or schema asks."""
     _warn_of_sources(definition, table)
     columns = table.column_names
     text = definition.properties.get("chunking.text")
     if text not in columns or "documents" in definition.text_keys:
         return
     vector = definition.chunk_vector()
-    if vector not in columns and vector not in definition.text_keys.get("embed", ()):
+    if vector not in (*columns, *definition.sources, *definition.text_keys.get("embed", ())):
         warn(
             f"the chunks have no {vector!r}, so no search by vector will find them;"
             f" pass embed={{{vector!r}: {text!r}}}, or write whole documents"
@@ -170,11 +170,11 @@ def warn_of_unembedded(definition: Definition, table: pa.Table) -> None:
 def _warn_of_sources(definition: Definition, table: pa.Table) -> None:
     """Of rows that bring no vector beside the text from which ``embed=`` has created its column."""
     for vector in definition.vectors:
-        text = definition.properties.get(f"embedding.{vector}.source")
+        text = definition.properties.get(f"embedding.{vector}.text")
         is_embedded = vector in definition.text_keys.get("embed", ()) or (
             "chunking.text" in definition.properties and vector == definition.chunk_vector()
         )
-        if is_embedded or text not in table.column_names:
+        if is_embedded or vector in definition.sources or text not in table.column_names:
             continue
         texts = table[text]
         if vector in table.column_names:

@@ -38,6 +38,12 @@ class Definition:
             *(name for name, field in self.vectors.items() if not field.get("nullable")),
             *document.get("notNull", ()),
         ]
+        # For each vector column that declares one, the column that the node embeds into it.
+        self.sources: dict[str, str] = {
+            name: text
+            for name in self.vectors
+            if (text := self.properties.get(f"embedding.{name}.source"))
+        }
         # What a write tells the node of the text that it brings in place of vectors.
         self.text_keys: dict[str, Any] = {}
 

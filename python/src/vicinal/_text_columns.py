@@ -43,7 +43,7 @@ class TextColumns:
         properties = dict(self._properties)
         for vector, text in self.embed.items():
             column = _text_column(document, text, has_data=has_data)
-            properties[f"embedding.{spelled(vector, document['vectors'])}.source"] = column
+            properties[f"embedding.{spelled(vector, document['vectors'])}.text"] = column
         if self._chunk is not None:
             properties |= {
                 "chunking.text": _text_column(document, self._chunk, has_data=has_data),

@@ -108,7 +108,7 @@ class Upload:
             except VicinalError as error:
                 self._locate(error)
                 # Only the node knows how large the chunks of some documents are.
-                if error.code == "TOO_LARGE" and rows.text_keys and self._may_shrink():
+                if error.code == "TOO_LARGE" and _is_embedded(rows, table) and self._may_shrink():
                     self._text_rows = max(1, self._text_rows // 16)
                 else:
                     self._retry.after(error)
@@ -145,7 +145,7 @@ class Upload:
 
     def _stream(self, rows: Definition, table: pa.Table, progress: Progress) -> None:
         bounds = self._bounds = [self.rows]
-        in_flight = _TEXTS_IN_FLIGHT if rows.text_keys else _IN_FLIGHT
+        in_flight = _TEXTS_IN_FLIGHT if _is_embedded(rows, table) else _IN_FLIGHT
         self._streams += 1
         numbered = self._connection.attempts.begin()
         with numbered as attempt, self._connection.call(self._effect) as client:
@@ -166,7 +166,7 @@ class Upload:
 
     def _batches(self, rows: Definition, table: pa.Table) -> Iterator[pa.RecordBatch]:
         limits = self._batch_rows, MAX_BATCH_BYTES
-        if rows.text_keys:
+        if _is_embedded(rows, table):
             limits = self._text_rows, _TEXT_BYTES
         starts = _replacements.starts(rows, table)
         if starts is None:
@@ -198,6 +198,12 @@ class Upload:
 
     def _source(self, row: int) -> int:
         return row if self._origin is None else int(self._origin[row])
+
+
+def _is_embedded(rows: Definition, table: pa.Table) -> bool:
+    """Whether the node runs a model for the rows, because the write or the schema says so."""
+    names = table.column_names
+    return bool(rows.text_keys) or any(text in names for text in rows.sources.values())
 
 
 def fenced(collection: str) -> Target:

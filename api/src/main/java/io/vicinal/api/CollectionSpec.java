@@ -2,6 +2,7 @@ package io.vicinal.api;
 
 import io.vicinal.api.internal.rules.AnalyzerSupport;
 import io.vicinal.api.internal.rules.PurgeRules;
+import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.api.internal.rules.TombstoneRules;
 import java.util.List;
 
@@ -40,6 +41,7 @@ public record CollectionSpec(String name, CollectionSchema schema, int shards) {
   public void checkNew() {
     Names.checkCollection(name);
     schema.vectorFields().forEach(field -> field.hnsw().checkNew());
+    schema.vectorFields().forEach(field -> SourceProperties.check(schema, field));
     TombstoneRules.checkProperty(schema);
     PurgeRules.checkProperty(schema);
     Expiry.in(schema);

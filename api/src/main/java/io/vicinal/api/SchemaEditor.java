@@ -143,7 +143,9 @@ final class SchemaEditor {
   }
 
   private List<String> sourceProperties() {
-    return order.stream().map(ColumnProperties::source).toList();
+    return order.stream()
+        .flatMap(name -> Stream.of(ColumnProperties.source(name), ColumnProperties.text(name)))
+        .toList();
   }
 
   private Optional<String> role(TableColumn column) {

@@ -27,6 +27,7 @@ class ApiPackagesTest {
           "rules.PlaceholderProperty",
           "rules.PurgeRules",
           "rules.ReplaceRules",
+          "rules.SourceProperties",
           "rules.TextProperties",
           "rules.TombstoneRules",
           "scan.Counting",

@@ -57,6 +57,7 @@ import io.vicinal.protocol.KeywordOptions;
 import io.vicinal.protocol.NearestColumns;
 import io.vicinal.protocol.NearestQuery;
 import io.vicinal.protocol.PageDocument;
+import io.vicinal.protocol.PutCommand;
 import io.vicinal.protocol.ScanDocument;
 import io.vicinal.protocol.SearchOptions;
 import io.vicinal.protocol.ShardList;
@@ -136,6 +137,7 @@ public final class RemoteCollection implements VectorCollection {
 
   private final WriteBatches writes;
   private final @Nullable ReadDocument read;
+  private final Map<String, String> models;
 
   /**
    * What the node has said of the collection.
@@ -161,7 +163,12 @@ public final class RemoteCollection implements VectorCollection {
   }
 
   private RemoteCollection(
-      Connection connection, String name, Definition definition, @Nullable ReadDocument read) {
+      Connection connection,
+      String name,
+      Definition definition,
+      @Nullable ReadDocument read,
+      Map<String, String> models) {
+    this.models = Map.copyOf(models);
     this.connection = connection;
     this.writing = definition.key().map(connection::inSchema).orElse(connection);
     this.reading = definition.isReadIn() ? writing : connection;
@@ -178,12 +185,24 @@ public final class RemoteCollection implements VectorCollection {
   }
 
   static RemoteCollection of(Connection connection, String name, CollectionDefinition definition) {
-    return new RemoteCollection(connection, name, Definition.of(definition, false), null);
+    return new RemoteCollection(connection, name, Definition.of(definition, false), null, Map.of());
   }
 
   @Override
   public RemoteCollection reading(ReadOptions options) {
-    return new RemoteCollection(connection, name, definition, ReadDocument.of(options));
+    return new RemoteCollection(connection, name, definition, ReadDocument.of(options), models);
+  }
+
+  /**
+   * A handle whose writes say which model has made their vectors of their texts. A field with a
+   * {@linkplain io.vicinal.api.EmbeddingSource source} then stores them in place of embedding the
+   * texts, and a field of another model refuses them. It needs nodes of release 0.4.0, and does not
+   * apply to {@link #patchWhere}.
+   *
+   * @param models the name of the model, by vector field
+   */
+  public RemoteCollection withModels(Map<String, String> models) {
+    return new RemoteCollection(connection, name, definition, read, models);
   }
 
   @Override
@@ -235,7 +254,7 @@ public final class RemoteCollection implements VectorCollection {
     }
     boolean isSnapshot = SnapshotAddress.parse(name).isPresent();
     Definition known = Definition.of(found.with(wanted), isSnapshot);
-    return new RemoteCollection(connection, name, known, read);
+    return new RemoteCollection(connection, name, known, read, models);
   }
 
   /**
@@ -256,7 +275,7 @@ public final class RemoteCollection implements VectorCollection {
   /** Asks for a handle of the collection that has this name now, in its present schema. */
   public RemoteCollection reopen() {
     return new RemoteCollection(
-        connection, name, Definition.of(definition(connection), false), read);
+        connection, name, Definition.of(definition(connection), false), read, models);
   }
 
   /**
@@ -607,7 +626,7 @@ public final class RemoteCollection implements VectorCollection {
 
   /** Transactions in two phases, and bulk commits of segments. */
   public RemoteStaging staging() {
-    return new RemoteStaging(writing, name, schema());
+    return new RemoteStaging(writing, name, schema(), models);
   }
 
   /** What has changed from one snapshot to another. */
@@ -621,8 +640,7 @@ public final class RemoteCollection implements VectorCollection {
   }
 
   private BatchWriter openWriter(Schema columns) {
-    return BatchWriter.open(
-        writing, FlightDescriptor.path(name()), writes, columns, Optional.empty());
+    return BatchWriter.open(writing, writeTarget(null), writes, columns, Optional.empty());
   }
 
   /**
@@ -665,8 +683,15 @@ public final class RemoteCollection implements VectorCollection {
 
   private BatchWriter openWriter(
       WriterName writer, Schema columns, Optional<WriteAttempt> attempt) {
-    FlightDescriptor target = FlightDescriptor.path(name(), writer.toString());
+    FlightDescriptor target = writeTarget(writer.toString());
     return BatchWriter.open(writing, target, writes, columns, attempt);
+  }
+
+  private FlightDescriptor writeTarget(@Nullable String writer) {
+    if (!models.isEmpty()) {
+      return FlightDescriptor.command(Json.write(new PutCommand(name, writer, null, null, models)));
+    }
+    return writer == null ? FlightDescriptor.path(name) : FlightDescriptor.path(name, writer);
   }
 
   /** Empty if the node is too old to grant epochs. */
@@ -687,8 +712,7 @@ public final class RemoteCollection implements VectorCollection {
    */
   public BatchWriter openTaskWriter(String task, long attempt) {
     WriteAttempt own = WriteAttempt.exclusive(WriteAttempt.Writer.alone(idOf(task)), attempt);
-    return BatchWriter.open(
-        writing, FlightDescriptor.path(name), writes, writes.schema(), Optional.of(own));
+    return BatchWriter.open(writing, writeTarget(null), writes, writes.schema(), Optional.of(own));
   }
 
   static UUID idOf(String writer) {

@@ -55,6 +55,7 @@ public final class RemoteStaging implements Staging {
   private final Connection connection;
   private final String collection;
   private final CollectionSchema schema;
+  private final Map<String, String> models;
   private final @Nullable String owner;
 
   /** Sends the batches of a part. */
@@ -63,15 +64,24 @@ public final class RemoteStaging implements Staging {
     CompletableFuture<StageAcknowledgement> sendTo(PutCall<StageAcknowledgement> call);
   }
 
-  RemoteStaging(Connection connection, String collection, CollectionSchema schema) {
-    this(connection, collection, schema, null);
+  RemoteStaging(
+      Connection connection,
+      String collection,
+      CollectionSchema schema,
+      Map<String, String> models) {
+    this(connection, collection, schema, models, null);
   }
 
   private RemoteStaging(
-      Connection connection, String collection, CollectionSchema schema, @Nullable String owner) {
+      Connection connection,
+      String collection,
+      CollectionSchema schema,
+      Map<String, String> models,
+      @Nullable String owner) {
     this.connection = connection;
     this.collection = collection;
     this.schema = schema;
+    this.models = models;
     this.owner = owner;
   }
 
@@ -148,7 +158,15 @@ public final class RemoteStaging implements Staging {
       StageCommand.Content content, Schema columns, Duration keepFor, Sender sender) {
     FlightDescriptor command =
         FlightDescriptor.command(
-            Json.write(new StageCommand(content, collection, keepFor.toString(), owner)));
+            Json.write(
+                new StageCommand(
+                    content,
+                    collection,
+                    keepFor.toString(),
+                    owner,
+                    null,
+                    null,
+                    models.isEmpty() ? null : models)));
     return connection.attempt(
         Effect.NONE,
         () ->
@@ -211,7 +229,7 @@ public final class RemoteStaging implements Staging {
 
   @Override
   public RemoteStaging ownedBy(PartOwner other) {
-    return new RemoteStaging(connection, collection, schema, other.name());
+    return new RemoteStaging(connection, collection, schema, models, other.name());
   }
 
   @Override

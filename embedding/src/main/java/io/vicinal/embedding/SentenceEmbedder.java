@@ -2,6 +2,7 @@ package io.vicinal.embedding;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.embedding.endpoint.EndpointFile;
@@ -33,7 +34,7 @@ import java.util.function.IntConsumer;
  */
 public final class SentenceEmbedder implements AutoCloseable {
   /** The name of the model of {@link MiniLmEmbedder}. */
-  public static final String BUILT_IN = "all-MiniLM-L6-v2";
+  public static final String BUILT_IN = EmbeddingSource.BUILT_IN_MODEL;
 
   /** The most threads of an embedder. */
   public static final int MAX_THREADS = 1024;

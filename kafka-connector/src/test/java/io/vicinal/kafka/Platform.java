@@ -12,8 +12,10 @@ import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.testkit.NodeKeys;
 import io.vicinal.testkit.TestCertificate;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -146,6 +148,17 @@ public final class Platform implements AutoCloseable {
       Thread.currentThread().setContextClassLoader(loader);
     }
     return new RestApi(worker.rest().serverUrl());
+  }
+
+  /** The line of the node's metrics that counts the texts which it has embedded for writes. */
+  public String embeddedTexts() throws IOException {
+    try (InputStream body = URI.create(node.restUri() + "/metrics").toURL().openStream()) {
+      return new String(body.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> line.startsWith("vicinal_embedded_texts_total"))
+          .findFirst()
+          .orElseThrow();
+    }
   }
 
   RestApi rest() {

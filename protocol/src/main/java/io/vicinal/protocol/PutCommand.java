@@ -16,12 +16,14 @@ import org.jspecify.annotations.Nullable;
  * @param writer as {@link WriterName} writes it; none if absent
  * @param documents true if the rows are whole documents, which the node splits into chunks
  * @param embed for each vector field that the rows lack, the string column to embed into it
+ * @param models for some vector fields, the model that has made the vectors of this write
  */
 public record PutCommand(
     String collection,
     @Nullable String writer,
     @Nullable Boolean documents,
-    @Nullable Map<String, String> embed) {
+    @Nullable Map<String, String> embed,
+    @Nullable Map<String, String> models) {
   /** Refuses a document without a collection. */
   public PutCommand {
     collection = Required.present(collection, "collection");
@@ -30,7 +32,7 @@ public record PutCommand(
   /** The command in a descriptor; empty for a {@link StageCommand}. */
   public static Optional<PutCommand> parse(byte[] json) {
     JsonNode keys = Json.readRequest(json, JsonNode.class, "command");
-    return !keys.has("stage") && (keys.has("documents") || keys.has("embed"))
+    return !keys.has("stage") && (keys.has("documents") || keys.has("embed") || keys.has("models"))
         ? Optional.of(Json.read(keys, PutCommand.class, "command"))
         : Optional.empty();
   }

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param owner of the parts; none if absent
  * @param documents as in a {@link PutCommand}
  * @param embed as in a {@link PutCommand}
+ * @param models as in a {@link PutCommand}
  */
 public record StageCommand(
     Content stage,
@@ -29,7 +30,8 @@ public record StageCommand(
     String keepFor,
     @Nullable String owner,
     @Nullable Boolean documents,
-    @Nullable Map<String, String> embed) {
+    @Nullable Map<String, String> embed,
+    @Nullable Map<String, String> models) {
   /** The column with the name of a segment's file. */
   public static final String FILE = "file";
 
@@ -56,11 +58,6 @@ public record StageCommand(
     stage = Required.present(stage, "stage");
     collection = Required.present(collection, "collection");
     keepFor = Required.present(keepFor, "keepFor");
-  }
-
-  /** The command of what brings its vectors. */
-  public StageCommand(Content stage, String collection, String keepFor, @Nullable String owner) {
-    this(stage, collection, keepFor, owner, null, null);
   }
 
   /** The time that {@code keepFor} says. */

@@ -4,6 +4,7 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DroppedCollection;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.FederationMember;
@@ -29,12 +30,16 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Adds federations and attached directories to the collections of a database. Thread safe. */
+/**
+ * Adds federations and attached directories to the collections of a database, and refuses sources
+ * that the node cannot embed. Thread safe.
+ */
 final class ExternalDatabase implements BatchDatabase {
   private final BatchDatabase inner;
   private final ExternalCollections externals;
   private final Federations federations;
   private final Attachments attachments;
+  private final TextModels models;
   private final Runnable dropCheck;
   private final VectorDatabase records = new Records();
 
@@ -43,8 +48,9 @@ final class ExternalDatabase implements BatchDatabase {
       BatchDatabase inner,
       ExternalCollections externals,
       Federations federations,
-      Attachments attachments) {
-    this(inner, externals, federations, attachments, () -> {});
+      Attachments attachments,
+      TextModels models) {
+    this(inner, externals, federations, attachments, models, () -> {});
   }
 
   private ExternalDatabase(
@@ -52,7 +58,9 @@ final class ExternalDatabase implements BatchDatabase {
       ExternalCollections externals,
       Federations federations,
       Attachments attachments,
+      TextModels models,
       Runnable dropCheck) {
+    this.models = models;
     this.dropCheck = dropCheck;
     this.inner = inner;
     this.externals = externals;
@@ -67,7 +75,7 @@ final class ExternalDatabase implements BatchDatabase {
 
   @Override
   public BatchDatabase checkingExternalDrops(Runnable check) {
-    return new ExternalDatabase(inner, externals, federations, attachments, check);
+    return new ExternalDatabase(inner, externals, federations, attachments, models, check);
   }
 
   @Override
@@ -112,6 +120,7 @@ final class ExternalDatabase implements BatchDatabase {
   private final class Records implements VectorDatabase {
     @Override
     public VectorCollection createCollection(CollectionSpec spec) {
+      models.checkSources(spec.schema(), List.of());
       return inner.database().createCollection(spec);
     }
 
@@ -147,14 +156,31 @@ final class ExternalDatabase implements BatchDatabase {
 
     @Override
     public VectorCollection alterCollection(String name, UnaryOperator<CollectionSchema> change) {
-      return inner.database().alterCollection(name, change);
+      return inner
+          .database()
+          .alterCollection(
+              name,
+              present -> {
+                CollectionSchema next = change.apply(present);
+                models.checkSources(next, EmbeddingSource.allIn(present));
+                return next;
+              });
     }
 
     @Override
     public VectorCollection updateSchema(
         String name, Function<CollectionSchema, List<SchemaChange>> plan) {
       requireNoFederation(name, "change the columns of");
-      return inner.database().updateSchema(name, plan);
+      return inner
+          .database()
+          .updateSchema(
+              name,
+              present -> {
+                List<SchemaChange> changes = plan.apply(present);
+                models.checkSources(
+                    SchemaChange.applyAll(present, changes), EmbeddingSource.allIn(present));
+                return changes;
+              });
     }
 
     @Override
@@ -171,6 +197,7 @@ final class ExternalDatabase implements BatchDatabase {
 
     @Override
     public VectorCollection stageCollection(CollectionSpec spec, Duration keep) {
+      models.checkSources(spec.schema(), List.of());
       return inner.database().stageCollection(spec, keep);
     }
 

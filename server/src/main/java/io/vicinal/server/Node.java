@@ -301,7 +301,8 @@ public final class Node implements AutoCloseable {
         sharded,
         opened.externals(),
         new Federations(opened.externals(), remotes, models),
-        started(attachments));
+        started(attachments),
+        models);
   }
 
   private Gate openAccess() {

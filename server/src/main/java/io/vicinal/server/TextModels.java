@@ -3,6 +3,7 @@ package io.vicinal.server;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.TextQuery;
 import io.vicinal.api.VectorCollection;
@@ -139,6 +140,20 @@ final class TextModels implements QueryEmbedder, DocumentModels, AutoCloseable {
           written.add(texts.size());
           return vectors;
         });
+  }
+
+  /**
+   * Refuses the sources of a schema whose model this node lacks, or has with another dimension.
+   *
+   * @param accepted the sources that the collection has already
+   * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION}
+   */
+  void checkSources(CollectionSchema schema, List<EmbeddingSource> accepted) {
+    for (EmbeddingSource source : EmbeddingSource.allIn(schema)) {
+      if (!accepted.contains(source)) {
+        FieldEmbedder unused = find(source.model()).forField(schema, source.field());
+      }
+    }
   }
 
   /** The number of texts that were embedded for writes. */

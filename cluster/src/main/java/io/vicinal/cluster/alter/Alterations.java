@@ -1,6 +1,7 @@
 package io.vicinal.cluster.alter;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.StagedName;
@@ -63,7 +64,9 @@ public record Alterations(CollectionLifecycle lifecycle, SplitCoordinator splits
   private SplitAlteration forOlderNodes(CatalogEntry entry, UnaryOperator<SchemaVersion> change) {
     SchemaVersion from = entry.schemas().current();
     SchemaVersion to = change.apply(from);
-    if (!to.continues(from) || SpecJson.needsIndexTypes(to.schema())) {
+    if (!to.continues(from)
+        || !EmbeddingSource.allIn(to.schema()).isEmpty()
+        || SpecJson.needsIndexTypes(to.schema())) {
       lifecycle.peers().features().require(Feature.SCHEMA_IDS, "this change of columns");
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,

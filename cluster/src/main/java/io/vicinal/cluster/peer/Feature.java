@@ -89,6 +89,8 @@ public enum Feature {
   DIGESTS(17),
   /** A plain write names its attempt, and shards refuse the attempts that are over. */
   WRITE_ATTEMPTS(17),
+  /** A vector field declares its source, so shards clear the vector of a text that changes. */
+  EMBEDDING_SOURCES(17),
   /** A snapshot keeps the properties of its collection. */
   SNAPSHOT_PROPERTIES(17),
   /** Entries delete writers, and raise the limit of writers. */

@@ -67,7 +67,9 @@ public final class Batch<M> {
 
   /** The handle that writes its changes. */
   public RemoteCollection writer(RemoteCollection current) {
-    return schema == null ? current : schema.in(current);
+    return schema == null || changes == null
+        ? current
+        : schema.in(current).withModels(changes.models(schema.columns()));
   }
 
   /** Fails as {@link Changes#add} does. */

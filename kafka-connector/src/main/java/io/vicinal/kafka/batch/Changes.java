@@ -1,10 +1,12 @@
 package io.vicinal.kafka.batch;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
 import io.vicinal.kafka.consumer.Turn;
 import io.vicinal.kafka.documents.ChunkCounts;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.IntPredicate;
 
@@ -46,5 +48,10 @@ public interface Changes {
   /** Of the {@link #mutations}. */
   default ChunkCounts chunkCounts() {
     return ChunkCounts.NONE;
+  }
+
+  /** The model of each field with a source whose vectors were all computed here. */
+  default Map<String, String> models(CollectionSchema schema) {
+    return Map.of();
   }
 }

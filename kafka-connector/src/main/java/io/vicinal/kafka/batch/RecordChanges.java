@@ -1,5 +1,6 @@
 package io.vicinal.kafka.batch;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
 import io.vicinal.kafka.consumer.Turn;
@@ -7,6 +8,7 @@ import io.vicinal.kafka.embed.Embedding;
 import io.vicinal.kafka.embed.Unembedded;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
@@ -54,6 +56,11 @@ public final class RecordChanges implements Changes {
       some.clear();
     }
     return unembedded.isEmpty();
+  }
+
+  @Override
+  public Map<String, String> models(CollectionSchema schema) {
+    return embedding.models(schema);
   }
 
   @Override

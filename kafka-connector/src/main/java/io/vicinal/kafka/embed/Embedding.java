@@ -3,11 +3,13 @@ package io.vicinal.kafka.embed;
 import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.TokenCounter;
 import io.vicinal.api.internal.model.TextVectors;
+import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.embedding.FieldEmbedder;
 import io.vicinal.embedding.SentenceEmbedder;
 import io.vicinal.embedding.SharedEmbedder;
@@ -45,6 +47,7 @@ public final class Embedding implements ChunkModel, AutoCloseable {
   private final EmbedOptions options;
   private final Map<String, FieldEmbedder> byField = new HashMap<>();
   private final Runnable onTruncation;
+  private boolean embedsSources;
   private boolean warnedOfThreads;
   private boolean warnedOfTruncation;
   private @Nullable SharedEmbedder embedder;
@@ -55,14 +58,14 @@ public final class Embedding implements ChunkModel, AutoCloseable {
     this.options = options;
   }
 
-  /** Whether the options name texts to embed. */
+  /** Whether the options or a schema name texts to embed here. */
   public boolean isWanted() {
-    return !options.texts().isEmpty();
+    return !options.texts().isEmpty() || embedsSources;
   }
 
-  /** Whether they name texts or a model, either of which a collection may not suit. */
+  /** Whether the options name texts or a model, either of which a collection may not suit. */
   public boolean isConfigured() {
-    return isWanted() || !options.model().equals(SentenceEmbedder.BUILT_IN);
+    return !options.texts().isEmpty() || !options.model().equals(SentenceEmbedder.BUILT_IN);
   }
 
   /** Whether a schema has all vector fields that are computed. */
@@ -73,11 +76,40 @@ public final class Embedding implements ChunkModel, AutoCloseable {
 
   /** Refuses a schema whose fields do not suit the texts or the model. */
   public TextFields fields(CollectionSchema schema) {
+    SourceProperties.checkOption(schema, options.texts());
     options
         .texts()
         .keySet()
         .forEach(field -> byField.put(field, embedder().forField(schema, field)));
-    return new TextFields(options.texts(), schema);
+    Map<String, String> texts = new TreeMap<>(options.texts());
+    Set<String> declared = new HashSet<>();
+    for (EmbeddingSource source : ownSources(schema)) {
+      if (texts.putIfAbsent(source.field(), source.column()) == null) {
+        declared.add(source.field());
+        byField.put(source.field(), embedder().forField(schema, source.field()));
+        embedsSources = true;
+      }
+    }
+    return new TextFields(texts, declared, schema);
+  }
+
+  /** The model of each field with a source that this process embeds for records. */
+  public Map<String, String> models(CollectionSchema schema) {
+    return ownSources(schema).stream()
+        .collect(Collectors.toMap(EmbeddingSource::field, EmbeddingSource::model));
+  }
+
+  /** The sources of a schema whose model this process has. The node embeds the others. */
+  private List<EmbeddingSource> ownSources(CollectionSchema schema) {
+    return EmbeddingSource.allIn(schema).stream().filter(this::hasModelOf).toList();
+  }
+
+  private boolean hasModelOf(EmbeddingSource source) {
+    if (options.model().equals(SentenceEmbedder.BUILT_IN)) {
+      return source.hasModel(SentenceEmbedder.BUILT_IN);
+    }
+    return source.hasModel(embedder().model().name())
+        || source.hasModel(embedder().forNewField().model().name());
   }
 
   /**
@@ -86,6 +118,7 @@ public final class Embedding implements ChunkModel, AutoCloseable {
    * @return the texts to embed once for each document, by their vector fields
    */
   public Map<String, String> textsBesideChunks(CollectionSchema schema) {
+    SourceProperties.checkOption(schema, options.texts());
     Map<String, String> others = new TreeMap<>(options.texts());
     computedFields(schema).forEach(field -> byField.put(field, embedder().forField(schema, field)));
     Optional<Chunking> chunking = Chunking.in(schema);
@@ -109,6 +142,7 @@ public final class Embedding implements ChunkModel, AutoCloseable {
   private Set<String> computedFields(CollectionSchema schema) {
     Set<String> fields = new TreeSet<>(options.texts().keySet());
     Chunking.in(schema).ifPresent(chunking -> fields.add(chunking.vector()));
+    ownSources(schema).forEach(source -> fields.add(source.field()));
     return fields;
   }
 

@@ -3,6 +3,7 @@ package io.vicinal.kafka.embed;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
@@ -47,11 +48,19 @@ public final class TextFields {
   /** The texts that the collection has no column for. */
   private final List<String> unstored = new ArrayList<>();
 
+  /** The computed fields that the collection declares, for which a message's vector is replaced. */
+  private final Set<String> declared;
+
   private final Set<String> unseen = new TreeSet<>();
   private long records;
 
   /** Refuses a text whose column is of another type. The vector fields must exist. */
   public TextFields(Map<String, String> texts, CollectionSchema schema) {
+    this(texts, Set.of(), schema);
+  }
+
+  TextFields(Map<String, String> texts, Set<String> declared, CollectionSchema schema) {
+    this.declared = Set.copyOf(declared);
     this.schema = schema;
     texts.forEach((vector, text) -> columns.put(vector, column(text)));
     unseen.addAll(columns.values());
@@ -159,6 +168,12 @@ public final class TextFields {
     Set<String> changed = patch.fields();
     columns.forEach(
         (vector, column) -> {
+          if (changes.vectors().containsKey(vector) && !changed.contains(column)) {
+            throw invalid(
+                arrival,
+                "a vector for '%s' without its source '%s'; expected that text"
+                    .formatted(vector, column));
+          }
           if (changed.contains(column) && !texts.containsKey(vector)) {
             requireNullable(arrival, vector);
             removed.add(vector);
@@ -176,7 +191,7 @@ public final class TextFields {
     Map<String, String> texts = new HashMap<>();
     columns.forEach(
         (vector, column) -> {
-          if (record.vectors().containsKey(vector)) {
+          if (record.vectors().containsKey(vector) && !declared.contains(vector)) {
             throw invalid(
                 arrival,
                 ("a vector of an unknown model for '%s', which is computed from '%s'; expected"
@@ -201,12 +216,14 @@ public final class TextFields {
   }
 
   private VectorRecord stored(VectorRecord record) {
-    if (unstored.isEmpty()) {
+    if (unstored.isEmpty() && declared.isEmpty()) {
       return record;
     }
     Map<String, Object> attributes = new LinkedHashMap<>(record.attributes());
     unstored.forEach(attributes::remove);
-    return record.withAttributes(attributes);
+    Map<String, DenseVector> vectors = new HashMap<>(record.vectors());
+    declared.forEach(vectors::remove);
+    return new VectorRecord(record.id(), vectors, record.sparseVectors(), attributes);
   }
 
   private void note(Map<String, String> texts) {

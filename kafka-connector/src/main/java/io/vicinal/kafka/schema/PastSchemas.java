@@ -2,6 +2,7 @@ package io.vicinal.kafka.schema;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Staging;
 import io.vicinal.api.VicinalException;
@@ -49,6 +50,9 @@ public final class PastSchemas {
 
   private void compare(KnownSchema earlier, CollectionSchema next, RemoteCollection current) {
     CollectionSchema before = earlier.columns();
+    if (!EmbeddingSource.allIn(before).equals(EmbeddingSource.allIn(next))) {
+      withFormerNames.removeIf(each -> !isWritable(each.in(current)));
+    }
     if (!ForeignFields.paths(next).keySet().containsAll(ForeignFields.paths(before).keySet())) {
       if (isWritable(earlier.in(current))) {
         withFormerNames.add(0, earlier);
@@ -66,7 +70,7 @@ public final class PastSchemas {
     next.layout().order().forEach(dropped::remove);
   }
 
-  /** A schema from before a restore is not, which only a write tells. */
+  /** A schema from before a restore or a new source is not, which only a write tells. */
   private static boolean isWritable(RemoteCollection earlier) {
     try {
       Staging staging = earlier.staging();

@@ -8,16 +8,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.Metric;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorField;
 import io.vicinal.kafka.Books;
 import io.vicinal.kafka.CapturedLog;
 import io.vicinal.kafka.Platform;
 import io.vicinal.kafka.Texts;
+import io.vicinal.kafka.schema.PastSchemas;
 import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;
@@ -131,6 +135,53 @@ class EmbedSettingsTest {
     assertThat(books.records()).containsOnlyKeys("a", "b", "c", "d");
     assertThat(Texts.vectors(books.records().get("c")))
         .containsEntry("v", DenseVector.of(MockEndpoint.vector("c")));
+    platform.dropCollections();
+  }
+
+  @Test
+  void embedsADeclaredSourceOnTheWorkerWithoutAnOption(Platform platform) throws IOException {
+    Books books = Texts.books(platform, Texts.MEANING.asNullable());
+    books.alter(new EmbeddingSource("meaning", "title", EmbeddingSource.BUILT_IN_MODEL)::applyTo);
+    String before = platform.embeddedTexts();
+
+    try (FakeWorker worker = new FakeWorker(books, Map.of(), 0)) {
+      worker.puts();
+      worker.reads("a", Map.of("title", MEAL));
+      worker.reads("b", Map.of("title", MEAL, "meaning", Collections.nCopies(384, 1f))).puts();
+      books.alter(
+          schema ->
+              new EmbeddingSource("later", "title", EmbeddingSource.BUILT_IN_MODEL)
+                  .applyTo(schema.withColumns(List.of(Texts.MEANING.named("later").asNullable()))));
+      worker.reads("c", Map.of("title", STOCKS)).puts();
+    }
+
+    assertEmbedded(books.records().get("a"), "meaning", MEAL);
+    assertEmbedded(books.records().get("b"), "meaning", MEAL);
+    assertEmbedded(books.records().get("c"), "meaning", STOCKS);
+    assertEmbedded(books.records().get("c"), "later", STOCKS);
+    assertThat(platform.embeddedTexts()).isEqualTo(before);
+    platform.dropCollections();
+  }
+
+  @Test
+  void goesOnAndStartsAgainAfterARenameAndANewSource(Platform platform) {
+    Books books = Texts.books(platform, Texts.MEANING.asNullable());
+    platform
+        .database()
+        .updateSchema(books.name(), List.of(new SchemaChange.Rename(List.of("title"), "name")));
+    PastSchemas past = new PastSchemas();
+    past.follow(books.collection());
+    assertThat(past.withFormerNames()).hasSize(1);
+
+    books.alter(new EmbeddingSource("meaning", "name", EmbeddingSource.BUILT_IN_MODEL)::applyTo);
+    past.follow(books.collection());
+    try (FakeWorker worker = new FakeWorker(books, Map.of(), 0)) {
+      worker.puts();
+      worker.reads("a", Map.of("name", MEAL)).puts();
+    }
+
+    assertThat(past.withFormerNames()).isEmpty();
+    assertEmbedded(books.records().get("a"), "meaning", MEAL);
     platform.dropCollections();
   }
 

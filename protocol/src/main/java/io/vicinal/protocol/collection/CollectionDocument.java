@@ -5,6 +5,8 @@ import io.vicinal.api.AttributeType;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ElementType;
+import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.HnswParameters;
 import io.vicinal.api.IdType;
@@ -21,6 +23,7 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.TableLayout;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.ChunkingProperties;
 import io.vicinal.protocol.json.Required;
 import io.vicinal.protocol.json.SchemaCost;
 import io.vicinal.protocol.json.TypeNames;
@@ -246,6 +249,9 @@ public record CollectionDocument(
         schema = schema.withTextField(index.getValue().toField(index.getKey()));
       }
     }
+    for (Map.Entry<String, VectorDocument> field : vectors.entrySet()) {
+      schema = field.getValue().declareIn(schema, field.getKey());
+    }
     return new CollectionSpec(name, schema, shards == null ? 1 : shards);
   }
 
@@ -282,9 +288,14 @@ public record CollectionDocument(
    * @param storage where searches find the vectors; auto if absent
    * @param recallTarget see {@link VectorField}; none if absent
    * @param elementType the declared type of the components; float32 if absent
-   * @param nullable whether a record may lack the vector; false if absent
+   * @param nullable whether a record may lack the vector; if absent, whether there is a source
    * @param index the kind of index; auto if absent
    * @param precision in which components are stored; float32 if absent
+   * @param source the column of an {@link EmbeddingSource}. A collection keeps and describes this
+   *     key and the next two as properties, which clients of all releases read
+   * @param model that embeds the source; if absent, the one that the properties name, or else the
+   *     built-in one
+   * @param splitter splits the source of each document into chunks; none if absent
    */
   public record VectorDocument(
       Integer dimension,
@@ -297,18 +308,25 @@ public record CollectionDocument(
       @Nullable ElementType elementType,
       @Nullable Boolean nullable,
       @Nullable IndexType index,
-      @Nullable Precision precision) {
+      @Nullable Precision precision,
+      @Nullable String source,
+      @Nullable String model,
+      @Nullable SplitterDocument splitter) {
 
     /** Refuses a document without dimension or metric. */
     public VectorDocument {
       dimension = Required.present(dimension, "dimension");
       metric = Required.present(metric, "metric");
+      if (model != null || splitter != null) {
+        source = Required.present(source, "source");
+      }
     }
 
     /** A field with the defaults. */
     public static VectorDocument of(int dimension, Metric metric) {
       return new VectorDocument(
-          dimension, metric, null, null, null, null, null, null, null, null, null);
+          dimension, metric, null, null, null, null, null, null, null, null, null, null, null,
+          null);
     }
 
     /** The document of a field. */
@@ -326,7 +344,10 @@ public record CollectionDocument(
           field.elementType() == ElementType.FLOAT32 ? null : field.elementType(),
           field.nullable() ? Boolean.TRUE : null,
           field.index() == IndexType.AUTO ? null : field.index(),
-          field.precision() == Precision.FLOAT32 ? null : field.precision());
+          field.precision() == Precision.FLOAT32 ? null : field.precision(),
+          null,
+          null,
+          null);
     }
 
     /** The field of that name; ranges are checked here. */
@@ -341,9 +362,38 @@ public record CollectionDocument(
           storage == null ? Storage.AUTO : storage,
           Optional.ofNullable(recallTarget).map(RecallTarget::new),
           elementType == null ? ElementType.FLOAT32 : elementType,
-          Boolean.TRUE.equals(nullable),
+          nullable == null ? source != null : nullable,
           index == null ? IndexType.AUTO : index,
           precision == null ? Precision.FLOAT32 : precision);
+    }
+
+    /** The declaration of the field of that name, with a default for its model. */
+    Optional<EmbeddingSource> toSource(String field, String defaultModel) {
+      return Optional.ofNullable(source)
+          .map(
+              column ->
+                  new EmbeddingSource(
+                      field, column, Objects.requireNonNullElse(model, defaultModel)));
+    }
+
+    private CollectionSchema declareIn(CollectionSchema schema, String field) {
+      Optional<EmbeddingSource> declared =
+          toSource(
+              field, EmbeddingModel.nameIn(schema, field).orElse(EmbeddingSource.BUILT_IN_MODEL));
+      if (declared.isEmpty()) {
+        return schema;
+      }
+      CollectionSchema next = declared.get().applyTo(schema);
+      if (splitter == null) {
+        return next;
+      }
+      if (schema.layout().properties().keySet().stream().anyMatch(ChunkingProperties::isSetting)) {
+        throw invalid(
+            ("Cannot give '%s' a splitter: another field or the properties 'chunking.*' have"
+                    + " one; leave one out, since all fields share the chunks")
+                .formatted(field));
+      }
+      return splitter.toChunking(declared.get()).applyTo(next);
     }
 
     private VectorDocument with(
@@ -359,7 +409,10 @@ public record CollectionDocument(
           elementType,
           nullable,
           otherIndex,
-          otherPrecision);
+          otherPrecision,
+          source,
+          model,
+          splitter);
     }
 
     private Quantization toQuantization() {

@@ -2,6 +2,7 @@ package io.vicinal.protocol.collection;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.ElementType;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SparseField;
@@ -12,6 +13,7 @@ import io.vicinal.protocol.collection.CollectionDocument.VectorDocument;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.json.Required;
 import io.vicinal.protocol.json.TypeNames;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -122,11 +124,22 @@ public record SchemaChangeDocument(
   }
 
   /**
-   * The change.
+   * The change, and after a new vector field those that declare its source.
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if a key is missing or out of place
    */
-  public SchemaChange toChange() {
+  public List<SchemaChange> toChanges() {
+    SchemaChange change = toChange();
+    List<SchemaChange> changes = new ArrayList<>(List.of(change));
+    if (vector != null && change instanceof SchemaChange.Add add) {
+      vector
+          .toSource(add.column().name(), EmbeddingSource.BUILT_IN_MODEL)
+          .ifPresent(source -> changes.addAll(source.changes()));
+    }
+    return changes;
+  }
+
+  private SchemaChange toChange() {
     checkKeys();
     if (op.equals("set-property")) {
       return new SchemaChange.SetProperty(
@@ -172,6 +185,12 @@ public record SchemaChangeDocument(
     }
     if (type != null) {
       throw invalid("Cannot add '%s' with both 'type' and 'vector'; leave one out", column);
+    }
+    if (vector.splitter() != null) {
+      throw invalid(
+          "Cannot add '%s' with a splitter: all fields share the chunks of a collection; leave it"
+              + " out, or set the properties 'chunking.*'",
+          column);
     }
     VectorField field = vector.toField(column);
     return vector.nullable() == null ? field.asNullable() : field;

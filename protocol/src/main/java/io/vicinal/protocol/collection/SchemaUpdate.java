@@ -49,7 +49,8 @@ public record SchemaUpdate(
    *     schema than is expected; as {@link VectorDatabase#updateSchema} does
    */
   public VectorCollection applyTo(VectorDatabase database, String name) {
-    List<SchemaChange> wanted = changes.stream().map(SchemaChangeDocument::toChange).toList();
+    List<SchemaChange> wanted =
+        changes.stream().flatMap(each -> each.toChanges().stream()).toList();
     CollectionSchema expected = from == null ? null : from.toSpec().schema();
     return database.updateSchema(
         name,

@@ -9,6 +9,7 @@ import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.api.filter.FilterText;
 import io.vicinal.protocol.json.Required;
+import java.util.function.UnaryOperator;
 
 /**
  * A patch by filter: {@code {"filter": "year < 1950", "patch": {"attributes": {"old": true}}}}.
@@ -28,9 +29,10 @@ public record PatchDocument(String filter, JsonNode patch) {
     return new PatchDocument(FilterText.toSql(filter), new RecordCodec(schema).encodePatch(patch));
   }
 
-  /** Patches the records. */
-  public WriteResult applyTo(VectorCollection collection) {
+  /** Patches the records with what a function makes of the patch, such as its embeddings. */
+  public WriteResult applyTo(VectorCollection collection, UnaryOperator<RecordPatch> completion) {
     return collection.patchWhere(
-        FilterParser.parse(filter), new RecordCodec(collection.schema()).decodePatch(patch));
+        FilterParser.parse(filter),
+        completion.apply(new RecordCodec(collection.schema()).decodePatch(patch)));
   }
 }

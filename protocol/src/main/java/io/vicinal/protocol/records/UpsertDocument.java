@@ -13,8 +13,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param records as {@link RecordCodec} reads them
  * @param embed for each vector field that they lack, the string column to embed into it
+ * @param models for some vector fields, the model that has made the vectors of this write
  */
-public record UpsertDocument(List<JsonNode> records, @Nullable Map<String, String> embed) {
+public record UpsertDocument(
+    List<JsonNode> records,
+    @Nullable Map<String, String> embed,
+    @Nullable Map<String, String> models) {
   /** Refuses a document without records. */
   public UpsertDocument {
     records = Required.elements(records, "records");

@@ -16,11 +16,13 @@ import org.jspecify.annotations.Nullable;
  * @param changes in the order in which they are made
  * @param transaction which one they are, if they are to be made only once
  * @param embed for each vector field that they lack, the string column to embed into it
+ * @param models for some vector fields, the model that has made the vectors of this write
  */
 public record WriteDocument(
     List<ChangeDocument> changes,
     @Nullable TransactionDocument transaction,
-    @Nullable Map<String, String> embed) {
+    @Nullable Map<String, String> embed,
+    @Nullable Map<String, String> models) {
   /** Refuses a document without changes, and changes that are null. */
   public WriteDocument {
     changes = Required.elements(changes, "changes");

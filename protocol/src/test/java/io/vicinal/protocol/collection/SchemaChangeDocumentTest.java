@@ -40,7 +40,7 @@ class SchemaChangeDocumentTest {
 
     SchemaUpdate read = Json.read(Json.write(SchemaUpdate.of(changes)), SchemaUpdate.class, "body");
 
-    assertThat(read.changes()).map(SchemaChangeDocument::toChange).isEqualTo(changes);
+    assertThat(read.changes()).flatMap(SchemaChangeDocument::toChanges).isEqualTo(changes);
     assertThat(changes.stream().map(each -> each.getClass().getName()).distinct())
         .hasSameSizeAs(SchemaChange.class.getPermittedSubclasses());
   }

@@ -138,7 +138,8 @@ class JsonTest {
         .hasMessage(
             "body, at vectors.v: unknown key 'dimensions'; did you mean 'dimension'?"
                 + " The keys are [dimension, metric, hnsw, quantization, oversampling,"
-                + " storage, recallTarget, elementType, nullable, index, precision]");
+                + " storage, recallTarget, elementType, nullable, index, precision, source, model,"
+                + " splitter]");
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.TypeText;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.internal.rules.ChunkingProperties;
+import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.protocol.json.TypeNames;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +66,8 @@ public final class TableDescription {
     if (model != null) {
       roles.append(", model ").append(model);
     }
+    Optional.ofNullable(properties.get(ColumnProperties.source(column)))
+        .ifPresent(source -> roles.append(", embeds ").append(source));
     if (column.equals(properties.get(Expiry.COLUMN)) && properties.containsKey(Expiry.AFTER)) {
       roles.append(", expires the record after ").append(properties.get(Expiry.AFTER));
     }

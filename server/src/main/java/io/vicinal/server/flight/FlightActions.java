@@ -11,7 +11,9 @@ import io.vicinal.api.StagedPart;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.WriteResult;
 import io.vicinal.api.WriterClaim;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.cluster.admission.Remedy;
 import io.vicinal.protocol.Actions;
 import io.vicinal.protocol.CollectionCall;
@@ -57,6 +59,9 @@ import io.vicinal.protocol.transport.ProtocolVersion;
 import io.vicinal.server.flight.call.CallMemory;
 import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
+import io.vicinal.server.text.DocumentModels;
+import io.vicinal.server.text.TextInput;
+import io.vicinal.server.text.TextIntake;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -121,8 +126,14 @@ final class FlightActions {
   private final ProtocolVersion version;
   private final boolean tellsSchemaIds;
   private final BufferAllocator allocator;
+  private final DocumentModels models;
 
-  FlightActions(BatchDatabase batches, ProtocolVersion version, BufferAllocator allocator) {
+  FlightActions(
+      BatchDatabase batches,
+      ProtocolVersion version,
+      BufferAllocator allocator,
+      DocumentModels models) {
+    this.models = models;
     this.version = version;
     this.tellsSchemaIds = version.isAtLeast(ProtocolVersion.SCHEMA_IDS);
     this.batches = batches;
@@ -143,8 +154,7 @@ final class FlightActions {
           call(body, Remedy.FACETS, FacetsDocument.class, FacetsDocument::applyTo);
       case Actions.DELETE_WHERE ->
           call(body, Remedy.WRITE, DeleteDocument.class, DeleteDocument::applyTo);
-      case Actions.PATCH_WHERE ->
-          call(body, Remedy.WRITE, PatchDocument.class, PatchDocument::applyTo);
+      case Actions.PATCH_WHERE -> call(body, Remedy.WRITE, PatchDocument.class, this::patch);
       default ->
           batches
               .permit()
@@ -157,6 +167,20 @@ final class FlightActions {
     CallMemory.current().account().advise(remedy);
     CollectionCall<T> call = CollectionCall.parse(body, type);
     return Json.write(action.apply(call.document(), call.collectionIn(batches::records)));
+  }
+
+  private WriteResult patch(PatchDocument patch, VectorCollection collection) {
+    TextIntake intake =
+        new TextIntake(
+            collection,
+            TextInput.NONE,
+            field -> {
+              // The write would refuse a reader too, but only after the model has run.
+              batches.collection(collection.name()).requireWritable();
+              return models.of(database, collection, field);
+            },
+            RequestMeter.current()::requireWanted);
+    return patch.applyTo(collection, intake::complete);
   }
 
   private CollectionDescription create(byte[] body) {

@@ -259,7 +259,8 @@ final class VicinalFlightProducer implements FlightProducer {
       return SearchAction.run(batches, body, version, limits.allocator());
     }
     if (!action.equals(Actions.SEARCH_TABLE)) {
-      FlightActions actions = new FlightActions(batches, version, limits.allocator());
+      FlightActions actions =
+          new FlightActions(batches, version, limits.allocator(), access.models());
       return CurrentAttempt.call(CallOrigin.attempt(context), () -> actions.run(action, body));
     }
     return new TableSearchAction(

@@ -2,6 +2,7 @@ package io.vicinal.server.rest;
 
 import static io.vicinal.server.rest.CollectionRoutes.COLLECTION;
 
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.PageRequest;
@@ -75,7 +76,8 @@ final class RecordRoutes {
     exchange.allowParameters();
     VectorCollection collection = collection(exchange);
     UpsertDocument upsert = exchange.body(UpsertDocument.class);
-    TextIntake intake = intake(exchange, collection, TextInput.of(false, upsert.embed()));
+    TextIntake intake =
+        intake(exchange, collection, TextInput.of(false, upsert.embed(), upsert.models()));
     List<Mutation> changes =
         upsert.decode(new RecordCodec(intake.schema())).stream()
             .<Mutation>map(Mutation.Upsert::new)
@@ -89,7 +91,8 @@ final class RecordRoutes {
     exchange.allowParameters();
     VectorCollection collection = collection(exchange);
     WriteDocument write = exchange.body(WriteDocument.class);
-    TextIntake intake = intake(exchange, collection, TextInput.of(ofDocuments, write.embed()));
+    TextIntake intake =
+        intake(exchange, collection, TextInput.of(ofDocuments, write.embed(), write.models()));
     List<Mutation> changes =
         intake.complete(write.decode(intake.schema()), DocumentBatch.MAX_DOCUMENT_BYTES);
     TransactionDocument transaction = write.transaction();
@@ -101,7 +104,7 @@ final class RecordRoutes {
   }
 
   private TextIntake intake(Exchange exchange, VectorCollection collection, TextInput input) {
-    if (!input.equals(TextInput.NONE)) {
+    if (!input.equals(TextInput.NONE) || !EmbeddingSource.allIn(collection.schema()).isEmpty()) {
       // The write would refuse a reader too, but only after the model has run.
       exchange.caller().require(Role.WRITE, collection.name());
     }
@@ -171,7 +174,8 @@ final class RecordRoutes {
     exchange.advise(Remedy.WRITE);
     exchange.allowParameters();
     VectorCollection collection = collection(exchange);
-    exchange.answer(200, exchange.body(PatchDocument.class).applyTo(collection));
+    TextIntake intake = intake(exchange, collection, TextInput.NONE);
+    exchange.answer(200, exchange.body(PatchDocument.class).applyTo(collection, intake::complete));
   }
 
   private void deleteByParameters(Exchange exchange) {

@@ -15,14 +15,26 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Fills a vector field from a string column of the same change. A blank text has no vector.
+ * Fills a vector field from a string column of the same change, unless the change has the vector. A
+ * blank text has no vector.
  *
  * @param schema of the changes, with both
  */
 record EmbeddedColumn(CollectionSchema schema, String text, String vector) {
   /** The texts of a change that need a vector. */
   Stream<String> texts(Mutation change) {
-    return records(change).flatMap(record -> textOf(record).stream());
+    if (change instanceof Mutation.Replace replace
+        && replace.inherited().contains(text)
+        && replace.inherited().contains(vector)) {
+      return Stream.empty();
+    }
+    return ChangedRecords.of(change)
+        .filter(this::lacksVector)
+        .flatMap(record -> textOf(record).stream());
+  }
+
+  private boolean lacksVector(VectorRecord record) {
+    return !record.vectors().containsKey(vector);
   }
 
   /**
@@ -31,7 +43,7 @@ record EmbeddedColumn(CollectionSchema schema, String text, String vector) {
    * @param field as the collection has it
    */
   void check(Mutation change, VectorField field) {
-    for (VectorRecord record : records(change).toList()) {
+    for (VectorRecord record : ChangedRecords.of(change).toList()) {
       if (record.vectors().containsKey(vector)) {
         throw refusal(record, "it has a vector for that already; leave out one of the two");
       }
@@ -47,13 +59,7 @@ record EmbeddedColumn(CollectionSchema schema, String text, String vector) {
 
   /** The change with the vectors of its {@link #texts}. A patch without the text keeps the old. */
   Mutation fill(Mutation change, Map<String, float[]> vectors) {
-    if (change instanceof Mutation.Upsert upsert) {
-      return new Mutation.Upsert(fill(upsert.record(), vectors), upsert.condition());
-    }
-    if (change instanceof Mutation.Replace replace) {
-      return replace.with(replace.chunks().stream().map(each -> fill(each, vectors)).toList());
-    }
-    if (change instanceof Mutation.Partial patch) {
+    if (change instanceof Mutation.Partial patch && lacksVector(patch.changes())) {
       Set<String> removed = new HashSet<>(patch.removed());
       if (textOf(patch.changes()).isPresent()) {
         removed.remove(vector);
@@ -62,12 +68,14 @@ record EmbeddedColumn(CollectionSchema schema, String text, String vector) {
       }
       return patch.with(fill(patch.changes(), vectors), removed);
     }
-    return change;
+    return ChangedRecords.map(change, record -> fill(record, vectors));
   }
 
   private VectorRecord fill(VectorRecord record, Map<String, float[]> vectors) {
     Map<String, DenseVector> all = new HashMap<>(record.vectors());
-    textOf(record).map(vectors::get).ifPresent(found -> all.put(vector, DenseVector.of(found)));
+    textOf(record)
+        .map(vectors::get)
+        .ifPresent(found -> all.putIfAbsent(vector, DenseVector.of(found)));
     return new VectorRecord(record.id(), all, record.sparseVectors(), record.attributes());
   }
 
@@ -76,16 +84,6 @@ record EmbeddedColumn(CollectionSchema schema, String text, String vector) {
     Object value =
         inKey < 0 ? record.attributes().get(text) : schema.key().values(record.id()).get(inKey);
     return Optional.ofNullable((String) value).filter(each -> !each.isBlank());
-  }
-
-  private static Stream<VectorRecord> records(Mutation change) {
-    if (change instanceof Mutation.Upsert upsert) {
-      return Stream.of(upsert.record());
-    }
-    if (change instanceof Mutation.Replace replace) {
-      return replace.chunks().stream();
-    }
-    return change instanceof Mutation.Partial patch ? Stream.of(patch.changes()) : Stream.empty();
   }
 
   private VicinalException refusal(VectorRecord record, String why) {

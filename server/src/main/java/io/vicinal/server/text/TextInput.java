@@ -3,6 +3,7 @@ package io.vicinal.server.text;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.ScalarType;
@@ -10,6 +11,7 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.ChunkingProperties;
+import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.protocol.json.Required;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,32 +27,53 @@ import org.jspecify.annotations.Nullable;
  * @param documents whether they are whole documents, to be split by the {@link Chunking}
  * @param embed for each vector field that they lack, the string column to embed into it
  * @param unstored those of these columns that upserts have only to be embedded
+ * @param models for some vector fields, the model that the writer says has made its vectors
  */
-public record TextInput(boolean documents, Map<String, String> embed, Set<String> unstored) {
+public record TextInput(
+    boolean documents,
+    Map<String, String> embed,
+    Set<String> unstored,
+    Map<String, String> models) {
   /** They do not differ. */
-  public static final TextInput NONE = new TextInput(false, Map.of(), Set.of());
+  public static final TextInput NONE = new TextInput(false, Map.of(), Set.of(), Map.of());
 
-  /** Copies the map and the set. */
+  /** Copies the maps and the set. */
   public TextInput {
     embed = Collections.unmodifiableMap(new TreeMap<>(embed));
     unstored = Set.copyOf(unstored);
+    models = Map.copyOf(models);
   }
 
   /** What the optional keys of a request say. */
-  public static TextInput of(@Nullable Boolean documents, @Nullable Map<String, String> embed) {
+  public static TextInput of(
+      @Nullable Boolean documents,
+      @Nullable Map<String, String> embed,
+      @Nullable Map<String, String> models) {
     return new TextInput(
         documents != null && documents,
         embed == null ? Map.of() : Required.values(embed, "embed"),
-        Set.of());
+        Set.of(),
+        models == null ? Map.of() : Required.values(models, "models"));
+  }
+
+  /** The same changes, whose vectors are of these models. */
+  public TextInput withModels(Map<String, String> named) {
+    return new TextInput(documents, embed, unstored, named);
   }
 
   /**
    * The schema that such changes are read in, whose embedded fields are nullable.
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} or {@link ErrorCode#UNKNOWN_FIELD}
-   *     if the collection cannot take them
+   *     if the collection cannot take them; {@link ErrorCode#INVALID_CONFIGURATION} if a field
+   *     names another model or source
    */
   public CollectionSchema schema(CollectionSchema collection) {
+    SourceProperties.checkOption(collection, embed);
+    models.forEach(
+        (field, name) ->
+            new EmbeddingModel(name, collection.vectorField(field).dimension())
+                .check(collection, field));
     CollectionSchema stored = documents ? chunking(collection).documents(collection) : collection;
     if (embed.isEmpty()) {
       return stored;

@@ -2,8 +2,11 @@ package io.vicinal.server.text;
 
 import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.RecordPatch;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.DocumentBatch;
@@ -17,18 +20,23 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Turns changes that bring text into those that a collection takes: it embeds columns, and splits
- * documents into chunks. A model is asked for when it is first needed. For one thread.
+ * Turns changes that bring text into those that a collection takes: it embeds the columns that the
+ * writer names and those that the schema declares as sources, and splits documents into chunks. A
+ * model is asked for when it is first needed. For one thread.
  */
 public final class TextIntake {
   /** About what the objects of a chunk take of the heap, beside its text and its vectors. */
   private static final long CHUNK_OVERHEAD = 512;
+
+  /** Stands for the records of a patch by filter in an error. */
+  private static final RecordId MATCHED = RecordId.of("matching the filter");
 
   private final VectorCollection collection;
   private final TextInput input;
   private final CollectionSchema schema;
   private final List<EmbeddedColumn> columns = new ArrayList<>();
   private final Function<String, DocumentModel> models;
+  private final List<EmbeddingSource> sources;
   private final Patience patience;
   private final Map<String, EmbeddingCalls> calls = new HashMap<>();
 
@@ -50,6 +58,7 @@ public final class TextIntake {
     this.input = input;
     this.schema = input.schema(collection.schema());
     this.models = models;
+    this.sources = EmbeddingSource.allIn(collection.schema());
     this.patience = patience;
     input.embed().forEach((vector, text) -> columns.add(new EmbeddedColumn(schema, text, vector)));
   }
@@ -61,7 +70,7 @@ public final class TextIntake {
 
   /** Whether it returns changes as they are. */
   public boolean isIdle() {
-    return input.equals(TextInput.NONE);
+    return !input.documents() && columns.isEmpty() && sources.isEmpty();
   }
 
   /** Throws what {@link #complete} would for the faults of a change, and embeds nothing. */
@@ -115,7 +124,42 @@ public final class TextIntake {
       filled = embed(column, filled);
     }
     filled = filled.stream().map(this::stored).toList();
-    return input.documents() ? chunk(filled, mostBytes) : filled;
+    return embedSources(input.documents() ? chunk(filled, mostBytes) : filled);
+  }
+
+  /** A patch by filter, with the vectors of the sources that it changes. Throws as the above. */
+  public RecordPatch complete(RecordPatch patch) {
+    patch.check(schema);
+    embedded = 0;
+    Mutation.Partial filled =
+        (Mutation.Partial) embedSources(List.of(patch.forRecord(MATCHED))).get(0);
+    return new RecordPatch(
+        filled.changes().vectors(), patch.sparseVectors(), patch.attributes(), filled.removed());
+  }
+
+  private List<Mutation> embedSources(List<Mutation> changes) {
+    List<Mutation> filled = changes;
+    for (EmbeddingSource source : sources) {
+      SentVectors sent = new SentVectors(collection, source);
+      filled = filled.stream().map(sent::withoutInherited).toList();
+      if (!isVouchedFor(source)) {
+        filled = filled.stream().map(sent::withoutUnproven).toList();
+      }
+      filled = embed(new EmbeddedColumn(schema, source.column(), source.field()), filled);
+    }
+    return filled;
+  }
+
+  /** Whether the vectors of a field were just made of their texts, or the writer says so. */
+  private boolean isVouchedFor(EmbeddingSource source) {
+    if (input.documents()) {
+      Chunking chunking = Chunking.in(collection.schema()).orElseThrow();
+      if (chunking.text().equals(source.column())) {
+        // Any other vector is that of the whole document.
+        return chunking.vector().equals(source.field());
+      }
+    }
+    return input.embed().containsKey(source.field()) || input.models().containsKey(source.field());
   }
 
   private Mutation stored(Mutation change) {

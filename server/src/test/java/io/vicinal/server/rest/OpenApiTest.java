@@ -54,6 +54,7 @@ import io.vicinal.protocol.collection.DroppedDocument;
 import io.vicinal.protocol.collection.FederationDocument;
 import io.vicinal.protocol.collection.FederationMemberDocument;
 import io.vicinal.protocol.collection.PurgeDocument;
+import io.vicinal.protocol.collection.SplitterDocument;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.records.ChangeDocument;
 import io.vicinal.protocol.records.DeleteDocument;
@@ -102,6 +103,7 @@ class OpenApiTest {
           Map.entry("Collection", CollectionDocument.class),
           Map.entry("Alteration", AlterationDocument.class),
           Map.entry("VectorField", CollectionDocument.VectorDocument.class),
+          Map.entry("Splitter", SplitterDocument.class),
           Map.entry("Hnsw", CollectionDocument.HnswDocument.class),
           Map.entry("CollectionDescription", CollectionDescription.class),
           Map.entry("Federation", FederationDocument.class),

@@ -4,6 +4,8 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CommitMode;
+import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ListType;
 import io.vicinal.api.StagedPart;
@@ -16,6 +18,7 @@ import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.protocol.json.TypeNames;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.connection.CollectionHandle;
+import io.vicinal.spark.table.definition.ColumnProperties;
 import io.vicinal.spark.table.definition.TableProperties;
 import io.vicinal.spark.write.Commit;
 import io.vicinal.spark.write.JobParts;
@@ -27,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.function.Function;
@@ -123,6 +127,16 @@ public final class DirectoryLoad {
         throw misfit(directory, "vectors of another precision", target, "the option " + option);
       }
     }
+    for (EmbeddingSource declared : EmbeddingSource.allIn(target.schema())) {
+      String model = modelOf(source.schema(), declared.field()).orElse(declared.model());
+      if (!declared.hasModel(model)) {
+        throw misfit(
+            directory,
+            "vectors of the model '%s' in '%s'".formatted(model, declared.field()),
+            target,
+            "the model '%s'".formatted(declared.model()));
+      }
+    }
     if (!source.schema().key().names().equals(target.schema().key().names())) {
       throw misfit(
           directory,
@@ -135,6 +149,17 @@ public final class DirectoryLoad {
       String field = target.schema().versionField().get();
       throw misfit(directory, "no version field", target, "the version field '" + field + "'");
     }
+  }
+
+  /** The model that a directory names for a field, or that a sync has filled it with. */
+  private static Optional<String> modelOf(CollectionSchema schema, String field) {
+    Map<String, String> properties = schema.layout().properties();
+    String synced = properties.getOrDefault(ColumnProperties.SYNC_MODEL, "");
+    if (synced.isEmpty() || !field.equalsIgnoreCase(properties.get(ColumnProperties.SYNC_VECTOR))) {
+      return EmbeddingModel.nameIn(schema, field);
+    }
+    return Optional.of(
+        synced.matches("[-0-9.E]+(,[-0-9.E]+)+") ? EmbeddingSource.BUILT_IN_MODEL : synced);
   }
 
   private static String describe(CollectionSchema schema) {

@@ -39,6 +39,11 @@ public record FolderModel(String folder) implements Serializable {
       new RetryPolicy(
           32, Duration.ofMillis(200), Duration.ofSeconds(10), RetryPolicy.UnknownOutcome.FAIL);
 
+  /** Whether this process has the module that loads models. */
+  public static boolean isAvailable() {
+    return ServiceLoader.load(ModelLoader.class).findFirst().isPresent();
+  }
+
   /** Name and dimension of the vectors of {@link #embedDocuments}. Asks no endpoint. */
   public EmbeddingModel model() {
     return loaded().model();

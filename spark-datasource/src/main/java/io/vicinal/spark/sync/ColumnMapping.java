@@ -30,7 +30,6 @@ import org.apache.spark.sql.types.StructType;
 record ColumnMapping(String columns, String text, String vector, String model, String chunking)
     implements Serializable {
   private static final long serialVersionUID = 1L;
-  private static final String MODEL = "sync.model";
   private static final String CHUNKING = "sync.chunking";
 
   static ColumnMapping in(Map<String, String> properties) {
@@ -38,7 +37,7 @@ record ColumnMapping(String columns, String text, String vector, String model, S
         properties.getOrDefault(ColumnProperties.SYNC_COLUMNS, ""),
         properties.getOrDefault(ColumnProperties.SYNC_TEXT, ""),
         properties.getOrDefault(ColumnProperties.SYNC_VECTOR, "embedding"),
-        properties.getOrDefault(MODEL, ""),
+        properties.getOrDefault(ColumnProperties.SYNC_MODEL, ""),
         properties.getOrDefault(CHUNKING, ""));
   }
 
@@ -50,7 +49,7 @@ record ColumnMapping(String columns, String text, String vector, String model, S
         text,
         ColumnProperties.SYNC_VECTOR,
         vector,
-        MODEL,
+        ColumnProperties.SYNC_MODEL,
         model,
         CHUNKING,
         chunking);

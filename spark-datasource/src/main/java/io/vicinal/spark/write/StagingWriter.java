@@ -1,6 +1,7 @@
 package io.vicinal.spark.write;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
@@ -104,7 +105,7 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
       remove(Mutation.Replace.remove(id));
     }
     if (rows.isFull(settings.bufferBytes())) {
-      stageSegments();
+      stageMany();
     }
     return id;
   }
@@ -153,11 +154,9 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
       stageDeletions();
     }
     if (rows.count() <= MOST_PLAIN_ROWS / tasks && rows.bytes() <= MOST_PLAIN_BYTES / tasks) {
-      rows.batches()
-          .forEach(
-              batch -> stage(upsertParts, () -> staging.stageBatch(batch, settings.keepFor())));
+      stagePlain();
     } else {
-      stageSegments();
+      stageMany();
     }
     boolean wasRetried = task.filter(context -> context.attemptNumber() > 0).isPresent();
     return TaskParts.of(deletionParts, upsertParts, ids, wasRetried);
@@ -175,6 +174,24 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
     deletions.clear();
   }
 
+  private void stagePlain() {
+    rows.batches()
+        .forEach(batch -> stage(upsertParts, () -> staging.stageBatch(batch, settings.keepFor())));
+  }
+
+  /** A node takes a segment as it is, so rows that this task cannot embed go as they are. */
+  private void stageMany() {
+    SourceVectors vectors = new SourceVectors(EmbeddingSource.allIn(collection.schema()));
+    if (vectors.hasModels()) {
+      rows.batches().forEach(vectors::fill);
+      stageSegments();
+    } else {
+      stagePlain();
+    }
+    sealedBytes += rows.bytes();
+    rows.clear();
+  }
+
   private void stageSegments() {
     new ShardSegments(collection.spec(), settings.bulk(), progress, collection.allocator())
         .build(
@@ -183,8 +200,6 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
               stage(upsertParts, () -> staging.stageSegment(segment, settings.keepFor()));
               segments++;
             });
-    sealedBytes += rows.bytes();
-    rows.clear();
   }
 
   /** Spark asks before the commit, so that the last segments are not among them. */

@@ -172,6 +172,10 @@ public final class Anonymizer {
             schema.layout().order().stream()
                 .flatMap(column -> ColumnProperties.names(column).stream())
                 .toList());
+    // An anonymized text is not the one that a vector was made of.
+    schema
+        .vectorFields()
+        .forEach(field -> properties.remove(ColumnProperties.source(field.name())));
     return properties;
   }
 

@@ -4,6 +4,7 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.TypeText;
@@ -134,7 +135,9 @@ final class ColumnMatching {
     Faults missing = new Faults();
     List<String> nulls = new ArrayList<>();
     for (TableColumn column : collection.schema().columns()) {
-      if (!sources.containsKey(column.name()) && !computed.contains(column.name())) {
+      if (!sources.containsKey(column.name())
+          && !computed.contains(column.name())
+          && !hasSourceOf(column)) {
         if (column.nullable()) {
           nulls.add(column.name());
         } else {
@@ -158,13 +161,19 @@ final class ColumnMatching {
         .map(ColumnMatching::unembedded)
         .ifPresent(notes);
     for (String field : nulls) {
-      String text = collection.schema().layout().properties().get(ColumnProperties.source(field));
+      String text = collection.schema().layout().properties().get(ColumnProperties.text(field));
       if (text != null && sources.containsKey(text)) {
         notes.accept(
             "no search by '%s' will find these records; pass --embed %s=%s and import them again"
                 .formatted(field, text, field));
       }
     }
+  }
+
+  private boolean hasSourceOf(TableColumn column) {
+    return EmbeddingSource.in(collection.schema(), column.name())
+        .filter(source -> sources.containsKey(source.column()))
+        .isPresent();
   }
 
   private static String unembedded(Chunking chunking) {

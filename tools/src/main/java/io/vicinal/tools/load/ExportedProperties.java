@@ -3,8 +3,12 @@ package io.vicinal.tools.load;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.EmbeddingSource;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Expiry;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.VicinalException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -25,15 +29,18 @@ final class ExportedProperties {
   }
 
   /**
-   * For vectors that another model has made than the one which their field names.
+   * Warns of vectors that another model has made than the one which their field names. A field that
+   * declares its source refuses them.
    *
    * @param sources the names of the files' columns by those of the target
+   * @return the model of each field with a source whose vectors the export has of that model
    */
-  static void reportModels(
+  static Map<String, String> matchModels(
       CollectionSchema exported,
       CollectionSpec target,
       Map<String, String> sources,
       Consumer<String> notes) {
+    Map<String, String> matching = new HashMap<>();
     for (VectorField field : target.schema().vectorFields()) {
       Optional<String> wanted = EmbeddingModel.nameIn(target.schema(), field.name());
       Optional<String> found =
@@ -42,7 +49,7 @@ final class ExportedProperties {
       if (wanted.isPresent()
           && found.isPresent()
           && !new EmbeddingModel(wanted.get(), field.dimension()).isNamed(found.get())) {
-        notes.accept(
+        String problem =
             ("the files have vectors of the model '%s', but '%s' of '%s' names the model '%s', so"
                     + " searches by text will find wrong records. To embed the texts anew, import"
                     + " the files with --ignore %s, --embed and --embed-model")
@@ -51,8 +58,16 @@ final class ExportedProperties {
                     field.name(),
                     target.name(),
                     wanted.get(),
-                    sources.get(field.name())));
+                    sources.get(field.name()));
+        if (EmbeddingSource.in(target.schema(), field.name()).isPresent()) {
+          throw new VicinalException(ErrorCode.INVALID_CONFIGURATION, "Cannot import: " + problem);
+        }
+        notes.accept(problem);
+      } else if (found.isPresent()) {
+        EmbeddingSource.in(target.schema(), field.name())
+            .ifPresent(source -> matching.put(source.field(), source.model()));
       }
     }
+    return matching;
   }
 }

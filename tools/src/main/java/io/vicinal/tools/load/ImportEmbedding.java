@@ -87,7 +87,7 @@ public final class ImportEmbedding implements AutoCloseable {
         .forEach(
             (field, text) ->
                 ColumnNames.match(text, table.layout().order())
-                    .ifPresent(column -> properties.put(ColumnProperties.source(field), column)));
+                    .ifPresent(column -> properties.put(ColumnProperties.text(field), column)));
     CollectionSchema named = table.withLayout(table.layout().withProperties(properties));
     if (options.chunk().isEmpty()) {
       return named;

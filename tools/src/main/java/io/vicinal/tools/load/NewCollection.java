@@ -1,16 +1,21 @@
 package io.vicinal.tools.load;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.Existing;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
+import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.client.BatchWriter;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,11 +25,13 @@ import org.jspecify.annotations.Nullable;
 final class NewCollection implements Destination {
   private final RemoteDatabase database;
   private final CollectionSpec spec;
+  private final Consumer<String> notes;
   private @Nullable RemoteCollection staged;
   private @Nullable BatchWriter writer;
   private boolean ended;
 
-  NewCollection(RemoteDatabase database, CollectionSpec spec) {
+  NewCollection(RemoteDatabase database, CollectionSpec spec, Consumer<String> notes) {
+    this.notes = notes;
     this.database = database;
     this.spec = spec;
   }
@@ -75,7 +82,29 @@ final class NewCollection implements Destination {
     if (ended) {
       throw Destination.interrupted();
     }
-    staged = staged == null ? database.stageCollection(spec, KEEP) : staged;
+    staged = staged == null ? stage() : staged;
     return staged;
+  }
+
+  /**
+   * An export has its vectors, so the import goes on without its sources if the node refuses them,
+   * as for a model that only this machine has.
+   */
+  private RemoteCollection stage() {
+    try {
+      return database
+          .stageCollection(spec, KEEP)
+          .withModels(SourceProperties.models(spec.schema()));
+    } catch (VicinalException e) {
+      CollectionSchema plain = SourceProperties.removeAll(spec.schema());
+      if (e.category() != ErrorCategory.USER || plain.equals(spec.schema())) {
+        throw e;
+      }
+      RemoteCollection created = database.stageCollection(spec.withSchema(plain), KEEP);
+      notes.accept(
+          "'%s' declares none of the sources of its export: %s"
+              .formatted(spec.name(), e.getMessage()));
+      return created;
+    }
   }
 }

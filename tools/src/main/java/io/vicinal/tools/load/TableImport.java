@@ -11,6 +11,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.MissingDigests;
+import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.arrow.Faults;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
@@ -231,30 +232,33 @@ public final class TableImport {
     return schema.withLayout(schema.layout().withProperties(properties));
   }
 
-  private Destination destination() {
+  private Destination destination(Consumer<String> notes) {
     if (existing.isEmpty()) {
-      return new NewCollection(database, collection);
+      return new NewCollection(database, collection, notes);
     }
-    return hasDocuments()
-        ? new DocumentWrites(existing.get())
-        : new AppendTransaction(existing.get());
+    RemoteCollection target =
+        existing.get().withModels(SourceProperties.models(collection.schema()));
+    return hasDocuments() ? new DocumentWrites(target) : new AppendTransaction(target);
   }
 
   private long attempt(Runnable progress, Consumer<String> notes) {
     CollectionSchema schema = texts.input().schema(collection.schema());
     CollectionSpec input = new CollectionSpec(collection.name(), schema, collection.shards());
     Map<String, String> sources = ColumnMatching.of(data, input, options, texts, notes);
-    data.collection()
-        .ifPresent(
-            exported ->
-                ExportedProperties.reportModels(exported.schema(), collection, sources, notes));
+    Map<String, String> models =
+        data.collection()
+            .map(
+                exported ->
+                    ExportedProperties.matchModels(exported.schema(), collection, sources, notes))
+            .orElse(Map.of());
     RepeatedKeys keys = new RepeatedKeys();
-    Destination target = destination();
+    Destination target = destination(notes);
     Thread onInterrupt = new Thread(() -> abortAtExit(target, notes), "import-exit");
     Runtime.getRuntime().addShutdownHook(onInterrupt);
     long rows;
     try (target) {
-      TextIntake intake = embedding.intake(target.collection(), texts.input(), notes);
+      TextIntake intake =
+          embedding.intake(target.collection(), texts.input().withModels(models), notes);
       if (!intake.isIdle()) {
         prepare(intake, sources);
       }

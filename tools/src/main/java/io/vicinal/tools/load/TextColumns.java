@@ -74,7 +74,8 @@ record TextColumns(TextInput input, Map<String, String> sources, Set<String> fie
       pair.setValue(stored.orElse(source));
       sources.putIfAbsent(pair.getValue(), source);
     }
-    return new TextColumns(new TextInput(chunking.isPresent(), embed, unstored), sources, fields);
+    return new TextColumns(
+        new TextInput(chunking.isPresent(), embed, unstored, Map.of()), sources, fields);
   }
 
   /** That of the collection, if the files hold documents. */

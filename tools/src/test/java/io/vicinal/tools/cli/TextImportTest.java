@@ -8,6 +8,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.MatchQuery;
 import io.vicinal.api.Metric;
 import io.vicinal.api.RecordCursor;
@@ -191,6 +192,28 @@ class TextImportTest {
     assertThat(records("films"))
         .map(film -> film.vectors().get("t"))
         .containsExactly(vector("Up"), vector("Heat"));
+  }
+
+  @Test
+  void embedsADeclaredSourceAndKeepsTheVectorsOfItsExport() throws IOException {
+    Path file = Files.writeString(folder.resolve("declared.csv"), "id,title\n1,Up\n");
+    assertThat(run("import", file.toString(), "--embed=title=t").err()).isEmpty();
+    assertThat(EmbeddingSource.allIn(database.collection("declared").schema())).isEmpty();
+    database.updateSchema(
+        "declared", new EmbeddingSource("t", "title", EmbeddingSource.BUILT_IN_MODEL).changes());
+
+    Files.writeString(file, "id,title\n2,Heat\n");
+    assertThat(run("import", file.toString()).err()).isEmpty();
+    assertThat(records("declared")).hasSize(2).allMatch(film -> film.vectors().containsKey("t"));
+
+    database
+        .collection("declared")
+        .withModels(Map.of("t", EmbeddingSource.BUILT_IN_MODEL))
+        .upsert(List.of(records("declared").get(0).withAttributes(Map.of("title", "Alien"))));
+    String export = folder.resolve("declared.parquet").toString();
+    assertThat(run("export", "declared", export).err()).isEmpty();
+    assertThat(run("import", export, "--as=copied").err()).isEmpty();
+    assertThat(records("copied")).isEqualTo(records("declared"));
   }
 
   @Test

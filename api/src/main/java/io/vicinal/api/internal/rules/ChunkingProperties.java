@@ -119,6 +119,13 @@ public final class ChunkingProperties {
     }
   }
 
+  /** The column whose chunks a vector field gets; empty for any other field. */
+  public static Optional<String> textOf(CollectionSchema schema, String field) {
+    return vectorName(schema)
+        .filter(field::equals)
+        .map(any -> schema.layout().properties().get(TEXT));
+  }
+
   /** Whether a collection has a valid {@link Chunking}. */
   public static boolean isInUse(CollectionSchema schema) {
     try {

@@ -8,9 +8,14 @@ import java.util.List;
 public final class ColumnProperties {
   private ColumnProperties() {}
 
-  /** The property that names the text column from which a vector field was created. */
+  /** The property that names the text column which a vector field is embedded from. */
   public static String source(String vectorField) {
     return "embedding." + vectorField + ".source";
+  }
+
+  /** The property that names the text column from which a field was created, only for warnings. */
+  public static String text(String vectorField) {
+    return "embedding." + vectorField + ".text";
   }
 
   /** Those of its embedding model and its text index, in the same order for every column. */
@@ -18,6 +23,7 @@ public final class ColumnProperties {
     List<String> names = new ArrayList<>(TextProperties.names(column));
     names.add(EmbeddingModel.property(column));
     names.add(source(column));
+    names.add(text(column));
     return names;
   }
 }

@@ -99,7 +99,8 @@ public record SchemaHistory(List<SchemaVersion> versions) {
   /**
    * The version in which the writes of somebody who knows a version are checked and logged.
    *
-   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if it is from before a restore
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if it is from before a restore, or
+   *     if one of its vector fields has another source or model now
    */
   public SchemaVersion writable(int id) {
     SchemaVersion own = version(id);
@@ -108,6 +109,9 @@ public record SchemaHistory(List<SchemaVersion> versions) {
           ErrorCode.INVALID_ARGUMENT,
           "Cannot write in schema %d: the collection was restored since; write in schema %d"
               .formatted(id, current().id()));
+    }
+    if (id < current().id()) {
+      current().requireSourcesOf(own);
     }
     return versions.stream()
         .skip(id + 1L)

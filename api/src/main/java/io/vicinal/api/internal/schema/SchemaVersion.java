@@ -2,8 +2,10 @@ package io.vicinal.api.internal.schema;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Expiry;
+import io.vicinal.api.Printable;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.TableLayout;
@@ -11,6 +13,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.ChunkingProperties;
 import io.vicinal.api.internal.rules.PurgeRules;
+import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.api.internal.rules.TextProperties;
 import io.vicinal.api.internal.rules.TombstoneRules;
 import java.util.HashMap;
@@ -84,7 +87,8 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
   /**
    * Properties, storage and the defaults of searches change within a version. The retention of
    * tombstones does not: replicas must change it at the same entry. Nor do text indexes, whose
-   * settings each segment names by its version. A snapshot keeps the properties of its moment.
+   * settings each segment names by its version, nor sources, whose models each write names by its
+   * version. A snapshot keeps the properties of its moment.
    */
   private SchemaVersion successor(CollectionSchema next, ColumnIds nextIds, Origin cause) {
     if (!Objects.equals(
@@ -93,6 +97,7 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
       TombstoneRules.checkProperty(next);
     }
     ChunkingProperties.checkChange(schema, next, column -> nameIn(next, nextIds, column));
+    SourceProperties.checkChange(schema, next);
     PurgeRules.checkChange(schema, next);
     if (!expirySettings(next).equals(expirySettings(schema))) {
       Expiry.in(next);
@@ -140,6 +145,32 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
             ("Cannot read column '%s': another column has its name now; ask the database for the"
                     + " collection again")
                 .formatted(String.join(".", path)));
+      }
+    }
+  }
+
+  /**
+   * Refuses a writer who knows an earlier version, if one of its vector fields has got another
+   * source or model since. A field that the writer does not know gets no vectors from it.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT}
+   */
+  void requireSourcesOf(SchemaVersion earlier) {
+    for (EmbeddingSource source : EmbeddingSource.allIn(schema)) {
+      Optional<String> field = nameIn(earlier.schema, earlier.ids, source.field());
+      Optional<String> column = nameIn(earlier.schema, earlier.ids, source.column());
+      if (field.isPresent()
+          && EmbeddingSource.in(earlier.schema, field.get())
+              .filter(
+                  known ->
+                      source.hasModel(known.model()) && column.equals(Optional.of(known.column())))
+              .isEmpty()) {
+        throw new VicinalException(
+            ErrorCode.INVALID_ARGUMENT,
+            Printable.of(
+                ("Cannot write in schema %d: vector field '%s' has since come to be embedded from"
+                        + " '%s' by the model '%s'; ask the database for the collection again")
+                    .formatted(earlier.id(), source.field(), source.column(), source.model())));
       }
     }
   }
@@ -200,6 +231,7 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
   /** Compares the properties that do not change within a version. */
   private static boolean haveSameVersionedSettings(CollectionSchema one, CollectionSchema other) {
     return one.tombstoneRetention().equals(other.tombstoneRetention())
+        && EmbeddingSource.allIn(one).equals(EmbeddingSource.allIn(other))
         && TextProperties.settings(one).equals(TextProperties.settings(other));
   }
 

@@ -1,6 +1,7 @@
 package io.vicinal.cluster.raft.entry;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.peer.Feature;
@@ -24,7 +25,11 @@ public record Alteration(long collection, SchemaVersion from, SchemaVersion to) 
     ObjectNode json = JsonPart.create().put("id", collection);
     SchemaJson.write(from, json.putObject("from"));
     SchemaJson.write(to, json.putObject("to"));
-    return JsonPart.entry(Feature.SCHEMA_IDS, EntryType.ALTER_COLLECTION, json);
+    Feature feature =
+        EmbeddingSource.allIn(to.schema()).isEmpty()
+            ? Feature.SCHEMA_IDS
+            : Feature.EMBEDDING_SOURCES;
+    return JsonPart.entry(feature, EntryType.ALTER_COLLECTION, json);
   }
 
   /** The inverse of {@link #entry}. */

@@ -3,6 +3,7 @@ package io.vicinal.cluster.raft.entry;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.peer.Feature;
@@ -64,6 +65,9 @@ public final class MetadataEntries {
     }
 
     private int version() {
+      if (!EmbeddingSource.allIn(spec.schema()).isEmpty()) {
+        return Feature.EMBEDDING_SOURCES.version();
+      }
       if (retention.isPresent()) {
         return Feature.RETENTION.version();
       }

@@ -2,13 +2,17 @@ package io.vicinal.cluster.raft.entry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Quantization;
+import io.vicinal.api.ScalarType;
 import io.vicinal.api.SparseField;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.raft.entry.MetadataEntries.Creation;
 import java.util.List;
 import java.util.UUID;
@@ -25,6 +29,23 @@ class MetadataEntriesTest {
     assertThat(versionRead(List.of(PLAIN), List.of())).isEqualTo(1);
     assertThat(versionRead(List.of(PLAIN, coded), List.of())).isEqualTo(2);
     assertThat(versionRead(List.of(PLAIN), List.of(new SparseField("words")))).isEqualTo(2);
+  }
+
+  @Test
+  void aSourceWaitsUntilAllNodesKnowIt() {
+    CollectionSchema plain =
+        new CollectionSchema(
+            IdType.INT64,
+            List.of(PLAIN.asNullable()),
+            List.of(new Attribute("title", ScalarType.STRING)));
+    EmbeddingSource source = new EmbeddingSource(PLAIN.name(), "title", "model");
+    Creation creation =
+        new Creation(new UUID(1, 2), CollectionSpec.of("c", source.applyTo(plain)), List.of());
+    SchemaVersion first = SchemaVersion.first(plain);
+
+    assertThat(MetadataEntries.create(creation).version()).isEqualTo(17);
+    assertThat(new Alteration(1, first, first.after(source.changes())).entry().version())
+        .isEqualTo(17);
   }
 
   private static int versionRead(List<VectorField> fields, List<SparseField> sparse) {

@@ -3,6 +3,7 @@ package io.vicinal.core.engine.admission;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.SparseField;
@@ -36,6 +37,7 @@ public final class BatchValidator {
   private final List<Schema> layouts;
 
   private final UnembeddedTexts unembedded;
+  private final List<EmbeddingSource> sources;
   private final PlaceholderValidator placeholders;
 
   /** The validator of a collection, which its warnings name. */
@@ -51,6 +53,7 @@ public final class BatchValidator {
   private BatchValidator(CollectionSchema schema, String owner) {
     this.schema = schema;
     this.unembedded = new UnembeddedTexts(owner);
+    this.sources = EmbeddingSource.allIn(schema);
     this.placeholders = new PlaceholderValidator(schema, owner);
     this.layouts = WriteBatches.of(schema).schemas();
   }
@@ -89,6 +92,7 @@ public final class BatchValidator {
       DigestValidator.check(batch, schema);
     }
     schema.attributes().forEach(attribute -> placeholders.check(batch, attribute));
+    sources.forEach(source -> SourceValidator.check(batch, schema, source));
     unembedded.check(batch, schema);
   }
 

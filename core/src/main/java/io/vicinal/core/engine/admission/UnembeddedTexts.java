@@ -37,7 +37,7 @@ final class UnembeddedTexts {
   /** Looks at a valid batch. */
   void check(VectorSchemaRoot batch, CollectionSchema schema) {
     for (VectorField field : schema.vectorFields()) {
-      String text = schema.layout().properties().get(ColumnProperties.source(field.name()));
+      String text = schema.layout().properties().get(ColumnProperties.text(field.name()));
       if (text != null
           && batch.getVector(text) != null
           && !REPORTED.contains(List.of(owner, field.name()))) {
@@ -65,7 +65,7 @@ final class UnembeddedTexts {
           Printable.of(Keys.id(WriteBatches.ids(batch), first.getAsInt()).toString()),
           Printable.of(text),
           Printable.of(vector),
-          Printable.of(ColumnProperties.source(vector)));
+          Printable.of(ColumnProperties.text(vector)));
     }
   }
 }

@@ -2,6 +2,7 @@ package io.vicinal.core.engine.write;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Condition;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.internal.request.RequestMeter;
@@ -84,7 +85,9 @@ final class ChangeResolver {
             schema, entry.rules(), records, DocumentChunks.of(entry, schema, records, budget));
     Set<RecordId> removed = new HashSet<>();
     ChangeColumn changes = ChangeColumn.of(batch);
-    try (ResolvedRows rows = new ResolvedRows(batch, columns, allocator)) {
+    List<EmbeddingSource> unknownSources =
+        laterColumns.stream().flatMap(name -> EmbeddingSource.in(schema, name).stream()).toList();
+    try (ResolvedRows rows = new ResolvedRows(batch, columns, unknownSources, allocator)) {
       for (int row = 0, next; row < batch.getRowCount(); row = next) {
         StoredRow change = new StoredRow(batch, row);
         if (changes.isReplace(row)) {

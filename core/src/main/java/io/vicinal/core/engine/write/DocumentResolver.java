@@ -2,6 +2,7 @@ package io.vicinal.core.engine.write;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DocumentKey;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.internal.rules.ChunkDigest;
 import io.vicinal.api.internal.rules.ReplaceRules;
@@ -96,6 +97,11 @@ final class DocumentResolver {
         rules != DocumentRules.BASIC && (isPatch || !ReplaceRules.keepsNumbers(schema, inherited));
     if (isFilled && !inherited.isEmpty()) {
       laterColumns.stream().filter(name -> isPatch || !isOfText(name)).forEach(inherited::add);
+      for (String name : laterColumns) {
+        EmbeddingSource.in(schema, name)
+            .filter(source -> inherited.contains(source.column()))
+            .ifPresent(source -> inherited.add(name));
+      }
     }
     boolean inheritsVersion =
         rules != DocumentRules.BASIC && ReplaceRules.inheritsVersion(schema, inherited);

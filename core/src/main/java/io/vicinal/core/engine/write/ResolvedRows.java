@@ -1,20 +1,36 @@
 package io.vicinal.core.engine.write;
 
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.core.engine.view.StoredRow;
 import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.RowGroupBuilder;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Schema;
+import org.jspecify.annotations.Nullable;
 
 /** Collects the plain upserts and deletes that one batch comes to. For one thread. */
 final class ResolvedRows implements AutoCloseable {
   private final RowGroupBuilder rows;
   private final NullRow nulls;
+  private final List<EmbeddingSource> unknownSources;
 
-  /** Rows in the columns of plain writes, with room for those of a batch. */
-  ResolvedRows(VectorSchemaRoot batch, Schema columns, BufferAllocator allocator) {
+  /**
+   * Rows in the columns of plain writes, with room for those of a batch.
+   *
+   * @param unknownSources those whose vector fields the writer of the batch does not know
+   */
+  ResolvedRows(
+      VectorSchemaRoot batch,
+      Schema columns,
+      List<EmbeddingSource> unknownSources,
+      BufferAllocator allocator) {
+    this.unknownSources = unknownSources;
     this.nulls = new NullRow(columns, allocator);
     this.rows = RowGroupBuilder.forRowsOf(batch, columns, batch.getRowCount(), allocator);
   }
@@ -30,14 +46,34 @@ final class ResolvedRows implements AutoCloseable {
     return last();
   }
 
-  /** Appends a row of the batch that has some columns of another row, and returns the copy. */
+  /**
+   * Appends a row of the batch that has some columns of another row, and returns the copy. The copy
+   * loses the vector of a text that changes.
+   */
   StoredRow append(StoredRow change, StoredRow other, Predicate<String> isOfOther) {
+    Set<String> stale = staleVectors(change, other, isOfOther);
     rows.appendRow(
         column -> {
-          StoredRow source = isOfOther.test(column) ? other : change;
+          // The batch has nulls in the columns that its writer does not know.
+          StoredRow source = isOfOther.test(column) && !stale.contains(column) ? other : change;
           return new RowGroupBuilder.Cell(source.columns(), source.row());
         });
     return last();
+  }
+
+  private Set<String> staleVectors(StoredRow change, StoredRow other, Predicate<String> isOfOther) {
+    if (unknownSources.isEmpty()) {
+      return Set.of();
+    }
+    return unknownSources.stream()
+        .filter(source -> !isOfOther.test(source.column()))
+        .filter(source -> !Objects.equals(text(change, source), text(other, source)))
+        .map(EmbeddingSource::field)
+        .collect(Collectors.toSet());
+  }
+
+  private static @Nullable Object text(StoredRow row, EmbeddingSource source) {
+    return row.columns().getVector(source.column()).getObject(row.row());
   }
 
   private StoredRow last() {

@@ -111,7 +111,7 @@ public final class ClientBatches implements AutoCloseable {
    * @param heartbeat tells a client that has asked for it that the node is still there
    */
   public void awaitWriteTurn(Runnable heartbeat) {
-    if (CallOrigin.takesHeartbeats(context)) {
+    if (takesHeartbeats()) {
       pacing.awaitTurn(
           permit,
           bytes(),
@@ -128,6 +128,11 @@ public final class ClientBatches implements AutoCloseable {
   /** The same in silence, for at most so many nanoseconds. */
   public void awaitTurn(long longestWait) {
     pacing.awaitTurn(permit, bytes(), longestWait, this::requireOpen);
+  }
+
+  /** Whether the client has asked for heartbeats between its acknowledgements. */
+  public boolean takesHeartbeats() {
+    return CallOrigin.takesHeartbeats(context);
   }
 
   private void finishBatch() {

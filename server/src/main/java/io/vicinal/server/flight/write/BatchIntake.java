@@ -4,6 +4,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.core.engine.admission.OffsetValidator;
 import io.vicinal.server.flight.call.ClientBatches;
 import io.vicinal.server.flight.call.FlightLimits;
 import io.vicinal.server.flight.call.Limits;
@@ -55,12 +56,13 @@ final class BatchIntake {
     }
     List<Mutation> changes;
     try (rows) {
+      OffsetValidator.check(rows);
       // As objects, and a text in UTF-16.
       RequestMeter.current().take(2 * batches.bytes() + ROW_BYTES * rows.getRowCount());
       changes = sent.decode(rows);
     }
     changes.forEach(rule);
-    return stored.encode(
+    return stored.encodeCompact(
         text.complete(changes, DocumentBatch.MAX_DOCUMENT_BYTES), limits.allocator());
   }
 }

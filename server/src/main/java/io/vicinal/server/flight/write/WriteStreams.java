@@ -49,9 +49,9 @@ public final class WriteStreams {
     }
     StageCommand command = Json.readRequest(descriptor.getCommand(), StageCommand.class, "command");
     BatchCollection target = writable(database, command.collection());
-    TextInput input = TextInput.of(command.documents(), command.embed());
+    TextInput input = TextInput.of(command.documents(), command.embed(), command.models());
     new StageStream(target, sent, results, limits, timer)
-        .run(command, intake(database, target, input, sent));
+        .run(command, intake(database, target, input, sent, results));
   }
 
   private void put(
@@ -62,7 +62,12 @@ public final class WriteStreams {
     // A fence ends the stream of the writer who had the name before, so all checks come first.
     BatchCollection target = writable(database, command.collection());
     BatchIntake intake =
-        intake(database, target, TextInput.of(command.documents(), command.embed()), sent);
+        intake(
+            database,
+            target,
+            TextInput.of(command.documents(), command.embed(), command.models()),
+            sent,
+            results);
     String writer = command.writer();
     try (WriterFences.Fence fence =
         writer == null ? fences.unnamed() : fences.enter(command.collection(), writer)) {
@@ -77,7 +82,11 @@ public final class WriteStreams {
   }
 
   private BatchIntake intake(
-      BatchDatabase database, BatchCollection target, TextInput input, ClientBatches sent) {
+      BatchDatabase database,
+      BatchCollection target,
+      TextInput input,
+      ClientBatches sent,
+      StreamListener<PutResult> results) {
     VectorCollection collection = target.collection();
     // To name the model of a field is administration.
     Function<String, DocumentModel> audited =
@@ -87,8 +96,9 @@ public final class WriteStreams {
                 .audited(
                     () -> Json.writeTree(Map.of("collection", collection.name())),
                     () -> models.of(database.database(), collection, field));
+    EmbeddingHeartbeats heartbeats = new EmbeddingHeartbeats(sent, results, limits.allocator());
     return new BatchIntake(
-        target, new TextIntake(collection, input, audited, sent::requireOpen), sent, limits);
+        target, new TextIntake(collection, input, audited, heartbeats), sent, limits);
   }
 
   private static PutCommand ofPath(FlightDescriptor descriptor) {
@@ -100,6 +110,6 @@ public final class WriteStreams {
               + descriptor
               + "; expected a path with the collection's name, and a writer's name if wanted");
     }
-    return new PutCommand(path.get(0), path.size() == 1 ? null : path.get(1), null, null);
+    return new PutCommand(path.get(0), path.size() == 1 ? null : path.get(1), null, null, null);
   }
 }

@@ -24,6 +24,9 @@ public final class ColumnProperties {
   /** The column that has those embeddings. */
   public static final String SYNC_VECTOR = "sync.embed-into";
 
+  /** The name of their model, or for the one on the class path some numbers, with commas. */
+  public static final String SYNC_MODEL = "sync.model";
+
   /** What a sync of release 0.2.0 has kept of its source's columns, separated by commas. */
   public static final String SYNC_HASHES = "sync.column-ids";
 

@@ -199,7 +199,10 @@ record VectorProperties(String column) {
             elements,
             settings.isTrue(key(NULLABLE)),
             settings.choice(key(INDEX), IndexType.values()),
-            settings.choice(key(PRECISION), Precision.values()));
+            settings.choice(key(PRECISION), Precision.values()),
+            null,
+            null,
+            null);
     return dimension == null ? Optional.empty() : settings.attempt(() -> document.toField(column));
   }
 

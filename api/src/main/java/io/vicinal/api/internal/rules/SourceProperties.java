@@ -1,0 +1,141 @@
+package io.vicinal.api.internal.rules;
+
+import io.vicinal.api.Attribute;
+import io.vicinal.api.AttributeType;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.EmbeddingSource;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Printable;
+import io.vicinal.api.ScalarType;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.VicinalException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Reads and validates the properties of an {@link EmbeddingSource}. Earlier releases kept any
+ * property, so a stored one that is invalid declares nothing, and may stay.
+ */
+public final class SourceProperties {
+  private SourceProperties() {}
+
+  /** See {@link EmbeddingSource#in}. */
+  public static Optional<EmbeddingSource> read(CollectionSchema schema, String field) {
+    return column(schema, field)
+        .filter(
+            any ->
+                schema
+                    .findVectorField(field)
+                    .filter(each -> fault(schema, each).isEmpty())
+                    .isPresent())
+        .map(
+            column ->
+                new EmbeddingSource(
+                    field, column, EmbeddingModel.nameIn(schema, field).orElseThrow()));
+  }
+
+  /** The model of each field that has a source. */
+  public static Map<String, String> models(CollectionSchema schema) {
+    return EmbeddingSource.allIn(schema).stream()
+        .collect(Collectors.toMap(EmbeddingSource::field, EmbeddingSource::model));
+  }
+
+  /**
+   * Refuses a writer's option that embeds another column into a field than its source.
+   *
+   * @param texts the column of each vector field
+   * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION}
+   */
+  public static void checkOption(CollectionSchema schema, Map<String, String> texts) {
+    for (EmbeddingSource source : EmbeddingSource.allIn(schema)) {
+      String text = texts.getOrDefault(source.field(), source.column());
+      boolean isSource =
+          schema.layout().order().contains(text)
+              ? text.equals(source.column())
+              : text.equalsIgnoreCase(source.column());
+      if (!isSource) {
+        throw new VicinalException(
+            ErrorCode.INVALID_CONFIGURATION,
+            Printable.of(
+                "Cannot embed '%s' into '%s', whose source is '%s'; leave out the embed option"
+                    .formatted(text, source.field(), source.column())));
+      }
+    }
+  }
+
+  /** The schema in which no field has a source. The fields keep their models. */
+  public static CollectionSchema removeAll(CollectionSchema schema) {
+    Map<String, String> properties = new HashMap<>(schema.layout().properties());
+    schema
+        .vectorFields()
+        .forEach(field -> properties.remove(ColumnProperties.source(field.name())));
+    return schema.withLayout(schema.layout().withProperties(properties));
+  }
+
+  /** Refuses an invalid declaration of a field, with {@link ErrorCode#INVALID_ARGUMENT}. */
+  public static void check(CollectionSchema schema, VectorField field) {
+    Optional<String> fault = fault(schema, field);
+    if (fault.isPresent()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          Printable.of(
+              "Cannot make '%s' the source of vector field '%s' (property '%s'): %s"
+                  .formatted(
+                      column(schema, field.name()).orElseThrow(),
+                      field.name(),
+                      ColumnProperties.source(field.name()),
+                      fault.get())));
+    }
+  }
+
+  /** Refuses the invalid declarations that a change of a schema brings. */
+  public static void checkChange(CollectionSchema before, CollectionSchema next) {
+    List<Optional<String>> invalidBefore =
+        before.vectorFields().stream()
+            .filter(field -> fault(before, field).isPresent())
+            .map(field -> column(before, field.name()))
+            .toList();
+    next.vectorFields().stream()
+        .filter(field -> !invalidBefore.contains(column(next, field.name())))
+        .forEach(field -> check(next, field));
+  }
+
+  private static Optional<String> fault(CollectionSchema schema, VectorField field) {
+    Optional<String> column = column(schema, field.name());
+    if (column.isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> texts = textColumns(schema);
+    if (!texts.contains(column.get())) {
+      return Optional.of("expected a string column outside the primary key, which are " + texts);
+    }
+    if (!field.nullable()) {
+      return Optional.of("a blank text has no vector; make the field nullable");
+    }
+    if (EmbeddingModel.nameIn(schema, field.name()).isEmpty()) {
+      return Optional.of(
+          "the field names no model; set the property '%s', or unset the source"
+              .formatted(EmbeddingModel.property(field.name())));
+    }
+    return ChunkingProperties.textOf(schema, field.name())
+        .filter(text -> !text.equals(column.get()))
+        .map(text -> "the field has the chunks of '%s'; name that column".formatted(text));
+  }
+
+  private static List<String> textColumns(CollectionSchema schema) {
+    return schema.attributes().stream()
+        .filter(
+            each -> each.type() == ScalarType.STRING || each.type() instanceof AttributeType.Text)
+        .map(Attribute::name)
+        .filter(name -> !schema.key().names().contains(name))
+        .toList();
+  }
+
+  private static Optional<String> column(CollectionSchema schema, String field) {
+    return Optional.ofNullable(schema.layout().properties().get(ColumnProperties.source(field)));
+  }
+}

@@ -1,0 +1,119 @@
+package io.vicinal.server.text;
+
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.EmbeddingSource;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.Printable;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.ChunkDigest;
+import io.vicinal.api.internal.rules.ReplaceRules;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Removes the vectors that may not be those of their source's text, so that the text is embedded.
+ * It reads no stored record, so a repeated write has the same outcome.
+ */
+final class SentVectors {
+  private static final Logger logger = LoggerFactory.getLogger(SentVectors.class);
+
+  /**
+   * Collections with their fields. An intake may last for one request, so the process remembers.
+   */
+  private static final Set<List<String>> REPORTED = ConcurrentHashMap.newKeySet();
+
+  private final VectorCollection collection;
+  private final EmbeddingSource source;
+  private final ChunkDigest digest;
+
+  SentVectors(VectorCollection collection, EmbeddingSource source) {
+    this.collection = collection;
+    this.source = source;
+    this.digest = new ChunkDigest(collection.schema().vectorField(source.field()), source.model());
+  }
+
+  /** A replacement of chunks that writes the text does not inherit the vector. */
+  Mutation withoutInherited(Mutation change) {
+    if (!(change instanceof Mutation.Replace replace)
+        || replace.inherited().contains(source.column())
+        || !replace.inherited().contains(source.field())) {
+      return change;
+    }
+    Set<String> inherited = new HashSet<>(replace.inherited());
+    inherited.remove(source.field());
+    if (ReplaceRules.isPatch(collection.schema(), replace.inherited())
+        && !ReplaceRules.isPatch(collection.schema(), inherited)) {
+      throw new VicinalException(
+          ErrorCode.INVALID_RECORD,
+          "Cannot patch '%s' in the document of %s and inherit '%s'; replace the whole document"
+              .formatted(source.column(), replace.id(), source.field()));
+    }
+    return new Mutation.Replace(
+        replace.id(),
+        replace.chunks().stream().map(this::withoutVector).toList(),
+        replace.version(),
+        inherited);
+  }
+
+  /**
+   * For a write that names no model: keeps only the vectors that a chunk's digest proves.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_RECORD} for a vector without its text
+   */
+  Mutation withoutUnproven(Mutation change) {
+    if (change instanceof Mutation.Replace replace
+        && replace.inherited().contains(source.field())) {
+      return change;
+    }
+    return ChangedRecords.map(
+        change, record -> isUnproven(record) ? discardVector(record, change) : record);
+  }
+
+  private boolean isUnproven(VectorRecord record) {
+    DenseVector vector = record.vectors().get(source.field());
+    return vector != null
+        && !(record.attributes().get(ChunkDigest.COLUMN) instanceof Long sent
+            && record.attributes().get(source.column()) instanceof String text
+            && sent == digest.of(text, vector.toArray()));
+  }
+
+  private VectorRecord discardVector(VectorRecord record, Mutation change) {
+    if (!writesText(change)) {
+      throw new VicinalException(
+          ErrorCode.INVALID_RECORD,
+          "Cannot write '%s' of record %s without its source '%s'; write that text instead"
+              .formatted(source.field(), record.id(), source.column()));
+    }
+    if (REPORTED.add(List.of(collection.name(), source.field()))) {
+      logger.warn(
+          "collection '{}': a write brings vectors for '{}' and names no model, so '{}' is"
+              + " embedded in their place. Leave the vectors out, or name their model",
+          collection.name(),
+          Printable.of(source.field()),
+          Printable.of(source.column()));
+    }
+    return withoutVector(record);
+  }
+
+  private boolean writesText(Mutation change) {
+    if (change instanceof Mutation.Replace replace) {
+      return !replace.inherited().contains(source.column());
+    }
+    return !(change instanceof Mutation.Partial patch) || patch.fields().contains(source.column());
+  }
+
+  private VectorRecord withoutVector(VectorRecord record) {
+    Map<String, DenseVector> vectors = new HashMap<>(record.vectors());
+    vectors.remove(source.field());
+    return new VectorRecord(record.id(), vectors, record.sparseVectors(), record.attributes());
+  }
+}

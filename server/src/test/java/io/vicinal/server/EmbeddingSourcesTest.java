@@ -1,0 +1,289 @@
+package io.vicinal.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vicinal.api.CommitMode;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.EmbeddingSource;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.RecordCursor;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.RecordPatch;
+import io.vicinal.api.ScanRequest;
+import io.vicinal.api.StagedPart;
+import io.vicinal.api.Staging;
+import io.vicinal.api.TransactionId;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.filter.FilterParser;
+import io.vicinal.client.RemoteCollection;
+import io.vicinal.client.RemoteDatabase;
+import io.vicinal.embedding.SentenceEmbedder;
+import io.vicinal.server.TestNode.Answer;
+import io.vicinal.testkit.MockEndpoint;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Writes to vector fields that declare a source, with models whose vectors are known. */
+class EmbeddingSourcesTest {
+  private static MockEndpoint endpoint;
+  private static TestNode node;
+  private static RemoteDatabase database;
+  private static String model;
+  private static String other;
+
+  @BeforeAll
+  static void start(@TempDir Path data) throws IOException {
+    endpoint = MockEndpoint.start();
+    model = modelIn(endpoint.folder(data.resolve("models/first")));
+    other = modelIn(endpoint.folder(data.resolve("models/other"), "'document_prompt': 'other '"));
+    node = TestNode.start(data.resolve("node"), "embedding.models=" + data.resolve("models"));
+    database = node.connect();
+  }
+
+  @AfterAll
+  static void stop() {
+    database.close();
+    node.close();
+    endpoint.close();
+  }
+
+  @Test
+  void embedsEachKindOfWriteOverFlightAndEqualTextsOnce() {
+    RemoteCollection films = create("flight");
+    int before = endpoint.inputs().size();
+    films.upsert(
+        List.of(film(1, "Up"), film(2, "Up"), film(3, "Up"), film(4, "Up"), film(5, "Up")));
+    assertThat(endpoint.inputs().stream().skip(before)).containsExactly(List.of("Up"));
+
+    films.write(
+        List.of(
+            new Mutation.Patch(film(1, "Heat")),
+            new Mutation.Patch(film(2, " ")),
+            new Mutation.Merge(film(6, "Alien"))));
+    films.patchWhere(FilterParser.parse("id = 3"), RecordPatch.setting(Map.of("title", "Brazil")));
+    films.delete(List.of(RecordId.of(4)));
+    films.commit(new TransactionId("once", 1), List.of(new Mutation.Upsert(film(7, "Vertigo"))));
+    Staging staging = films.staging();
+    StagedPart part =
+        staging.stage(List.of(new Mutation.Upsert(film(8, "Rashomon"))), Duration.ofMinutes(5));
+    staging.commit(staging.claim("staged"), 1, List.of(part), CommitMode.APPEND);
+
+    assertEmbedded(
+        "flight", "title", "v", "Heat", " ", "Brazil", "Up", "Alien", "Vertigo", "Rashomon");
+  }
+
+  @Test
+  void embedsOverRestAndDescribesTheSourceOnlyAsProperties() {
+    create("rest");
+    post("rest/records", "{'records': [{'id': 1, 'attributes': {'title': 'Up'}}, {'id': 2}]}");
+    post("rest/records/write", "{'changes': [{'merge': {'id': 3, 'attributes': {'title': 'M'}}}]}");
+    post("rest/records/patch", "{'filter': 'id = 2', 'patch': {'attributes': {'title': 'Heat'}}}");
+
+    assertEmbedded("rest", "title", "v", "Up", "Heat", "M");
+    assertThat(node.get("/v1/collections/rest").body())
+        .contains("embedding.v.source")
+        .doesNotContain("\"source\"", "\"model\"", "splitter");
+  }
+
+  @Test
+  void storesASentVectorOnlyIfTheWriteNamesItsModel() {
+    RemoteCollection films = create("copied");
+    VectorRecord own =
+        new VectorRecord(
+            RecordId.of(1), Map.of("v", DenseVector.of(7, 8, 9)), Map.of("title", "Up"));
+    films.withModels(Map.of("v", model)).upsert(List.of(own));
+    assertThat(records("copied")).containsExactly(own);
+
+    for (String title : List.of("Heat", "Heat", "Alien", " ")) {
+      films.upsert(List.of(own.withAttributes(Map.of("title", title))));
+      assertEmbedded("copied", "title", "v", title);
+    }
+    post(
+        "copied/records/patch",
+        "{'filter': 'id = 1', 'patch': {'attributes': {'title': 'M'}, 'vectors': {'v': [7, 8, 9]}}}");
+    assertThatThrownBy(() -> films.write(List.of(new Mutation.Patch(own.withAttributes(Map.of())))))
+        .hasMessageContaining("without its source 'title'");
+    assertEmbedded("copied", "title", "v", "M");
+  }
+
+  @Test
+  void refusesTheVectorsOfAnotherModel() {
+    RemoteCollection earlier = create("models");
+    String write = "{'models': {'v': '%s'}, 'records': [{'id': 1, 'vectors': {'v': [1, 2, 3]}}]}";
+    assertThat(node.post("/v1/collections/models/records", write.formatted(other)).body())
+        .contains("INVALID_CONFIGURATION", model, other);
+
+    database.updateSchema("models", new EmbeddingSource("v", "title", other).changes());
+
+    assertThatThrownBy(() -> earlier.upsert(List.of(film(1, "Up"))))
+        .hasMessageContainingAll("Cannot write in schema 0", other);
+    assertThat(records("models")).isEmpty();
+    post("models/records", write.formatted(other));
+  }
+
+  @Test
+  void followsRenamesAndEndsWithItsColumn() {
+    RemoteCollection earlier = create("renamed");
+    post("renamed/schema", "{'changes': [{'op': 'rename', 'path': ['title'], 'name': 'name'}]}");
+    post("renamed/schema", "{'changes': [{'op': 'rename', 'path': ['v'], 'name': 'w'}]}");
+    earlier.upsert(List.of(film(1, "Up")));
+    post("renamed/records", "{'records': [{'id': 2, 'attributes': {'name': 'Heat'}}]}");
+    assertEmbedded("renamed", "name", "w", "Up", "Heat");
+
+    post("renamed/schema", "{'changes': [{'op': 'drop', 'path': ['name']}]}");
+
+    assertThat(EmbeddingSource.allIn(earlier.currentSchema())).isEmpty();
+    assertThat(records("renamed")).allMatch(record -> record.vectors().containsKey("w"));
+  }
+
+  @Test
+  void refusesABadDeclarationBeforeAnythingChanges() {
+    RemoteCollection films = create("unchanged");
+    Map.of(
+            "'dimension': 3, 'source': 'year'",
+            "expected a string column",
+            "'dimension': 3, 'source': 'titel'",
+            "which are [title]",
+            "'dimension': 3, 'source': 'title', 'model': 'absent'",
+            "lacks the model 'absent'",
+            "'dimension': 4, 'source': 'title', 'model': '" + model + "'",
+            "has dimension 4",
+            "'dimension': 3, 'source': 'title', 'nullable': false",
+            "nullable",
+            "'dimension': 3, 'model': 'alone'",
+            "source")
+        .forEach(
+            (keys, error) -> {
+              assertThat(List.of(tryToCreate("bad", keys), tryToAdd("unchanged", "w", keys)))
+                  .allSatisfy(answer -> assertThat(answer.body()).contains("INVALID_", error));
+            });
+
+    assertThat(database.collectionNames()).doesNotContain("bad");
+    assertThat(films.currentSchema()).isEqualTo(films.schema());
+  }
+
+  @Test
+  void aSplitterMakesChunksThatEveryFieldEmbeds() {
+    String definition =
+        """
+        {'name': 'manuals', 'primaryKey': ['doc', 'n'], 'partitionKey': 'doc',
+         'vectors': {'v': {'metric': 'dot', %s, 'splitter': {'tokens': 16, 'overlap': 0}}},
+         'attributes': {'doc': 'string', 'n': 'int64', 'body': 'string', 'title': 'string'}}
+        """;
+    assertOk(node.post("/v1/collections", definition.formatted(source("body"))));
+    RemoteCollection earlier = database.collection("manuals");
+    assertOk(tryToAdd("manuals", "w", source("body")));
+    assertOk(tryToAdd("manuals", "t", source("title")));
+    String first = "Prime the pump with clean water before you start it.";
+    String second = "Close each valve when the pressure has fallen.";
+    String change = "{'changes': [{'%s': {'id': 'a', 'attributes': {%s}}}]}";
+
+    post("manuals/documents", change.formatted("upsert", "'body': 'Soon.', 'title': 'Draft'"));
+    post(
+        "manuals/documents",
+        change.formatted("patch", "'body': '" + first + "\\n\\n" + second + "'"));
+    post("manuals/documents", change.formatted("patch", "'title': 'Pumps and valves'"));
+    post(
+        "manuals/records",
+        "{'records': [{'id': ['b', 0], 'vectors': {'v': [7, 8, 9]},"
+            + " 'attributes': {'body': 'Own.', 'title': ''}}]}");
+
+    assertEmbedded("manuals", "body", "v", first, second, "Own.");
+    assertEmbedded("manuals", "body", "w", first, second, "Own.");
+    assertEmbedded("manuals", "title", "t", "Pumps and valves", "Pumps and valves", "");
+    assertThat(
+            node.post("/v1/collections/manuals/records", "{'embed': {'t': 'body'}, 'records': []}")
+                .body())
+        .contains("whose source is 'title'");
+
+    List<VectorRecord> withDigests =
+        records("manuals").stream()
+            .filter(chunk -> first.equals(chunk.attributes().get("body")))
+            .toList();
+    int before = endpoint.inputs().size();
+    database.collection("manuals").withModels(Map.of("w", model, "t", model)).upsert(withDigests);
+    assertThat(endpoint.inputs()).hasSize(before);
+
+    VectorRecord edited =
+        new VectorRecord(withDigests.get(0).id(), Map.of(), Map.of("body", "New."));
+    earlier.write(
+        List.of(
+            new Mutation.Replace(
+                edited.id(), List.of(edited), OptionalLong.empty(), Set.of("title"))));
+    assertEmbedded("manuals", "title", "t", "Pumps and valves", "");
+  }
+
+  private static void assertEmbedded(String name, String column, String field, String... texts) {
+    List<String> found = new ArrayList<>();
+    for (VectorRecord record : records(name)) {
+      String text = String.valueOf(record.attributes().get(column));
+      assertThat(record.vectors().get(field))
+          .as(text)
+          .isEqualTo(text.isBlank() ? null : DenseVector.of(MockEndpoint.vector(text)));
+      found.add(text);
+    }
+    assertThat(found).containsExactlyInAnyOrder(texts);
+  }
+
+  private static List<VectorRecord> records(String name) {
+    List<VectorRecord> records = new ArrayList<>();
+    try (RecordCursor cursor = database.collection(name).scan(ScanRequest.ALL)) {
+      cursor.forEachRemaining(records::add);
+    }
+    return records;
+  }
+
+  private static VectorRecord film(long id, String title) {
+    return new VectorRecord(RecordId.of(id), Map.of(), Map.of("title", title));
+  }
+
+  private static String source(String column) {
+    return "'dimension': 3, 'source': '%s', 'model': '%s'".formatted(column, model);
+  }
+
+  private static RemoteCollection create(String name) {
+    assertOk(tryToCreate(name, source("title")));
+    return database.collection(name);
+  }
+
+  private static Answer tryToCreate(String name, String keys) {
+    String definition =
+        """
+        {'name': '%s', 'shards': 2, 'vectors': {'v': {'metric': 'dot', %s}},
+         'attributes': {'title': 'string', 'year': 'int32'}}
+        """;
+    return node.post("/v1/collections", definition.formatted(name, keys));
+  }
+
+  private static Answer tryToAdd(String name, String field, String keys) {
+    return node.post(
+        "/v1/collections/" + name + "/schema",
+        "{'changes': [{'op': 'add', 'path': ['%s'], 'vector': {'metric': 'dot', %s}}]}"
+            .formatted(field, keys));
+  }
+
+  private static void post(String path, String body) {
+    assertOk(node.post("/v1/collections/" + path, body));
+  }
+
+  private static void assertOk(Answer answer) {
+    assertThat(answer.status()).as(answer.body()).isLessThan(300);
+  }
+
+  private static String modelIn(Path folder) {
+    try (SentenceEmbedder embedder = SentenceEmbedder.open(folder.toString(), 1)) {
+      return embedder.model().name();
+    }
+  }
+}

@@ -1,0 +1,131 @@
+package io.vicinal.spark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.TextQuery;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.core.directory.DirectoryManifest;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Writes texts to a table whose vector column declares its source. */
+@ExtendWith(SparkFixture.Extension.class)
+final class EmbeddingSourcesTest {
+  private final SparkFixture spark;
+
+  EmbeddingSourcesTest(SparkFixture spark) {
+    this.spark = spark;
+  }
+
+  @Test
+  void theNodeEmbedsAFewRows() {
+    create("few_texts");
+
+    spark.sql("INSERT INTO vec.few_texts VALUES (1, 'A pump', NULL), (2, 'A pump', NULL)");
+    spark.sql("UPDATE vec.few_texts SET title = 'Stocks fell' WHERE id = 2");
+
+    assertEmbedded("few_texts", Map.of("A pump", 1L, "Stocks fell", 1L));
+  }
+
+  @Test
+  @Tag("slow") // Builds two segments, and loads the model in the node and in the tasks.
+  void tasksEmbedTheRowsOfTheirSegments() throws IOException {
+    create("many_texts");
+    spark.catalog("tight_buffer", spark.uri(), Map.of("write-buffer-megabytes", "1"));
+    double before = textsOfTheNode();
+
+    spark.sql(
+        "INSERT INTO tight_buffer.many_texts SELECT id, 'A pump',"
+            + " IF(id % 2 = 0, NULL, array_repeat(1F, 384)) FROM range(0, 800, 1, 1)");
+    assertEmbedded("many_texts", Map.of("A pump", 800L));
+    spark.sql(
+        "UPDATE tight_buffer.many_texts SET id = id + 1000, title = IF(id = 5, 'Stocks fell', title)");
+
+    assertEmbedded("many_texts", Map.of("A pump", 799L, "Stocks fell", 1L));
+    assertThat(textsOfTheNode() - before).as("of the rows after the segments").isEqualTo(2);
+  }
+
+  @Test
+  void refusesToLoadADirectoryOfAnotherModel(@TempDir Path folder) throws IOException {
+    create("loaded_texts");
+    spark
+        .sql("SELECT 1L AS id, 'A pump' AS title, array_repeat(1F, 384) AS v")
+        .write()
+        .format("vicinal")
+        .option("vector.v.dimension", 384)
+        .option("vector.v.nullable", true)
+        .mode("overwrite")
+        .save(folder.toString());
+
+    for (Map<String, String> named :
+        List.of(
+            Map.of("embedding.v.model", "other"),
+            Map.of("sync.embed-into", "v", "sync.model", "other"))) {
+      setProperties(folder, named);
+      assertThatThrownBy(() -> spark.sql("CALL vec.system.load('loaded_texts', '" + folder + "')"))
+          .hasMessageContaining("vectors of the model 'other'");
+    }
+  }
+
+  /** Only a sync gives a directory such properties. */
+  private static void setProperties(Path folder, Map<String, String> properties)
+      throws IOException {
+    Path file;
+    try (Stream<Path> files = Files.walk(folder)) {
+      file =
+          files
+              .filter(each -> each.getFileName().toString().startsWith("manifest-1-"))
+              .findFirst()
+              .orElseThrow();
+    }
+    DirectoryManifest old =
+        DirectoryManifest.decode(ByteBuffer.wrap(Files.readAllBytes(file)), "test");
+    CollectionSchema schema = old.spec().schema();
+    CollectionSchema named = schema.withLayout(schema.layout().withProperties(properties));
+    ByteBuffer encoded =
+        new DirectoryManifest(old.spec().withSchema(named), old.segments()).encode();
+    byte[] bytes = new byte[encoded.remaining()];
+    encoded.get(bytes);
+    Files.write(file, bytes);
+  }
+
+  private double textsOfTheNode() throws IOException {
+    String name = "vicinal_embedded_texts_total ";
+    return spark.metrics().stream()
+        .filter(line -> line.startsWith(name))
+        .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+        .sum();
+  }
+
+  private void create(String name) {
+    spark.sql(
+        """
+        CREATE TABLE vec.%s (id BIGINT NOT NULL, title STRING, v ARRAY<FLOAT>) TBLPROPERTIES (
+          'vector.v.dimension' = '384', 'vector.v.nullable' = 'true',
+          'embedding.v.source' = 'title', 'embedding.v.model' = 'all-MiniLM-L6-v2')"""
+            .formatted(name));
+  }
+
+  private void assertEmbedded(String name, Map<String, Long> counts) {
+    VectorCollection table = spark.database().collection(name);
+    counts.forEach(
+        (text, count) -> {
+          float first = table.embed("v", List.of(new TextQuery(text))).get(0).toArray()[0];
+          String query = "SELECT id FROM vec.%s WHERE title = '%s' AND abs(v[0] - (%s)) < 1e-5";
+          assertThat(spark.sql(query.formatted(name, text, first)).count())
+              .as(text)
+              .isEqualTo(count);
+        });
+  }
+}
