@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ResponseTest {
   private static final String FIELD =
       "{'dimension': 2, 'metric': 'dot', 'index': 'spann', 'quantization': 'rq1', 'storage':"
-          + " 'shared', 'precision': 'float8', 'elementType': 'int4', 'source': {'a': [1]}}";
+          + " 'shared', 'precision': 'float8', 'elementType': 'int4', 'future': {'a': [1]}}";
 
   @Test
   void takesDefaultsForTheSettingsOfALaterRelease() {
@@ -31,7 +31,7 @@ class ResponseTest {
   @Test
   void refusesTheSameInARequest() {
     assertThatThrownBy(() -> Json.readRequest(bytes(FIELD), VectorDocument.class, "field"))
-        .hasMessageContaining("'source'");
+        .hasMessageContaining("'future'");
   }
 
   @Test
