@@ -109,6 +109,11 @@ def test_a_jar_runs_on_a_cluster_of_its_release(version: str, module: str) -> No
     passing(version, SUITE, VICINAL_SPARK_MODULE=module)
 
 
+@pytest.mark.slow
+def test_a_repair_reads_a_database_through_jdbc() -> None:
+    passing("4.2.0", ["trial_verify.py"], VICINAL_SPARK_MASTER="local[2]")
+
+
 @pytest.mark.slow  # Installs Hadoop's clients of Azure and S3: releases 3.3.4, 3.4.2 and 3.5.0.
 @pytest.mark.parametrize(("version", "module"), [(OLDEST, "3.5"), ("4.1.4", "."), ("4.2.0", ".")])
 def test_a_search_fetches_only_its_ranges_from_azure(version: str, module: str) -> None:

@@ -1,4 +1,7 @@
-"""The procedure verify reads a database through JDBC, with the Derby that PySpark brings."""
+"""The procedure verify reads a database through JDBC, with the Derby that PySpark brings.
+
+The database is in the driver's memory, so test_releases.py runs this with a local master.
+"""
 
 from pathlib import Path
 
