@@ -231,7 +231,7 @@ def test_a_text_without_its_vector_warns_also_in_a_later_process(node, db, name)
 
 def test_a_collection_embeds_its_source_in_every_later_write(db, name):
     source = {
-        "embedding.embedding.source": "Title",
+        "vicinal.embedding.embedding.source": "Title",
         "embedding.embedding.model": "all-MiniLM-L6-v2",
     }
     first = {"id": [1, 2, 3], "Title": ["Alien"] * 3}

@@ -42,7 +42,7 @@ class Definition:
         self.sources: dict[str, str] = {
             name: text
             for name in self.vectors
-            if (text := self.properties.get(f"embedding.{name}.source"))
+            if (text := self.properties.get(f"vicinal.embedding.{name}.source"))
         }
         # What a write tells the node of the text that it brings in place of vectors.
         self.text_keys: dict[str, Any] = {}

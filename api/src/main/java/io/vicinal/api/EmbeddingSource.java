@@ -10,8 +10,8 @@ import java.util.Optional;
  * text of each write, unless the write brings the vector and names its model. A database without
  * models refuses a text without its vector.
  *
- * <p>A collection keeps the declaration in the properties {@code embedding.FIELD.source} and {@code
- * embedding.FIELD.model}. A change of either makes a new version of the schema.
+ * <p>A collection keeps the declaration in the properties {@code vicinal.embedding.FIELD.source}
+ * and {@code embedding.FIELD.model}. A change of either makes a new version of the schema.
  *
  * @param field a vector field. It must be nullable, because a blank text has no vector
  * @param column a string column outside the primary key. Under a {@link Chunking} of that column,

@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the engine, which has no model, does to keep vectors with their texts. */
 class EmbeddingSourceTest {
@@ -82,6 +84,20 @@ class EmbeddingSourceTest {
       assertThat(both(database.collection("films"))).isEqualTo(expected);
       assertThat(EmbeddingSource.allIn(database.collection("films").schema()))
           .containsExactly(new EmbeddingSource("w", "title", "m"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"title", "wikipedia"})
+  void ignoresAUsersOwnNoteOfASource(String note, @TempDir Path folder) {
+    Map<String, String> properties = Map.of("embedding.v.source", note, "embedding.v.model", "m");
+    CollectionSchema noted = PLAIN.withLayout(PLAIN.layout().withProperties(properties));
+    try (EmbeddedDatabase database = EmbeddedDatabase.open(folder, DatabaseOptions.DEFAULT)) {
+      VectorCollection films = database.createCollection(CollectionSpec.of("films", noted));
+      films.upsert(List.of(film(1, "Up", Map.of())));
+
+      assertThat(EmbeddingSource.allIn(films.schema())).isEmpty();
+      assertThat(films.schema().layout().properties()).isEqualTo(properties);
     }
   }
 

@@ -92,7 +92,7 @@ class EmbeddingSourcesTest {
 
     assertEmbedded("rest", "title", "v", "Up", "Heat", "M");
     assertThat(node.get("/v1/collections/rest").body())
-        .contains("embedding.v.source")
+        .contains("vicinal.embedding.v.source")
         .doesNotContain("\"source\"", "\"model\"", "splitter");
   }
 
@@ -111,7 +111,8 @@ class EmbeddingSourcesTest {
     }
     post(
         "copied/records/patch",
-        "{'filter': 'id = 1', 'patch': {'attributes': {'title': 'M'}, 'vectors': {'v': [7, 8, 9]}}}");
+        "{'filter': 'id = 1', 'patch': {'attributes': {'title': 'M'},"
+            + " 'vectors': {'v': [7, 8, 9]}}}");
     assertThatThrownBy(() -> films.write(List.of(new Mutation.Patch(own.withAttributes(Map.of())))))
         .hasMessageContaining("without its source 'title'");
     assertEmbedded("copied", "title", "v", "M");

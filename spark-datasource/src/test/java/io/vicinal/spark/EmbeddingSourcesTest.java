@@ -50,7 +50,8 @@ final class EmbeddingSourcesTest {
             + " IF(id % 2 = 0, NULL, array_repeat(1F, 384)) FROM range(0, 800, 1, 1)");
     assertEmbedded("many_texts", Map.of("A pump", 800L));
     spark.sql(
-        "UPDATE tight_buffer.many_texts SET id = id + 1000, title = IF(id = 5, 'Stocks fell', title)");
+        "UPDATE tight_buffer.many_texts SET id = id + 1000,"
+            + " title = IF(id = 5, 'Stocks fell', title)");
 
     assertEmbedded("many_texts", Map.of("A pump", 799L, "Stocks fell", 1L));
     assertThat(textsOfTheNode() - before).as("of the rows after the segments").isEqualTo(2);
@@ -76,6 +77,33 @@ final class EmbeddingSourcesTest {
       assertThatThrownBy(() -> spark.sql("CALL vec.system.load('loaded_texts', '" + folder + "')"))
           .hasMessageContaining("vectors of the model 'other'");
     }
+  }
+
+  @Test
+  void aRepairWritesTheVectorsOfItsSourceOnlyToADirectory(@TempDir Path folder) throws IOException {
+    create("repaired_texts");
+    String row = "SELECT 1L AS id, 'A pump' AS title, array_repeat(1F, 384) AS v";
+    spark
+        .sql(row.replace("1F", "2F"))
+        .write()
+        .format("vicinal")
+        .option("vector.v.nullable", true)
+        .mode("overwrite")
+        .save(folder.toString());
+    setProperties(folder, Map.of("vicinal.embedding.v.source", "title", "embedding.v.model", "m"));
+
+    assertThatThrownBy(() -> repair(row, "repaired_texts"))
+        .hasStackTraceContaining("the source has the vectors 'v'");
+    assertThat(repair(row, folder.toString())).isEqualTo(1);
+    assertThat(repair(row, folder.toString())).isZero();
+  }
+
+  private long repair(String source, String target) {
+    return spark
+        .sql(
+            "CALL vec.system.verify(\"%s\", '%s', map('repair', 'true'))".formatted(source, target))
+        .first()
+        .<Long>getAs("repaired");
   }
 
   /** Only a sync gives a directory such properties. */
@@ -113,7 +141,7 @@ final class EmbeddingSourcesTest {
         """
         CREATE TABLE vec.%s (id BIGINT NOT NULL, title STRING, v ARRAY<FLOAT>) TBLPROPERTIES (
           'vector.v.dimension' = '384', 'vector.v.nullable' = 'true',
-          'embedding.v.source' = 'title', 'embedding.v.model' = 'all-MiniLM-L6-v2')"""
+          'vicinal.embedding.v.source' = 'title', 'embedding.v.model' = 'all-MiniLM-L6-v2')"""
             .formatted(name));
   }
 

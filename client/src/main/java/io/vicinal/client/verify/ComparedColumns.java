@@ -4,6 +4,7 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Printable;
@@ -14,6 +15,7 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.api.internal.rules.PlaceholderProperty;
+import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.protocol.DigestDocument;
 import java.io.Serializable;
 import java.util.ArrayList;
@@ -41,7 +43,8 @@ public record ComparedColumns(List<String> fields, SortedMap<String, String> tex
    *
    * @param given the collection's columns that the source has
    * @param embedded text columns by vector field, beside those that the collection declares
-   * @throws VicinalException if the source lacks the key, or an embedded column is no string
+   * @throws VicinalException if the source lacks the key, or an embedded column is no string or
+   *     contradicts the declaration of its field
    */
   public static ComparedColumns of(
       CollectionSchema schema, Set<String> given, Map<String, String> embedded) {
@@ -53,6 +56,7 @@ public record ComparedColumns(List<String> fields, SortedMap<String, String> tex
                   key, Chunking.in(schema).isPresent() ? " and one row for each chunk" : ""));
     }
     embedded.forEach((field, text) -> checkEmbedded(schema, field, text));
+    SourceProperties.checkOption(schema, embedded);
     SortedMap<String, String> texts = new TreeMap<>();
     for (VectorField field : schema.vectorFields()) {
       Optional.ofNullable(embedded.get(field.name()))
@@ -77,7 +81,10 @@ public record ComparedColumns(List<String> fields, SortedMap<String, String> tex
   }
 
   private static Optional<String> declaredText(CollectionSchema schema, String field) {
-    return Optional.ofNullable(schema.layout().properties().get(ColumnProperties.source(field)));
+    String noted = schema.layout().properties().get(ColumnProperties.text(field));
+    return EmbeddingSource.in(schema, field)
+        .map(EmbeddingSource::column)
+        .or(() -> Optional.ofNullable(noted).filter(stringColumns(schema)::contains));
   }
 
   private static List<String> stringColumns(CollectionSchema schema) {

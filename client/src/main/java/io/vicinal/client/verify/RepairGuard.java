@@ -1,6 +1,7 @@
 package io.vicinal.client.verify;
 
 import io.vicinal.api.Chunking;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.TableColumn;
@@ -27,17 +28,24 @@ public record RepairGuard(
     }
   }
 
-  /** The guard of an atomic repair, which fails by itself beside another writer. */
-  public RepairGuard forAtomicRepair() {
-    return new RepairGuard(keptVectors, maxDeletes, true);
-  }
-
   /**
-   * Checks a repair before its first write.
+   * Checks the repair of a collection before its first write.
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT}, naming the remedy
    */
   public void check(RepairPlan plan) {
+    checkAnyTarget(plan);
+    checkDeclaredVectors(plan);
+    if (!writersStopped) {
+      plan.schema().versionField().ifPresent(field -> checkVersions(plan, field));
+    }
+  }
+
+  /**
+   * The checks that also apply to an index directory. A directory stores the vectors that it is
+   * given, and its repair fails by itself beside another writer.
+   */
+  public void checkAnyTarget(RepairPlan plan) {
     if (Chunking.in(plan.schema()).isPresent()) {
       throw refusal(
           plan.name(), "its records are chunks of documents. Write the reported documents again");
@@ -52,9 +60,6 @@ public record RepairGuard(
     }
     checkColumns(plan);
     checkVectors(plan);
-    if (!writersStopped) {
-      plan.schema().versionField().ifPresent(field -> checkVersions(plan, field));
-    }
   }
 
   /** Checks that a repair may also delete some of the records that it has inserted. */
@@ -102,6 +107,21 @@ public record RepairGuard(
                   + " source, name their texts with the option embed, or list them in the option"
                   + " keep-vectors")
               .formatted(unknown));
+    }
+  }
+
+  /** A node discards these vectors, so their records would differ again after each repair. */
+  private static void checkDeclaredVectors(RepairPlan plan) {
+    boolean writesRows = plan.changesAttributes() || plan.count(Difference.STALE) > 0;
+    for (EmbeddingSource declared : EmbeddingSource.allIn(plan.schema())) {
+      if (writesRows && plan.columns().fields().contains(declared.field())) {
+        throw refusal(
+            plan.name(),
+            Printable.of(
+                ("the source has the vectors '%s', but the node embeds '%s' in their place. Leave"
+                        + " that vector column out of the source, with a query or --ignore")
+                    .formatted(declared.field(), declared.column())));
+      }
     }
   }
 

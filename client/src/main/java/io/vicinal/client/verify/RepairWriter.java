@@ -10,6 +10,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
+import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.api.internal.rules.TombstoneRules;
 import io.vicinal.api.internal.size.WireSize;
 import io.vicinal.arrow.digest.RecordHash;
@@ -74,7 +75,10 @@ public final class RepairWriter {
       ComparedColumns columns,
       RepairVectors.Embedder embedder,
       Router router) {
-    this.collection = collection;
+    // A node embeds the text of a declared field again, unless the write names the model.
+    Map<String, String> models = new TreeMap<>(SourceProperties.models(collection.schema()));
+    models.keySet().retainAll(columns.texts().keySet());
+    this.collection = collection.withModels(models);
     this.uuid = uuid;
     this.schema = collection.schema();
     this.columns = columns;

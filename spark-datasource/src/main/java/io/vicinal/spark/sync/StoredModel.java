@@ -3,6 +3,7 @@ package io.vicinal.spark.sync;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
@@ -26,7 +27,7 @@ public record StoredModel(@Nullable String folder) implements Serializable {
   /** The text column by vector field that a sync has stored in a schema's properties. */
   public static Map<String, String> syncedTexts(CollectionSchema schema) {
     ColumnMapping mapping = ColumnMapping.in(schema.layout().properties());
-    return mapping.embeds()
+    return isEmbeddedBySync(schema, mapping)
         ? Map.of(mapping.vector(), mapping.textColumn(SparkTypes.table(schema)).name())
         : Map.of();
   }
@@ -44,7 +45,7 @@ public record StoredModel(@Nullable String folder) implements Serializable {
   public List<float[]> embed(CollectionSchema schema, String field, List<String> texts) {
     FolderModel named = folder == null ? FolderModel.BUILT_IN : new FolderModel(folder);
     ColumnMapping mapping = ColumnMapping.in(schema.layout().properties());
-    if (mapping.embeds() && mapping.vector().equals(field)) {
+    if (isEmbeddedBySync(schema, mapping) && mapping.vector().equals(field)) {
       SyncModel model = new SyncModel(ModelProbe.isIdentity(mapping.model()) ? null : named);
       if (!model.identity(mapping.model()).equals(mapping.model())) {
         throw unknown(field, "its sync uses the model '" + Printable.of(mapping.model()) + "'");
@@ -57,6 +58,11 @@ public record StoredModel(@Nullable String folder) implements Serializable {
     }
     named.model().check(schema, field);
     return named.embedDocuments(texts).inOrder(texts);
+  }
+
+  /** A field's declared source and model take precedence over those of a sync. */
+  private static boolean isEmbeddedBySync(CollectionSchema schema, ColumnMapping mapping) {
+    return mapping.embeds() && EmbeddingSource.in(schema, mapping.vector()).isEmpty();
   }
 
   private static VicinalException unknown(String field, String reason) {

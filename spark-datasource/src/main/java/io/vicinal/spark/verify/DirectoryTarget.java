@@ -71,7 +71,7 @@ record DirectoryTarget(SyncCommit directory, DirectoryManifest manifest, WriteSe
       BitSet ranges,
       Source source,
       VerifyOptions options) {
-    options.guard().forAtomicRepair().check(plan);
+    options.guard().checkAnyTarget(plan);
     HashedRows stored = stored(source.columns());
     DirectoryRepair tasks =
         new DirectoryRepair(

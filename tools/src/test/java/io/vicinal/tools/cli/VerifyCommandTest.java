@@ -6,6 +6,8 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Projection;
@@ -112,6 +114,57 @@ class VerifyCommandTest {
       assertThat(run(0, repair + model).out()).contains("repaired 3");
       assertThat(endpoint.inputs()).last().isEqualTo(List.of("z"));
       assertThat(run(0, repair).out()).contains("no differences");
+    }
+  }
+
+  @Test
+  void embedsTheTextOfADeclaredFieldOnceAndRefusesOtherVectors() throws IOException {
+    try (MockEndpoint endpoint = MockEndpoint.start()) {
+      Path model = endpoint.folder(folder.resolve("models/declared"));
+      try (Node embedding =
+              LocalNode.start(
+                  folder.resolve("embedding"), "embedding.models=" + model.getParent());
+          RemoteDatabase database = RemoteDatabase.connect(embedding.flightUri())) {
+        String option = " --embed-model=" + model;
+        Path first = file("films.csv", "id,body,tag\na,x,t\nb,y,t\nc,y,t\n");
+        run(embedding, 0, "import --embed=body=v " + first + option);
+        database.alterCollection(
+            "films",
+            schema ->
+                new EmbeddingSource("v", "body", EmbeddingModel.nameIn(schema, "v").orElseThrow())
+                    .applyTo(schema));
+        String verify = "collections verify films ";
+        String repair =
+            verify
+                + json(
+                    "films",
+                    "{'id':'a','body':'x','tag':'u','v':[1.5,2,3]}\n"
+                        + "{'id':'b','body':'z'}\n{'id':'c'}")
+                + " --repair";
+        int before = endpoint.inputs().size();
+
+        assertThat(run(embedding, 3, verify + first + " --embed=tag=v").err())
+            .contains("whose source is 'body'");
+        assertThat(run(embedding, 1, repair).err()).contains("has the vectors 'v'", "--ignore");
+        assertThat(run(embedding, 0, repair + " --ignore=v" + option).out()).contains("repaired 3");
+        assertThat(endpoint.inputs().stream().skip(before)).containsExactly(List.of("z"));
+        assertThat(run(embedding, 0, repair + " --ignore=v").out()).contains("no differences");
+      }
+    }
+  }
+
+  @Test
+  void ignoresATextPropertyThatNamesNoStringColumn() throws IOException {
+    CollectionSchema schema =
+        NOTES.withLayout(NOTES.layout().withProperties(Map.of("embedding.v.text", "n")));
+    try (RemoteDatabase database = RemoteDatabase.connect(node.flightUri())) {
+      database
+          .createCollection(CollectionSpec.of("noted", schema))
+          .upsert(List.of(note(1, "x", 1)));
+      Path changed = file("noted.csv", "id,body,n\n1,y,2\n");
+
+      assertThat(run(1, "collections verify noted --repair " + changed).err())
+          .contains("lacks the vectors [v]");
     }
   }
 
@@ -266,7 +319,11 @@ class VerifyCommandTest {
   }
 
   private static Outcome run(int code, String command) {
-    Outcome outcome = Outcome.of((command + " --node=" + node.restUri()).split(" ", -1));
+    return run(node, code, command);
+  }
+
+  private static Outcome run(Node target, int code, String command) {
+    Outcome outcome = Outcome.of((command + " --node=" + target.restUri()).split(" ", -1));
     assertThat(outcome.code()).as(outcome.err()).isEqualTo(code);
     return outcome;
   }

@@ -8,9 +8,12 @@ import java.util.List;
 public final class ColumnProperties {
   private ColumnProperties() {}
 
-  /** The property that names the text column which a vector field is embedded from. */
+  /**
+   * The property that names the text column which a vector field is embedded from. Its prefix keeps
+   * a user's own property, such as {@code embedding.v.source}, from declaring a source.
+   */
   public static String source(String vectorField) {
-    return "embedding." + vectorField + ".source";
+    return "vicinal.embedding." + vectorField + ".source";
   }
 
   /** The property that names the text column from which a field was created, only for warnings. */
