@@ -1,5 +1,10 @@
 package io.vicinal.architecture;
 
+import java.util.concurrent.Future;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Callable;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.source.util.JavacTask;
@@ -39,25 +44,37 @@ public final class StaticChecks {
   /** The one warning that no source can avoid. */
   private static final String INCUBATOR = "compiler.warn.incubating.modules";
 
+  /** The number of modules that are checked at once. The heap holds the syntax trees of each. */
+  private static final int COMPILERS = 2;
+
   private static final Reactor REACTOR = Reactor.read();
 
   private StaticChecks() {}
 
   /** Checks the modules that are named, or all; prints what it finds, and then exits with 1. */
-  public static void main(String[] arguments) throws IOException {
-    int findings = 0;
+  public static void main(String[] arguments)
+      throws IOException, InterruptedException, ExecutionException {
+    List<Callable<List<String>>> checks = new ArrayList<>();
     for (MavenModule module : modules(List.of(arguments))) {
       for (List<Path> folders : List.of(module.mainSources(), module.testSources())) {
         List<Path> sources = ownSources(module, folders);
         if (!sources.isEmpty()) {
-          List<String> found = check(module, sources);
-          found.forEach(System.out::println);
-          findings += found.size();
+          checks.add(() -> check(module, sources));
         }
       }
     }
-    System.out.println("lint-java: findings: " + findings);
-    System.exit(findings == 0 ? 0 : 1);
+    List<String> findings = new ArrayList<>();
+    ExecutorService compilers = Executors.newFixedThreadPool(COMPILERS);
+    try {
+      for (Future<List<String>> check : compilers.invokeAll(checks)) {
+        findings.addAll(check.get());
+      }
+    } finally {
+      compilers.shutdown();
+    }
+    findings.forEach(System.out::println);
+    System.out.println("lint-java: findings: " + findings.size());
+    System.exit(findings.isEmpty() ? 0 : 1);
   }
 
   private static List<MavenModule> modules(List<String> names) {

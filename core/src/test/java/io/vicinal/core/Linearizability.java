@@ -10,7 +10,7 @@ import org.jetbrains.lincheck.datastructures.StressOptions;
  * access of shared memory, and once on real threads, which may see each other's writes late.
  */
 public final class Linearizability {
-  private static final int SCENARIOS = 3;
+  private static final int SCENARIOS = Sample.of(1, 3);
   private static final int SCHEDULES = Sample.of(20, 50);
 
   /** More than any loop of these structures has; Lincheck takes it for an endless one then. */
