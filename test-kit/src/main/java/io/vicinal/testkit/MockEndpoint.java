@@ -39,6 +39,7 @@ public final class MockEndpoint implements AutoCloseable {
   }
 
   private final HttpServer server;
+  private final int generation;
   private final Queue<Reaction> planned = new ConcurrentLinkedQueue<>();
   private final List<String> requests = new CopyOnWriteArrayList<>();
 
@@ -46,14 +47,20 @@ public final class MockEndpoint implements AutoCloseable {
   private volatile Predicate<List<String>> isRefused = texts -> false;
   private volatile Reaction refusal = this::embed;
 
-  private MockEndpoint(HttpServer server) {
+  private MockEndpoint(HttpServer server, int generation) {
+    this.generation = generation;
     this.server = server;
   }
 
   /** On a free port. */
   public static MockEndpoint start() throws IOException {
+    return start(1);
+  }
+
+  /** Starts one of several models. The generation is the first component of all its vectors. */
+  public static MockEndpoint start(int generation) throws IOException {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    MockEndpoint endpoint = new MockEndpoint(HttpServer.create(any, 0));
+    MockEndpoint endpoint = new MockEndpoint(HttpServer.create(any, 0), generation);
     endpoint.server.createContext("/v1/embeddings", endpoint::serve);
     endpoint.server.start();
     return endpoint;
@@ -76,7 +83,8 @@ public final class MockEndpoint implements AutoCloseable {
    */
   public Path folder(Path folder, String... settings) throws IOException {
     List<String> all = new ArrayList<>(List.of(settings));
-    all.add("'url': '%s', 'model': 'mock', 'key_file': 'key'".formatted(url()));
+    String model = generation == 1 ? "mock" : "mock-" + generation;
+    all.add("'url': '%s', 'model': '%s', 'key_file': 'key'".formatted(url(), model));
     all.add("'dimension': " + DIMENSION);
     Files.createDirectories(folder);
     Files.writeString(folder.resolve("key"), KEY + "\n");
@@ -163,6 +171,7 @@ public final class MockEndpoint implements AutoCloseable {
     for (String text : inputsOf(request)) {
       ByteBuffer bytes = ByteBuffer.allocate(DIMENSION * Float.BYTES);
       float[] vector = vector(text);
+      vector[0] = generation;
       if (jitters) {
         vector[0] += requests.size() * Math.ulp(vector[0]);
       }

@@ -124,7 +124,7 @@ final class DocumentTrial {
       edit(topic);
       Repetition editing = Repetition.start(() -> edit(topic), PAUSE);
       Repetition reading = Repetition.start(() -> Traffic.unlessKilled(() -> read(chunks)), PAUSE);
-      ServerProcess process = writer.start(setting);
+      ServerProcess process = writer.start(setting, name);
       Runnable health =
           () -> {
             editing.check();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Starts each writer of documents as users do. Its topic and its collection have its name. */
+/** Starts each writer of documents as users do. Its topic has its name. */
 enum DocumentWriter {
   INGEST,
   FLINK,
@@ -41,7 +41,7 @@ enum DocumentWriter {
   }
 
   /** Starts writing, and returns the process to kill. */
-  ServerProcess start(Setting setting) throws IOException, InterruptedException {
+  ServerProcess start(Setting setting, String collection) throws IOException, InterruptedException {
     Pipeline pipeline = setting.pipeline();
     String vicinal = setting.checkout().resolve("bin/vicinal").toString();
     String model = setting.model().toString();
@@ -56,19 +56,19 @@ enum DocumentWriter {
               "--kafka-property=" + SESSION,
               "--topic=" + this,
               "--uri=" + pipeline.nodeUri(),
-              "--collection=" + this,
+              "--collection=" + collection,
               "--embed-model=" + model);
-      case FLINK -> submit(pipeline, model);
+      case FLINK -> submit(pipeline, model, collection);
       case SPARK ->
           run(
               setting,
               setting.python(),
               setting.checkout() + "/spark-datasource/src/test/python/syncing_driver.py",
               pipeline.nodeUri(),
-              toString(),
+              collection,
               model,
               table(setting).toString());
-      case CONNECT -> connect(setting);
+      case CONNECT -> connect(setting, collection);
       case IMPORT ->
           run(
               setting,
@@ -79,7 +79,7 @@ enum DocumentWriter {
               vicinal,
               "import",
               "--node=" + pipeline.restUri(),
-              "--collection=" + this,
+              "--collection=" + collection,
               "--embed-model=" + model);
     };
   }
@@ -95,18 +95,19 @@ enum DocumentWriter {
     return process;
   }
 
-  private ServerProcess submit(Pipeline pipeline, String model)
+  private ServerProcess submit(Pipeline pipeline, String model, String collection)
       throws IOException, InterruptedException {
     FlinkProcesses flink = pipeline.flink();
     ServerProcess.startAll(List.of(flink.jobManager(), flink.taskManager()));
     String broker = pipeline.bootstrapServers();
     List<String> arguments =
-        List.of(broker, pipeline.nodeUri(), toString(), "EXACTLY_ONCE", "2", "1000", model);
+        List.of(
+            broker, pipeline.nodeUri(), toString(), "EXACTLY_ONCE", "2", "1000", model, collection);
     flink.rest().run(pipeline.jar(TopicJob.class), TopicJob.class, arguments, Optional.empty());
     return flink.taskManager();
   }
 
-  private ServerProcess connect(Setting setting) throws IOException {
+  private ServerProcess connect(Setting setting, String collection) throws IOException {
     Pipeline pipeline = setting.pipeline();
     Path target = setting.checkout().resolve("kafka-connector/target");
     List<String> worker =
@@ -128,7 +129,7 @@ enum DocumentWriter {
             "consumer.override.isolation.level=read_committed",
             "vicinal.kafka.bootstrap.servers=" + pipeline.bootstrapServers(),
             "vicinal.uri=" + pipeline.nodeUri(),
-            "vicinal.collection=" + this,
+            "vicinal.collection=" + collection,
             "vicinal.embed.model=" + setting.model());
     List<String> arguments =
         List.of(

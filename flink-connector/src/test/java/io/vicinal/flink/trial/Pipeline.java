@@ -145,8 +145,14 @@ final class Pipeline implements AutoCloseable {
             "server",
             "--data=" + directory.resolve("node"),
             "--set=search.warm-up=0s",
+            "--set=embedding.models=" + Files.createDirectories(models(directory)),
             "--port=" + restPort,
             "--flight-port=" + nodePort));
+  }
+
+  /** Where the node of a pipeline in this directory finds the folders of its models. */
+  static Path models(Path directory) {
+    return directory.resolve("models");
   }
 
   static Path flinkHome(Path checkout) {

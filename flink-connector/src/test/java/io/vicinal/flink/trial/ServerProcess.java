@@ -87,6 +87,15 @@ final class ServerProcess {
     requireAlive();
   }
 
+  /** Waits until a command has ended, which it must with status 0. */
+  void awaitSuccess() throws InterruptedException {
+    Process running = requireNonNull(process);
+    if (!running.waitFor(Waiting.LONGEST.toSeconds(), TimeUnit.SECONDS)
+        || running.exitValue() != 0) {
+      throw new AssertionError(name + " has not succeeded: " + read(log(lives)));
+    }
+  }
+
   long pid() {
     return requireNonNull(process).pid();
   }

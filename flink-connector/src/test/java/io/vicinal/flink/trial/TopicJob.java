@@ -16,7 +16,7 @@ import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 public final class TopicJob {
   private TopicJob() {}
 
-  /** Runs the job: broker, node, name, guarantee, parallelism, ms between checkpoints[, model]. */
+  /** Takes: broker, node, name, guarantee, parallelism, checkpoint ms[, model, collection]. */
   public static void main(String[] arguments) throws Exception {
     String name = arguments[2];
     KafkaSource<Message> source =
@@ -36,7 +36,7 @@ public final class TopicJob {
             .setBatchRows(50)
             .setFlushInterval(Duration.ofMillis(100));
     if (arguments.length > 6) {
-      sink.setEmbeddingModel(arguments[6]);
+      sink.setEmbeddingModel(arguments[6]).setCollection(arguments[7]);
     }
     StreamExecutionEnvironment env = StreamExecutionEnvironment.getExecutionEnvironment();
     env.setParallelism(Integer.parseInt(arguments[4]));
