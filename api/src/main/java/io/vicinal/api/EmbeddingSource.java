@@ -35,6 +35,17 @@ public record EmbeddingSource(String field, String column, String model) {
   }
 
   /**
+   * Whether a vector field has the vectors of all stored texts. It is false only for a field with a
+   * source that awaits its backfill, as the property {@code vicinal.embedding.FIELD.incomplete}
+   * says.
+   */
+  public static boolean isComplete(CollectionSchema schema, String field) {
+    return !Boolean.parseBoolean(
+            schema.layout().properties().get(ColumnProperties.incomplete(field)))
+        || in(schema, field).isEmpty();
+  }
+
+  /**
    * The schema with this declaration.
    *
    * @throws VicinalException {@link ErrorCode#UNKNOWN_FIELD} or {@link ErrorCode#INVALID_ARGUMENT}

@@ -7,11 +7,17 @@ import io.vicinal.api.DroppedCollection;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.Projection;
+import io.vicinal.api.ReadLevel;
+import io.vicinal.api.ReadOptions;
+import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RestoreOptions;
+import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.model.ModelChange;
 import io.vicinal.api.internal.rules.ChunkDigest;
 import io.vicinal.api.internal.schema.RestoredExpiry;
@@ -180,13 +186,25 @@ public final class ShardedDatabase implements VectorDatabase {
         name,
         present -> {
           before.set(present.schema());
-          return change.apply(present);
+          return change.apply(present).markingIncomplete(present, filter -> mayHave(name, present.id(), filter));
         });
     ShardedCollection altered = changed(name);
     Optional.ofNullable(before.get())
         .flatMap(schema -> ModelChange.warning(schema, altered))
         .ifPresent(logger::warn);
     return altered;
+  }
+
+  /** An unavailable shard must not prevent a change of the schema, so it counts as a match. */
+  private boolean mayHave(String name, int schemaId, Filter filter) {
+    ScanRequest first = ScanRequest.ALL.where(filter).returning(Projection.ID_ONLY).limit(1);
+    try (RecordCursor matches =
+        lookUp(name).atSchema(schemaId).reading(ReadOptions.of(ReadLevel.LINEARIZABLE)).scan(first)) {
+      return matches.hasNext();
+    } catch (VicinalException e) {
+      logger.warn("collection '{}' is taken to need a backfill: {}", name, e.getMessage());
+      return true;
+    }
   }
 
   @Override

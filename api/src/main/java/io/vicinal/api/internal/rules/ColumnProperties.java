@@ -16,6 +16,24 @@ public final class ColumnProperties {
     return "vicinal.embedding." + vectorField + ".source";
   }
 
+  /** The property that is {@code true} while a vector field awaits its backfill. */
+  public static String incomplete(String vectorField) {
+    return "vicinal.embedding." + vectorField + ".incomplete";
+  }
+
+  /**
+   * The property that names the runner of a field's backfill. With the value {@code manual}, the
+   * nodes start no backfill by themselves.
+   */
+  public static String backfill(String vectorField) {
+    return "vicinal.embedding." + vectorField + ".backfill";
+  }
+
+  /** The property that limits a field's backfill, in records per second. */
+  public static String backfillRate(String vectorField) {
+    return backfill(vectorField) + "-rate";
+  }
+
   /** The property that names the text column from which a field was created, only for warnings. */
   public static String text(String vectorField) {
     return "embedding." + vectorField + ".text";
@@ -27,6 +45,7 @@ public final class ColumnProperties {
     names.add(EmbeddingModel.property(column));
     names.add(source(column));
     names.add(text(column));
+    names.addAll(List.of(incomplete(column), backfill(column), backfillRate(column)));
     return names;
   }
 }

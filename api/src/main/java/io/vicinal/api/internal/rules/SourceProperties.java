@@ -10,6 +10,8 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.filter.FieldReference;
+import io.vicinal.api.filter.Filter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +67,20 @@ public final class SourceProperties {
                     .formatted(text, source.field(), source.column())));
       }
     }
+  }
+
+  /**
+   * The filter of the records with a text and no vector. A blank text passes it too.
+   *
+   * @param field empty if the schema does not have the vector field yet
+   */
+  public static Filter unembedded(String column, Optional<String> field) {
+    Filter hasText = new Filter.Not(isNull(column));
+    return field.<Filter>map(name -> new Filter.And(List.of(isNull(name), hasText))).orElse(hasText);
+  }
+
+  private static Filter isNull(String column) {
+    return new Filter.IsNull(new FieldReference(column, List.of()));
   }
 
   /** The schema in which no field has a source. The fields keep their models. */

@@ -11,7 +11,9 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.TableLayout;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.rules.ChunkingProperties;
+import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.api.internal.rules.PurgeRules;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.api.internal.rules.TextProperties;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 
 /**
  * Holds one schema of a collection with the ids of its columns. Data names the version that it was
@@ -173,6 +176,32 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
                     .formatted(earlier.id(), source.field(), source.column(), source.model())));
       }
     }
+  }
+
+  /**
+   * This version with the mark {@link ColumnProperties#incomplete} on each field that has got its
+   * source since an earlier version, if stored texts lack its vectors.
+   *
+   * @param hasRecords tells whether any record passes a filter in the earlier version
+   */
+  public SchemaVersion markingIncomplete(SchemaVersion earlier, Predicate<Filter> hasRecords) {
+    Map<String, String> properties = new HashMap<>(schema.layout().properties());
+    for (VectorField each : schema.vectorFields()) {
+      Optional<String> field = nameIn(earlier.schema, earlier.ids, each.name());
+      Optional<String> former =
+          field.flatMap(name -> EmbeddingSource.in(earlier.schema, name)).map(EmbeddingSource::column);
+      Optional<EmbeddingSource> source = EmbeddingSource.in(schema, each.name());
+      Optional<String> column = source.flatMap(it -> nameIn(earlier.schema, earlier.ids, it.column()));
+      if (source.isEmpty() && former.isPresent()) {
+        properties.remove(ColumnProperties.incomplete(each.name()));
+      } else if (column.isPresent()
+          && !column.equals(former)
+          && field.map(name -> earlier.schema.vectorField(name).nullable()).orElse(true)
+          && hasRecords.test(SourceProperties.unembedded(column.get(), field))) {
+        properties.put(ColumnProperties.incomplete(each.name()), "true");
+      }
+    }
+    return withProperties(properties);
   }
 
   /** Whether it equals another; see {@link CollectionSchema#isIdenticalTo}. */
