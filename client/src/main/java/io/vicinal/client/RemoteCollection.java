@@ -66,6 +66,10 @@ import io.vicinal.protocol.SortKey;
 import io.vicinal.protocol.TicketDocument;
 import io.vicinal.protocol.TicketDocument.RecordsDocument;
 import io.vicinal.protocol.WriterName;
+import io.vicinal.protocol.backfill.BackfillEstimate;
+import io.vicinal.protocol.backfill.BackfillRequest;
+import io.vicinal.protocol.backfill.BackfillResult;
+import io.vicinal.protocol.backfill.FillDocument;
 import io.vicinal.protocol.collection.AttachmentDocument;
 import io.vicinal.protocol.collection.AttributeAddition;
 import io.vicinal.protocol.collection.CollectionDefinition;
@@ -590,6 +594,38 @@ public final class RemoteCollection implements VectorCollection {
     byte[] answer =
         connection.attempt(Effect.NONE, () -> connection.longAction(Actions.PURGE, body));
     return Json.readResponse(answer, PurgeDocument.class);
+  }
+
+  /**
+   * Has the nodes embed the stored texts that lack the vector of a field, and waits for that. If a
+   * backfill of the field is running, this call waits for that one.
+   *
+   * @param field a vector field with a source
+   */
+  public BackfillResult backfill(String field) {
+    return backfill(new BackfillRequest(field, null, null), BackfillResult.class);
+  }
+
+  /** As {@link #backfill(String)}, at a limited rate instead of the default pacing. */
+  public BackfillResult backfill(String field, long recordsPerSecond) {
+    return backfill(new BackfillRequest(field, recordsPerSecond, null), BackfillResult.class);
+  }
+
+  private <T> T backfill(BackfillRequest request, Class<T> answer) {
+    byte[] body = new CollectionCall<>(name(), null, request).encode();
+    return Json.readResponse(
+        connection.attempt(Effect.NONE, () -> connection.longAction(Actions.BACKFILL, body)),
+        answer);
+  }
+
+  /** How much {@link #backfill(String)} would embed. This call runs no model. */
+  public BackfillEstimate estimateBackfill(String field) {
+    return backfill(new BackfillRequest(field, null, true), BackfillEstimate.class);
+  }
+
+  /** Gives each record its vector, if it still has the text and no vector. This is idempotent. */
+  public WriteResult fillVectors(FillDocument vectors) {
+    return writeWhere(Actions.FILL_VECTORS, vectors);
   }
 
   /** As {@link RemoteDatabase#addAttributes}; this handle keeps its schema. */

@@ -6,6 +6,7 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.CommitSummary;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
@@ -33,6 +34,8 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.address.LastWrite;
 import io.vicinal.api.internal.address.PresentAddress;
+import io.vicinal.api.internal.backfill.BackfillProperties;
+import io.vicinal.api.internal.backfill.VectorFill;
 import io.vicinal.api.internal.scan.CursorFormat;
 import io.vicinal.api.internal.scan.FilteredWrite;
 import io.vicinal.api.internal.scan.MergedPage;
@@ -253,6 +256,17 @@ public final class ShardedCollection implements VectorCollection {
   @Override
   public WriteResult patchWhere(Filter filter, RecordPatch patch) {
     return where(filter).patch(patch);
+  }
+
+  /**
+   * Gives each record its vector, if the record still has the text and no vector when the log entry
+   * is applied. The call is idempotent, and changes no other column.
+   *
+   * @param field a vector field with a source
+   */
+  public WriteResult fillVectors(String field, List<VectorFill> fills) {
+    EmbeddingSource source = new BackfillProperties(field).source(schema());
+    return plainWrite(writer -> writer.fill(source, fills));
   }
 
   private FilteredWrite where(Filter filter) {

@@ -108,7 +108,7 @@ public final class ShardedDatabase implements VectorDatabase {
   }
 
   /** The collections whose first shard this node leads. */
-  private Stream<CollectionSpec> ledHere() {
+  public Stream<CollectionSpec> ledHere() {
     return parts.collections().all().stream()
         .filter(open -> open.shard(0).filter(LocalShard::isLeader).isPresent())
         .map(OpenCollection::entry)
@@ -186,7 +186,9 @@ public final class ShardedDatabase implements VectorDatabase {
         name,
         present -> {
           before.set(present.schema());
-          return change.apply(present).markingIncomplete(present, filter -> mayHave(name, present.id(), filter));
+          return change
+              .apply(present)
+              .markingIncomplete(present, filter -> mayHave(name, present.id(), filter));
         });
     ShardedCollection altered = changed(name);
     Optional.ofNullable(before.get())
@@ -199,7 +201,10 @@ public final class ShardedDatabase implements VectorDatabase {
   private boolean mayHave(String name, int schemaId, Filter filter) {
     ScanRequest first = ScanRequest.ALL.where(filter).returning(Projection.ID_ONLY).limit(1);
     try (RecordCursor matches =
-        lookUp(name).atSchema(schemaId).reading(ReadOptions.of(ReadLevel.LINEARIZABLE)).scan(first)) {
+        lookUp(name)
+            .atSchema(schemaId)
+            .reading(ReadOptions.of(ReadLevel.LINEARIZABLE))
+            .scan(first)) {
       return matches.hasNext();
     } catch (VicinalException e) {
       logger.warn("collection '{}' is taken to need a backfill: {}", name, e.getMessage());

@@ -1,6 +1,10 @@
 package io.vicinal.protocol;
 
 import io.vicinal.api.WriterClaim;
+import io.vicinal.protocol.backfill.BackfillEstimate;
+import io.vicinal.protocol.backfill.BackfillRequest;
+import io.vicinal.protocol.backfill.BackfillResult;
+import io.vicinal.protocol.backfill.FillDocument;
 import io.vicinal.protocol.collection.AlterationDocument;
 import io.vicinal.protocol.collection.AttachDocument;
 import io.vicinal.protocol.collection.AttributeAddition;
@@ -135,6 +139,12 @@ public final class Actions {
 
   /** {@link CollectionReference} to {@link PurgeDocument}. */
   public static final String PURGE = "purge";
+
+  /** {@link BackfillRequest} to {@link BackfillResult} or {@link BackfillEstimate}. */
+  public static final String BACKFILL = "backfill";
+
+  /** {@link FillDocument} to the counts of a write. */
+  public static final String FILL_VECTORS = "fill-vectors";
 
   /** {@link CollectionReference} to {@link ShardList}. */
   public static final String LIST_SHARDS = "list-shards";

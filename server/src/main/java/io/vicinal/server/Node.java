@@ -27,6 +27,8 @@ import io.vicinal.protocol.cluster.ClusterDocument;
 import io.vicinal.server.access.AccessControl;
 import io.vicinal.server.access.Gate;
 import io.vicinal.server.access.Interceptor;
+import io.vicinal.server.backfill.BackfillWatch;
+import io.vicinal.server.backfill.Backfills;
 import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.NodeVersion;
 import io.vicinal.server.config.Replacement;
@@ -91,6 +93,8 @@ public final class Node implements AutoCloseable {
   private volatile @Nullable NodeMembership cluster;
   private volatile @Nullable NodeBackups backups;
   private volatile @Nullable Attachments attachments;
+  private volatile @Nullable Backfills backfills;
+  private volatile @Nullable BackfillWatch backfillWatch;
   private volatile @Nullable KeyWatch keyWatch;
   private volatile @Nullable AccessControl access;
   private volatile @Nullable BatchDatabase served;
@@ -255,7 +259,9 @@ public final class Node implements AutoCloseable {
     configuration.keys().key().ifPresent(place -> watch(place, encryption));
     requireNotStopping();
     attach(opened);
-    ShardedBatches sharded = new ShardedBatches(opened, models, started(backups).stores());
+    backfills = new Backfills(opened, models, this::mayBeSearched);
+    ShardedBatches sharded =
+        new ShardedBatches(opened, models, started(backups).stores(), started(backfills));
     BatchDatabase batches = withExternals(sharded);
     served = batches;
     readiness.requireOpened(() -> names(opened.status().unserved()));
@@ -272,6 +278,7 @@ public final class Node implements AutoCloseable {
     requireNotStopping();
     readiness.serving();
     opened.admin().enterService();
+    backfillWatch = BackfillWatch.start(opened, started(backfills));
     readinessWatch =
         ReadinessWatch.start(
             readiness,
@@ -279,6 +286,17 @@ public final class Node implements AutoCloseable {
             List.of(started(rest), started(flight)));
     NodeConfiguration.Scrubbing scrub = configuration.engine().scrub();
     scrub.period().ifPresent(period -> opened.scrub().start(period, scrub.bytesPerSecond()));
+  }
+
+  /** A node does not know of the searches that other nodes answer. */
+  private boolean mayBeSearched() {
+    return !configuration.cluster().members().isEmpty()
+        || metrics.isSearched(Duration.ofSeconds(10));
+  }
+
+  private Backfills servedBackfills() {
+    BatchDatabase unused = servedDatabase();
+    return started(backfills);
   }
 
   private void replaceLostReplicas(ClusterAdmin admin) {
@@ -330,7 +348,8 @@ public final class Node implements AutoCloseable {
         this::admin,
         this::flightPort,
         admission,
-        models);
+        models,
+        this::servedBackfills);
   }
 
   private FlightService startFlight(
@@ -488,6 +507,7 @@ public final class Node implements AutoCloseable {
     released = true;
     Optional.ofNullable(readinessWatch).ifPresent(ReadinessWatch::close);
     attempt("ending the warm-up", warmUp::close);
+    Optional.ofNullable(backfillWatch).ifPresent(BackfillWatch::close);
     jobs().ifPresent(open -> attempt("stopping the jobs", open::close));
     RestService openRest = rest;
     if (openRest != null) {

@@ -21,8 +21,11 @@ import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.protocol.ShardList;
 import io.vicinal.protocol.ShardList.ShardDescription;
+import io.vicinal.protocol.backfill.BackfillRequest;
+import io.vicinal.protocol.backfill.FillDocument;
 import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.json.Json;
+import io.vicinal.server.backfill.Backfills;
 import io.vicinal.server.backup.ConfiguredStore;
 import io.vicinal.server.backup.PurgeJobs;
 import io.vicinal.server.flight.collection.BatchCollection;
@@ -42,16 +45,23 @@ final class ShardedBatches implements BatchDatabase {
   private final ShardedDatabase database;
   private final UnaryOperator<ShardedCollection> view;
   private final List<ConfiguredStore> stores;
+  private final Backfills backfills;
 
-  ShardedBatches(ShardedDatabase database, QueryEmbedder embedder, List<ConfiguredStore> stores) {
-    this(database, stores, collection -> collection.embeddingWith(embedder));
+  ShardedBatches(
+      ShardedDatabase database,
+      QueryEmbedder embedder,
+      List<ConfiguredStore> stores,
+      Backfills backfills) {
+    this(database, stores, backfills, collection -> collection.embeddingWith(embedder));
   }
 
   private ShardedBatches(
       ShardedDatabase database,
       List<ConfiguredStore> stores,
+      Backfills backfills,
       UnaryOperator<ShardedCollection> view) {
     this.stores = stores;
+    this.backfills = backfills;
     this.database = database;
     this.view = view;
   }
@@ -60,7 +70,7 @@ final class ShardedBatches implements BatchDatabase {
   ShardedBatches withoutCache() {
     ReadOptions uncached = ReadOptions.DEFAULT.withoutCache();
     return new ShardedBatches(
-        database, stores, collection -> view.apply(collection).reading(uncached));
+        database, stores, backfills, collection -> view.apply(collection).reading(uncached));
   }
 
   @Override
@@ -80,11 +90,14 @@ final class ShardedBatches implements BatchDatabase {
 
   @Override
   public BatchCollection collection(String name) {
-    return new Batches(view.apply(database.collection(name)), database, stores);
+    return new Batches(view.apply(database.collection(name)), database, stores, backfills);
   }
 
   private record Batches(
-      ShardedCollection sharded, ShardedDatabase cluster, List<ConfiguredStore> stores)
+      ShardedCollection sharded,
+      ShardedDatabase cluster,
+      List<ConfiguredStore> stores,
+      Backfills backfills)
       implements BatchCollection {
     @Override
     public VectorCollection collection() {
@@ -93,7 +106,7 @@ final class ShardedBatches implements BatchDatabase {
 
     @Override
     public BatchCollection reading(ReadOptions options) {
-      return new Batches(sharded.reading(options), cluster, stores);
+      return new Batches(sharded.reading(options), cluster, stores, backfills);
     }
 
     @Override
@@ -108,7 +121,7 @@ final class ShardedBatches implements BatchDatabase {
 
     @Override
     public BatchCollection atSchema(int id) {
-      return new Batches(sharded.atSchema(id), cluster, stores);
+      return new Batches(sharded.atSchema(id), cluster, stores, backfills);
     }
 
     @Override
@@ -184,6 +197,18 @@ final class ShardedBatches implements BatchDatabase {
     @Override
     public int compact() {
       return sharded.compact();
+    }
+
+    @Override
+    public Record backfill(BackfillRequest request) {
+      return request.wantsEstimate()
+          ? backfills.estimate(sharded.name(), request.field())
+          : backfills.await(backfills.start(sharded.name(), request));
+    }
+
+    @Override
+    public WriteResult fillVectors(FillDocument vectors) {
+      return sharded.fillVectors(vectors.field(), vectors.toFills(sharded.schema()));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.vicinal.cluster.job;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.backup.Progress;
 import io.vicinal.protocol.cluster.JobDocument;
@@ -51,6 +52,11 @@ public final class Job {
    */
   public JsonNode await() {
     return end.join().resultOrThrow();
+  }
+
+  /** Whether a user has cancelled it. A node that stops its jobs does not cancel them. */
+  public boolean isCancelled() {
+    return stopReason().filter(reason -> reason.code() == ErrorCode.JOB_CANCELLED).isPresent();
   }
 
   /** True for the first caller only, who must {@link #end} it. */

@@ -2,13 +2,14 @@ package io.vicinal.cluster.job;
 
 import java.util.Locale;
 
-/** What a job does: all but a purge are about a backup. */
+/** What a job does. The first four kinds are about a backup. */
 public enum JobKind {
   BACKUP,
   RESTORE,
   VERIFY,
   DELETE,
-  PURGE;
+  PURGE,
+  BACKFILL;
 
   /** Its name in documents and metrics. */
   public String text() {

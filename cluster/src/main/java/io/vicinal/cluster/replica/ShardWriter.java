@@ -142,6 +142,9 @@ public record ShardWriter(
 
   @Override
   public void requireReadable(WriteGuard guard, CollectionSchema schema) {
+    if (guard.comparesTexts()) {
+      leader.features().require(Feature.EMBEDDING_SOURCES, "a backfill");
+    }
     guard
         .extension(schema)
         .map(part -> "a write by a filter with " + part)

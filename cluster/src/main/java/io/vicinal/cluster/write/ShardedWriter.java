@@ -1,11 +1,14 @@
 package io.vicinal.cluster.write;
 
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.TransactionId;
+import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
+import io.vicinal.api.internal.backfill.VectorFill;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.shard.LayoutEpoch;
@@ -15,9 +18,11 @@ import io.vicinal.core.engine.admission.BatchValidator;
 import io.vicinal.core.engine.memory.DatabaseMemory;
 import io.vicinal.core.engine.write.EntryBatch;
 import io.vicinal.core.engine.write.WriteGuard;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.apache.arrow.vector.VarCharVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
 /**
@@ -110,6 +115,31 @@ public final class ShardedWriter {
     return hasSameSchema(layout)
         ? layout.submit(entry.apply(batch))
         : layout.batches.completed(batch, all -> layout.submit(entry.apply(all)));
+  }
+
+  /** Writes the vectors of a backfill, under {@link WriteGuard#ofBackfill}. */
+  public WriteResult fill(EmbeddingSource source, List<VectorFill> fills) {
+    List<Mutation> patches =
+        fills.stream()
+            .<Mutation>map(
+                fill ->
+                    new Mutation.Patch(VectorRecord.of(fill.id(), source.field(), fill.vector())))
+            .toList();
+    patches.forEach(patch -> patch.check(spec.schema()));
+    retainMemory();
+    try (VectorSchemaRoot batch = batches.encode(patches, memory.allocator())) {
+      VarCharVector texts = (VarCharVector) batch.getVector(source.column());
+      texts.reset();
+      for (int row = 0; row < fills.size(); row++) {
+        texts.setSafe(row, fills.get(row).text().getBytes(StandardCharsets.UTF_8));
+      }
+      texts.setValueCount(fills.size());
+      EntryBatch entry =
+          new EntryBatch(batch, Optional.empty(), Optional.of(WriteGuard.ofBackfill(source)));
+      return follow(layout -> submitTo(layout, batch, entry::with));
+    } finally {
+      memory.release();
+    }
   }
 
   private WriteResult encodeAndSubmit(

@@ -51,16 +51,19 @@ public final class Progress {
     }
   }
 
-  void begin(String next) {
+  /** Names the next step, unless the work is {@linkplain #checkCancelled cancelled}. */
+  public void begin(String next) {
     checkCancelled();
     step = next;
   }
 
-  void addTotal(long bytes) {
+  /** Adds to {@link #totalBytes}. */
+  public void addTotal(long bytes) {
     totalBytes.addAndGet(bytes);
   }
 
-  void addDone(long bytes) {
+  /** Adds to {@link #doneBytes}. */
+  public void addDone(long bytes) {
     doneBytes.addAndGet(bytes);
   }
 

@@ -89,6 +89,8 @@ final class CollectionOperations {
           .add("writeLeading", batchWriter(), GROUPED_WRITES)
           .add("staging", batchWriter(), UNMEASURED)
           .add("compact", batchWriter(), UNMEASURED)
+          .add("backfill", role(Role.ADMIN), UNMEASURED)
+          .add("fillVectors", batchWriter(), WRITES)
           .add("commitParts", CollectionOperations::commitParts, WRITES)
           .add("purge", DatabaseOperations.adminOfEverything(), UNMEASURED);
 

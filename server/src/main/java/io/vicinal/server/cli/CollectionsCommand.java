@@ -50,6 +50,7 @@ import picocli.CommandLine.Parameters;
       CollectionsCommand.Rename.class,
       CompactCommand.class,
       PurgeCommand.class,
+      BackfillCommand.class,
       WritersCommand.class,
       CollectionsCommand.Drop.class,
       UndropCommand.class,

@@ -68,6 +68,9 @@ public final class TableDescription {
     }
     Optional.ofNullable(properties.get(ColumnProperties.source(column)))
         .ifPresent(source -> roles.append(", embeds ").append(source));
+    if (Boolean.parseBoolean(properties.get(ColumnProperties.incomplete(column)))) {
+      roles.append(", incomplete until its backfill ends");
+    }
     if (column.equals(properties.get(Expiry.COLUMN)) && properties.containsKey(Expiry.AFTER)) {
       roles.append(", expires the record after ").append(properties.get(Expiry.AFTER));
     }

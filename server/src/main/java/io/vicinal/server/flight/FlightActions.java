@@ -20,6 +20,8 @@ import io.vicinal.protocol.CollectionCall;
 import io.vicinal.protocol.CountDocument;
 import io.vicinal.protocol.EmbedDocument;
 import io.vicinal.protocol.FacetsDocument;
+import io.vicinal.protocol.backfill.BackfillRequest;
+import io.vicinal.protocol.backfill.FillDocument;
 import io.vicinal.protocol.collection.AlterationDocument;
 import io.vicinal.protocol.collection.AttachDocument;
 import io.vicinal.protocol.collection.AttributeAddition;
@@ -113,6 +115,8 @@ final class FlightActions {
           new ActionType(Actions.FLUSH, "Seals what a collection has in memory."),
           new ActionType(Actions.COMPACT, "Merges small segments, and drops deleted rows."),
           new ActionType(Actions.PURGE, "Removes deleted values from every replica's files."),
+          new ActionType(Actions.BACKFILL, "Embeds the stored texts that lack a vector."),
+          new ActionType(Actions.FILL_VECTORS, "Writes the vectors of unchanged texts."),
           new ActionType(Actions.LIST_SHARDS, "Shows the shards of a collection, with segments."),
           new ActionType(Actions.CREATE_SNAPSHOT, "Keeps the records of a collection as they are."),
           new ActionType(Actions.LIST_SNAPSHOTS, "Shows the snapshots of a collection."),
@@ -152,6 +156,7 @@ final class FlightActions {
       case Actions.COUNT -> call(body, Remedy.COUNT, CountDocument.class, CountDocument::applyTo);
       case Actions.FACETS ->
           call(body, Remedy.FACETS, FacetsDocument.class, FacetsDocument::applyTo);
+      case Actions.FILL_VECTORS -> fillVectors(CollectionCall.parse(body, FillDocument.class));
       case Actions.DELETE_WHERE ->
           call(body, Remedy.WRITE, DeleteDocument.class, DeleteDocument::applyTo);
       case Actions.PATCH_WHERE -> call(body, Remedy.WRITE, PatchDocument.class, this::patch);
@@ -234,6 +239,7 @@ final class FlightActions {
       }
       case Actions.COMPACT -> new CompactionDocument(batches(body).compact());
       case Actions.PURGE -> purge(reference(body).collection());
+      case Actions.BACKFILL -> backfill(CollectionCall.parse(body, BackfillRequest.class));
       case Actions.LIST_SHARDS -> batches(body).describeShards();
       case Actions.CREATE_SNAPSHOT ->
           createSnapshot(Json.readRequest(body, SnapshotCreation.class, "body"));
@@ -419,6 +425,14 @@ final class FlightActions {
             .collection(wanted.collection())
             .createSnapshot(wanted.snapshot().name(), wanted.snapshot().duration()),
         version);
+  }
+
+  private Record backfill(CollectionCall<BackfillRequest> call) {
+    return batches.collection(call.collection()).backfill(call.document());
+  }
+
+  private byte[] fillVectors(CollectionCall<FillDocument> call) {
+    return Json.write(batches.collection(call.collection()).fillVectors(call.document()));
   }
 
   private PurgeDocument purge(String name) {

@@ -8,6 +8,7 @@ import io.vicinal.cluster.metadata.ApiKeys;
 import io.vicinal.protocol.cluster.ClusterDocument;
 import io.vicinal.server.access.Caller;
 import io.vicinal.server.access.Gate;
+import io.vicinal.server.backfill.Backfills;
 import io.vicinal.server.text.DocumentModels;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -26,6 +27,7 @@ import java.util.function.Supplier;
  * @param flightPort where Arrow Flight listens
  * @param admission to the memory for requests
  * @param models what embeds the texts of writes
+ * @param backfills what embeds stored texts
  */
 public record Served(
     Gate gate,
@@ -36,4 +38,5 @@ public record Served(
     Supplier<ClusterAdmin> admin,
     IntSupplier flightPort,
     Admission admission,
-    DocumentModels models) {}
+    DocumentModels models,
+    Supplier<Backfills> backfills) {}

@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
  * Embeds any number of texts in short calls, and repeats those that meet an outage of an endpoint.
  * Immutable.
  */
-final class EmbeddingCalls {
+public final class EmbeddingCalls {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
   private static final long LOOK_NANOS = Duration.ofMillis(500).toNanos();
@@ -25,7 +25,8 @@ final class EmbeddingCalls {
   private final DocumentModel model;
   private final Patience patience;
 
-  EmbeddingCalls(DocumentModel model, Patience patience) {
+  /** The calls of a model, for a writer who waits that long. */
+  public EmbeddingCalls(DocumentModel model, Patience patience) {
     this.model = model;
     this.patience = patience;
   }
@@ -39,7 +40,7 @@ final class EmbeddingCalls {
    *
    * @param earlier the number of other vectors that a failure would lose
    */
-  TextVectors embed(Collection<String> texts, int earlier) {
+  public TextVectors embed(Collection<String> texts, int earlier) {
     // A model pads the texts of a call to the longest.
     List<String> sorted =
         texts.stream().distinct().sorted(Comparator.comparingInt(String::length)).toList();

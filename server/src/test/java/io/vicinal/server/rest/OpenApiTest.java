@@ -23,6 +23,9 @@ import io.vicinal.protocol.access.KeyReference;
 import io.vicinal.protocol.access.KeyRotation;
 import io.vicinal.protocol.access.KeyUpdate;
 import io.vicinal.protocol.access.NewKey;
+import io.vicinal.protocol.backfill.BackfillEstimate;
+import io.vicinal.protocol.backfill.BackfillRequest;
+import io.vicinal.protocol.backfill.BackfillResult;
 import io.vicinal.protocol.backup.BackupDetails;
 import io.vicinal.protocol.backup.BackupDocument;
 import io.vicinal.protocol.backup.BackupList;
@@ -142,6 +145,9 @@ class OpenApiTest {
           Map.entry("ClusterBackupRestore", ClusterBackupDocument.Restore.class),
           Map.entry("ClusterBackupRestored", ClusterBackupDocument.Restored.class),
           Map.entry("Compaction", CompactionDocument.class),
+          Map.entry("BackfillRequest", BackfillRequest.class),
+          Map.entry("BackfillEstimate", BackfillEstimate.class),
+          Map.entry("BackfillResult", BackfillResult.class),
           Map.entry("Purge", PurgeDocument.class),
           Map.entry("StoredBackup", PurgeDocument.StoredBackup.class),
           Map.entry("Dropped", DroppedDocument.class),
@@ -226,7 +232,10 @@ class OpenApiTest {
                     OpenApiTest::noCluster,
                     () -> 1,
                     new Admission(MemoryBudget.shared()),
-                    DocumentModels.NONE),
+                    DocumentModels.NONE,
+                    () -> {
+                      throw new AssertionError("no backfill is expected");
+                    }),
                 new Readiness(),
                 NodeMetrics.create("0", Optional::empty, List::of))
             .stream()

@@ -54,7 +54,10 @@ class RestServiceTest {
               RestServiceTest::noCluster,
               () -> 1,
               new Admission(MemoryBudget.shared()),
-              DocumentModels.NONE),
+              DocumentModels.NONE,
+              () -> {
+                throw new AssertionError("no backfill is expected");
+              }),
           readiness,
           NodeMetrics.create("0", Optional::empty, List::of),
           AccessLog.CLIENTS);

@@ -76,7 +76,9 @@ public final class SourceProperties {
    */
   public static Filter unembedded(String column, Optional<String> field) {
     Filter hasText = new Filter.Not(isNull(column));
-    return field.<Filter>map(name -> new Filter.And(List.of(isNull(name), hasText))).orElse(hasText);
+    return field
+        .<Filter>map(name -> new Filter.And(List.of(isNull(name), hasText)))
+        .orElse(hasText);
   }
 
   private static Filter isNull(String column) {
@@ -94,6 +96,7 @@ public final class SourceProperties {
 
   /** Refuses an invalid declaration of a field, with {@link ErrorCode#INVALID_ARGUMENT}. */
   public static void check(CollectionSchema schema, VectorField field) {
+    Optional<Long> unused = backfillRate(schema, field.name());
     Optional<String> fault = fault(schema, field);
     if (fault.isPresent()) {
       throw new VicinalException(
@@ -118,6 +121,23 @@ public final class SourceProperties {
     next.vectorFields().stream()
         .filter(field -> !invalidBefore.contains(column(next, field.name())))
         .forEach(field -> check(next, field));
+  }
+
+  /**
+   * The limit of a field's backfill, in records per second.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} unless it is a positive number
+   */
+  public static Optional<Long> backfillRate(CollectionSchema schema, String field) {
+    String key = ColumnProperties.backfillRate(field);
+    String rate = schema.layout().properties().get(key);
+    if (rate != null && !rate.matches("[1-9][0-9]{0,17}")) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          Printable.of(
+              "property '%s' is '%s'; expected 1 or more records per second".formatted(key, rate)));
+    }
+    return Optional.ofNullable(rate).map(Long::valueOf);
   }
 
   private static Optional<String> fault(CollectionSchema schema, VectorField field) {

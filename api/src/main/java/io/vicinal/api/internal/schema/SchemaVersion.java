@@ -189,9 +189,12 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
     for (VectorField each : schema.vectorFields()) {
       Optional<String> field = nameIn(earlier.schema, earlier.ids, each.name());
       Optional<String> former =
-          field.flatMap(name -> EmbeddingSource.in(earlier.schema, name)).map(EmbeddingSource::column);
+          field
+              .flatMap(name -> EmbeddingSource.in(earlier.schema, name))
+              .map(EmbeddingSource::column);
       Optional<EmbeddingSource> source = EmbeddingSource.in(schema, each.name());
-      Optional<String> column = source.flatMap(it -> nameIn(earlier.schema, earlier.ids, it.column()));
+      Optional<String> column =
+          source.flatMap(it -> nameIn(earlier.schema, earlier.ids, it.column()));
       if (source.isEmpty() && former.isPresent()) {
         properties.remove(ColumnProperties.incomplete(each.name()));
       } else if (column.isPresent()

@@ -38,6 +38,7 @@ import org.apache.arrow.vector.types.pojo.Schema;
 final class ChangeResolver {
   private final CollectionSchema schema;
   private final Schema columns;
+  private final List<EmbeddingSource> sources;
   private final PendingRecords records;
   private final BufferAllocator allocator;
   private final MemoryBudget budget;
@@ -55,6 +56,7 @@ final class ChangeResolver {
       MemoryBudget budget) {
     this.schema = schema;
     this.columns = ArrowSchemas.writes(schema);
+    this.sources = EmbeddingSource.allIn(schema);
     this.records = new PendingRecords(schema, before, rowGroups, tombstones);
     this.allocator = allocator;
     this.budget = budget;
@@ -80,6 +82,7 @@ final class ChangeResolver {
   private ResolvedBatch resolveRows(EntryBatch entry, Set<String> laterColumns) {
     VectorSchemaRoot batch = entry.changes();
     Optional<Predicate<StoredRow>> guard = entry.guard().map(each -> each.bind(schema));
+    boolean comparesTexts = entry.guard().filter(WriteGuard::comparesTexts).isPresent();
     DocumentResolver documents =
         new DocumentResolver(
             schema, entry.rules(), records, DocumentChunks.of(entry, schema, records, budget));
@@ -101,6 +104,9 @@ final class ChangeResolver {
         if (guard.isPresent() && present.map(records::verified).filter(guard.get()).isEmpty()) {
           continue;
         }
+        if (comparesTexts && !hasSameText(change, records.verified(present.orElseThrow()))) {
+          continue;
+        }
         Optional<String> conflict = conflict(id, WriteBatches.condition(batch, row), present);
         if (conflict.isPresent()) {
           records.discardBatch();
@@ -120,6 +126,16 @@ final class ChangeResolver {
       records.commitBatch();
       return ResolvedBatch.of(rows.finish(), removed);
     }
+  }
+
+  /** Whether a record has the text from which the vector of a backfill's patch was computed. */
+  private boolean hasSameText(StoredRow patch, StoredRow present) {
+    Set<String> fields = WriteBatches.fields(patch.columns(), patch.row());
+    return sources.stream()
+        .anyMatch(
+            source ->
+                fields.contains(source.field())
+                    && ResolvedRows.haveSameText(patch, present, source));
   }
 
   private void delete(

@@ -67,9 +67,13 @@ final class ResolvedRows implements AutoCloseable {
     }
     return unknownSources.stream()
         .filter(source -> !isOfOther.test(source.column()))
-        .filter(source -> !Objects.equals(text(change, source), text(other, source)))
+        .filter(source -> !haveSameText(change, other, source))
         .map(EmbeddingSource::field)
         .collect(Collectors.toSet());
+  }
+
+  static boolean haveSameText(StoredRow one, StoredRow other, EmbeddingSource source) {
+    return Objects.equals(text(one, source), text(other, source));
   }
 
   private static @Nullable Object text(StoredRow row, EmbeddingSource source) {

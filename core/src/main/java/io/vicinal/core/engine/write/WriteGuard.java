@@ -1,11 +1,13 @@
 package io.vicinal.core.engine.write;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterBinding;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.api.filter.FilterText;
 import io.vicinal.api.internal.request.RequestMeter;
+import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.api.internal.schema.FilterMapping;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.view.StoredRow;
@@ -24,11 +26,17 @@ import org.jspecify.annotations.Nullable;
  * applied only if its record passes the filter then, so it cannot undo a write that came after the
  * scan.
  *
- * @param sql the filter as the log has it
+ * <p>The guard of a backfill also compares texts. Each of its patches changes only a vector field,
+ * and carries the text that the record must still have in the column of that field's source.
+ *
+ * @param sql the filter as the log has it, after {@value #SAME_TEXT} if texts are compared
  */
 public record WriteGuard(String sql) {
   /** A guard that no record passes. */
   static final WriteGuard NEVER = new WriteGuard("FALSE");
+
+  /** No filter begins like this. */
+  private static final String SAME_TEXT = "=";
 
   /** Takes the text as UTF-8 keeps it, so that what is validated is what a replay reads. */
   public WriteGuard {
@@ -40,21 +48,39 @@ public record WriteGuard(String sql) {
     return new WriteGuard(FilterText.toSql(filter));
   }
 
+  /** The guard of the patches of a backfill. */
+  public static WriteGuard ofBackfill(EmbeddingSource source) {
+    Filter missing = SourceProperties.unembedded(source.column(), Optional.of(source.field()));
+    return new WriteGuard(SAME_TEXT + FilterText.toSql(missing));
+  }
+
+  /** Whether it is the guard of a backfill. */
+  public boolean comparesTexts() {
+    return sql.startsWith(SAME_TEXT);
+  }
+
+  private Filter filter() {
+    return FilterParser.parse(comparesTexts() ? sql.substring(SAME_TEXT.length()) : sql);
+  }
+
+  private WriteGuard with(Filter other) {
+    return new WriteGuard((comparesTexts() ? SAME_TEXT : "") + FilterText.toSql(other));
+  }
+
   /** Names a part of the filter that release 0.2.0 cannot apply, if it has one. */
   public Optional<String> extension(CollectionSchema schema) {
-    return FilterExtensions.in(FilterParser.parse(sql), schema).findFirst();
+    return FilterExtensions.in(filter(), schema).findFirst();
   }
 
   /** This guard for a later schema; empty if that has dropped or widened one of its columns. */
   Optional<WriteGuard> mapped(SchemaVersion own, SchemaVersion later) {
     // What is logged must be applied, even if this thread's request is refused or abandoned.
-    return RequestMeter.none()
-        .call(() -> FilterMapping.of(FilterParser.parse(sql), own, later).map(WriteGuard::of));
+    return RequestMeter.none().call(() -> FilterMapping.of(filter(), own, later).map(this::with));
   }
 
   /** A test of records, for one thread; throws if the filter does not fit the schema. */
   public Predicate<StoredRow> bind(CollectionSchema schema) {
-    return new RowTest(RowFilter.verifying(FilterBinding.bind(FilterParser.parse(sql), schema)));
+    return new RowTest(RowFilter.verifying(FilterBinding.bind(filter(), schema)));
   }
 
   /** Keeps the filter compiled for the last row group: ids come in the order of a scan. */

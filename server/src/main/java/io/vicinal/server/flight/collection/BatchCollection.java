@@ -13,6 +13,8 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.transaction.ShardedStaging;
 import io.vicinal.protocol.ShardList;
+import io.vicinal.protocol.backfill.BackfillRequest;
+import io.vicinal.protocol.backfill.FillDocument;
 import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.protocol.transaction.CommitDocument;
@@ -169,6 +171,16 @@ public interface BatchCollection {
    */
   default PurgeDocument purge() {
     throw withoutShards("has no files to purge");
+  }
+
+  /** Answers with the estimate of a backfill, or waits for its result. */
+  default Record backfill(BackfillRequest request) {
+    throw withoutShards("cannot be backfilled");
+  }
+
+  /** Writes the vectors of a backfill that runs elsewhere. */
+  default WriteResult fillVectors(FillDocument vectors) {
+    throw withoutShards("cannot be backfilled");
   }
 
   private VicinalException withoutShards(String lack) {

@@ -1,0 +1,84 @@
+package io.vicinal.api.internal.backfill;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.EmbeddingSource;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Printable;
+import io.vicinal.api.SchemaChange;
+import io.vicinal.api.VectorDatabase;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.ColumnProperties;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reads and changes the properties that control the backfill of a vector field. The property {@link
+ * ColumnProperties#backfill} names the only runner that may embed.
+ */
+public record BackfillProperties(String field) {
+  /** The runner of a field whose backfill starts only on request. */
+  public static final String MANUAL = "manual";
+
+  /** Begins the name of a runner that is a job of a node. The id of the job follows. */
+  public static final String JOB = "job:";
+
+  /**
+   * The field's source.
+   *
+   * @throws VicinalException {@link ErrorCode#UNKNOWN_FIELD}, or {@link ErrorCode#INVALID_ARGUMENT}
+   *     if it has none
+   */
+  public EmbeddingSource source(CollectionSchema schema) {
+    return EmbeddingSource.in(schema, schema.vectorField(field).name())
+        .orElseThrow(
+            () ->
+                new VicinalException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "Cannot backfill '%s': it has no source; name its text column in the property '%s'"
+                        .formatted(field, ColumnProperties.source(field))));
+  }
+
+  /** Empty if the nodes may start a backfill by themselves. */
+  public Optional<String> runner(CollectionSchema schema) {
+    return Optional.ofNullable(schema.layout().properties().get(ColumnProperties.backfill(field)));
+  }
+
+  /** The change that names a runner, or none. */
+  public SchemaChange setRunner(Optional<String> runner) {
+    return new SchemaChange.SetProperty(ColumnProperties.backfill(field), runner);
+  }
+
+  /** Makes changes if the field still has the expected runner, and returns the resulting schema. */
+  public CollectionSchema changeIfRunBy(
+      VectorDatabase database,
+      String collection,
+      Optional<String> expected,
+      List<SchemaChange> changes) {
+    return database
+        .updateSchema(
+            collection,
+            present ->
+                present.findVectorField(field).isPresent() && runner(present).equals(expected)
+                    ? changes
+                    : List.of())
+        .schema();
+  }
+
+  /**
+   * Stops a runner that has lost the field.
+   *
+   * @throws VicinalException {@link ErrorCode#JOB_CANCELLED} if a user has taken the field from the
+   *     nodes; otherwise {@link ErrorCode#CONDITION_FAILED}
+   */
+  public void requireRunner(CollectionSchema schema, String expected) {
+    Optional<String> runner = runner(schema);
+    if (!runner.equals(Optional.of(expected))) {
+      boolean isWithNodes = runner.map(name -> name.startsWith(JOB)).orElse(true);
+      throw new VicinalException(
+          isWithNodes ? ErrorCode.CONDITION_FAILED : ErrorCode.JOB_CANCELLED,
+          Printable.of(
+              "the backfill '%s' has stopped, because the property '%s' is now %s"
+                  .formatted(expected, ColumnProperties.backfill(field), runner.orElse("unset"))));
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** The documents of a backfill. */
+@NullMarked
+package io.vicinal.protocol.backfill;
+
+import org.jspecify.annotations.NullMarked;

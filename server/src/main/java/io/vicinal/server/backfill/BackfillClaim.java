@@ -1,0 +1,90 @@
+package io.vicinal.server.backfill;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.SchemaChange;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.backfill.BackfillProperties;
+import io.vicinal.api.internal.rules.ColumnProperties;
+import io.vicinal.cluster.ShardedDatabase;
+import io.vicinal.cluster.job.Job;
+import io.vicinal.protocol.backfill.BackfillResult;
+import io.vicinal.protocol.cluster.JobDocument;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives the backfill of a field to one job at a time, by a compare-and-set of a property in the
+ * catalog. A claim lasts while its job runs, so it needs no clock. Thread safe.
+ */
+record BackfillClaim(ShardedDatabase database, String collection, BackfillProperties properties) {
+  private static final Logger logger = LoggerFactory.getLogger(BackfillClaim.class);
+
+  BackfillClaim(ShardedDatabase database, String collection, String field) {
+    this(database, collection, new BackfillProperties(field));
+  }
+
+  static String runnerOf(Job job) {
+    return BackfillProperties.JOB + job.id();
+  }
+
+  static boolean isJob(String runner) {
+    return runner.startsWith(BackfillProperties.JOB);
+  }
+
+  CollectionSchema schema() {
+    return database.collection(collection).schema();
+  }
+
+  Optional<String> latestRunner() {
+    database.admin().catchUp();
+    return properties.runner(schema());
+  }
+
+  /** The job that a runner names. Empty if it names none, or if the job's node is lost. */
+  Optional<JobDocument> job(String runner) {
+    if (!isJob(runner)) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(
+          database.admin().jobs().find(runner.substring(BackfillProperties.JOB.length())));
+    } catch (VicinalException e) {
+      logger.debug(
+          "a backfill of collection '{}' has lost its job: {}", collection, e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** Replaces an expected runner, and says whether the field has the next one afterwards. */
+  boolean replace(Optional<String> expected, String next) {
+    List<SchemaChange> changes = List.of(properties.setRunner(Optional.of(next)));
+    return properties
+        .runner(properties.changeIfRunBy(database, collection, expected, changes))
+        .equals(Optional.of(next));
+  }
+
+  /** Says that the field is incomplete, if a job still has the claim. */
+  void markIncomplete(Job job) {
+    change(job, List.of(incomplete(Optional.of("true"))));
+  }
+
+  /** Ends a job's claim. The field becomes complete in the same step, unless texts were refused. */
+  void release(Job job, BackfillResult result) {
+    SchemaChange released = properties.setRunner(Optional.empty());
+    change(
+        job,
+        result.refused() == 0
+            ? List.of(released, incomplete(Optional.empty()))
+            : List.of(released));
+  }
+
+  private SchemaChange incomplete(Optional<String> value) {
+    return new SchemaChange.SetProperty(ColumnProperties.incomplete(properties.field()), value);
+  }
+
+  private void change(Job job, List<SchemaChange> changes) {
+    properties.changeIfRunBy(database, collection, Optional.of(runnerOf(job)), changes);
+  }
+}

@@ -1,0 +1,167 @@
+package io.vicinal.server.backfill;
+
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.EmbeddingSource;
+import io.vicinal.api.StagedName;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.backfill.BackfillProperties;
+import io.vicinal.cluster.ShardedCollection;
+import io.vicinal.cluster.ShardedDatabase;
+import io.vicinal.cluster.job.JobKind;
+import io.vicinal.cluster.node.DatabaseThreads;
+import io.vicinal.protocol.cluster.JobDocument;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts and resumes the backfills of the collections whose first shard this node leads.
+ *
+ * <p>It also checks complete fields. A write, a staged transaction or a segment from before a field
+ * had its source can arrive at any later time, and brings texts without vectors. That check runs
+ * only after writes, and takes a bounded share of one thread.
+ */
+public final class BackfillWatch implements AutoCloseable {
+  private static final Logger logger = LoggerFactory.getLogger(BackfillWatch.class);
+  private static final Duration PERIOD = Duration.ofSeconds(1);
+  private static final Duration LONGEST_BACKOFF = Duration.ofMinutes(5);
+
+  /** Leaves job threads for backups. */
+  private static final int MOST_JOBS = 2;
+
+  /** The checks rest so many times as long as their scans took. */
+  private static final int REST_FACTOR = 50;
+
+  private final ShardedDatabase database;
+  private final Backfills backfills;
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(DatabaseThreads.named("backfill-watch"));
+
+  // Only that thread uses these.
+  private final Map<Backfills.FieldKey, FieldState> fields = new HashMap<>();
+  private long nextCheck = System.nanoTime();
+
+  private static final class FieldState {
+    /** The sequence number at which the last check found nothing to do. */
+    long checkedSequence = -1;
+
+    long backoffNanos = PERIOD.toNanos();
+    long nextResume = System.nanoTime();
+  }
+
+  private BackfillWatch(ShardedDatabase database, Backfills backfills) {
+    this.database = database;
+    this.backfills = backfills;
+  }
+
+  /** Begins to watch. */
+  public static BackfillWatch start(ShardedDatabase database, Backfills backfills) {
+    BackfillWatch watch = new BackfillWatch(database, backfills);
+    Future<?> unused =
+        watch.thread.scheduleWithFixedDelay(
+            DatabaseThreads.guarded(watch::visitAll), 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+    return watch;
+  }
+
+  private void visitAll() {
+    boolean isCheckDue = System.nanoTime() - nextCheck >= 0;
+    nextCheck = isCheckDue ? System.nanoTime() : nextCheck;
+    Set<Backfills.FieldKey> seen = new HashSet<>();
+    for (CollectionSpec spec :
+        database.ledHere().filter(each -> !StagedName.is(each.name())).toList()) {
+      for (EmbeddingSource source : EmbeddingSource.allIn(spec.schema())) {
+        try {
+          ShardedCollection collection = database.collection(spec.name());
+          Backfills.FieldKey key = new Backfills.FieldKey(collection.uuid(), source);
+          seen.add(key);
+          visit(collection, key, isCheckDue);
+        } catch (VicinalException e) {
+          // The node's health reports an unavailable collection, and the next round tries again.
+          logger.debug("cannot check collection '{}' for missing vectors", spec.name(), e);
+        }
+      }
+    }
+    fields.keySet().retainAll(seen);
+    backfills.retainRefused(seen);
+  }
+
+  private void visit(ShardedCollection collection, Backfills.FieldKey key, boolean isCheckDue) {
+    FieldState state = fields.computeIfAbsent(key, any -> new FieldState());
+    BackfillClaim claim = new BackfillClaim(database, collection.name(), key.source().field());
+    Optional<String> runner = claim.properties().runner(collection.schema());
+    if (runner.isPresent()) {
+      runner.filter(BackfillClaim::isJob).ifPresent(job -> resumeIfLost(claim, job, state));
+      return;
+    }
+    state.backoffNanos = PERIOD.toNanos();
+    boolean isWaiting = !isComplete(collection, key) && backfills.refusedOf(key).isEmpty();
+    if (hasRoom() && (isWaiting || (isCheckDue && findsWork(collection, key, state)))) {
+      backfills.resume(claim, runner);
+    }
+  }
+
+  private void resumeIfLost(BackfillClaim claim, String runner, FieldState state) {
+    Optional<JobDocument> job = claim.job(runner);
+    if (job.filter(each -> each.state().equals(JobDocument.CANCELLED)).isPresent()) {
+      claim.replace(Optional.of(runner), BackfillProperties.MANUAL);
+    } else if (job.map(JobDocument::hasEnded).orElse(true)
+        && System.nanoTime() - state.nextResume >= 0
+        && hasRoom()
+        && claim.latestRunner().equals(Optional.of(runner))) {
+      state.nextResume = System.nanoTime() + state.backoffNanos;
+      state.backoffNanos = Math.min(2 * state.backoffNanos, LONGEST_BACKOFF.toNanos());
+      backfills.resume(claim, Optional.of(runner));
+    }
+  }
+
+  private boolean findsWork(
+      ShardedCollection collection, Backfills.FieldKey key, FieldState state) {
+    if (isComplete(collection, key) && hasAlwaysHad(collection, key.source())) {
+      return false;
+    }
+    long sequence = collection.statistics().sequenceNumber();
+    if (sequence == state.checkedSequence) {
+      return false;
+    }
+    // An election must not count as the cost of the scan.
+    collection.awaitLatest();
+    long start = System.nanoTime();
+    MissingVectors.Window left =
+        new MissingVectors(collection, key.source()).next(backfills.refusedOf(key));
+    nextCheck += REST_FACTOR * (System.nanoTime() - start);
+    if (!left.idsByText.isEmpty() || (left.refused == 0 && !isComplete(collection, key))) {
+      return true;
+    }
+    state.checkedSequence = sequence;
+    return false;
+  }
+
+  private static boolean hasAlwaysHad(ShardedCollection collection, EmbeddingSource source) {
+    return IntStream.range(0, collection.schemaId())
+        .allMatch(id -> EmbeddingSource.allIn(collection.atSchema(id).schema()).contains(source));
+  }
+
+  private static boolean isComplete(ShardedCollection collection, Backfills.FieldKey key) {
+    return EmbeddingSource.isComplete(collection.schema(), key.source().field());
+  }
+
+  private boolean hasRoom() {
+    return database.admin().jobs().local().unfinishedCount(JobKind.BACKFILL) < MOST_JOBS;
+  }
+
+  /** Starts no more jobs. A check that is under way ends when its collection closes. */
+  @Override
+  public void close() {
+    thread.shutdown();
+  }
+}

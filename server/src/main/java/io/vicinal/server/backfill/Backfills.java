@@ -1,0 +1,216 @@
+package io.vicinal.server.backfill;
+
+import io.vicinal.api.EmbeddingSource;
+import io.vicinal.api.SchemaChange;
+import io.vicinal.api.SnapshotAddress;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.backfill.BackfillProperties;
+import io.vicinal.api.internal.request.RequestMeter;
+import io.vicinal.api.internal.rules.ColumnProperties;
+import io.vicinal.cluster.ShardedCollection;
+import io.vicinal.cluster.ShardedDatabase;
+import io.vicinal.cluster.job.Job;
+import io.vicinal.cluster.job.JobKind;
+import io.vicinal.protocol.backfill.BackfillEstimate;
+import io.vicinal.protocol.backfill.BackfillRequest;
+import io.vicinal.protocol.backfill.BackfillResult;
+import io.vicinal.protocol.cluster.JobDocument;
+import io.vicinal.protocol.json.Json;
+import io.vicinal.server.text.DocumentModel;
+import io.vicinal.server.text.DocumentModels;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Runs the backfills of a node, as jobs of their own or within another job. Thread safe. */
+public final class Backfills {
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  private final ShardedDatabase database;
+  private final DocumentModels models;
+  private final BooleanSupplier mayBeSearched;
+
+  /** Only for the fields whose last backfill on this node has left refused texts. */
+  private final Map<FieldKey, RefusedTexts> refused = new ConcurrentHashMap<>();
+
+  /** Identifies a field with its source and model. */
+  record FieldKey(UUID collection, EmbeddingSource source) {}
+
+  /**
+   * The backfills of a database.
+   *
+   * @param mayBeSearched false while a backfill without a rate need not leave room for searches
+   */
+  public Backfills(ShardedDatabase database, DocumentModels models, BooleanSupplier mayBeSearched) {
+    this.database = database;
+    this.models = models;
+    this.mayBeSearched = mayBeSearched;
+  }
+
+  /** Scans the texts that lack the vector of a field, and runs no model. */
+  public BackfillEstimate estimate(String name, String field) {
+    ShardedCollection collection = open(name);
+    MissingVectors.Total total =
+        new MissingVectors(collection, key(collection, field).source())
+            .total(models.of(database, collection, field).counter());
+    return new BackfillEstimate(total.rows, total.tokens);
+  }
+
+  /**
+   * Starts a job whose result is a {@link BackfillResult}, or returns the one that is running on
+   * any node. A new job sends refused texts again.
+   */
+  public JobDocument start(String name, BackfillRequest request) {
+    ShardedCollection collection = open(name);
+    FieldKey key = key(collection, request.field());
+    DocumentModel unused = models.of(database, collection, request.field());
+    Optional<String> rate = Optional.ofNullable(request.rate()).map(String::valueOf);
+    if (rate.isPresent()) {
+      database.updateSchema(
+          name,
+          List.of(
+              new SchemaChange.SetProperty(ColumnProperties.backfillRate(request.field()), rate)));
+    }
+    BackfillClaim claim = new BackfillClaim(database, name, request.field());
+    Optional<JobDocument> holder =
+        claim.latestRunner().flatMap(claim::job).filter(job -> !job.hasEnded());
+    if (holder.filter(job -> isBackfillOf(name, job)).isPresent()) {
+      return holder.get();
+    }
+    refused.remove(key);
+    return submit(claim, job -> tryToClaim(claim, job), job -> run(name, request.field(), job))
+        .document();
+  }
+
+  private static boolean isBackfillOf(String collection, JobDocument job) {
+    return job.kind().equals(JobKind.BACKFILL.text())
+        && job.subject().equals(collection)
+        && !job.state().equals(JobDocument.CANCELLING);
+  }
+
+  /**
+   * Waits for a job of {@link #start} while this thread's request is wanted.
+   *
+   * @throws VicinalException why the job did not succeed
+   */
+  public BackfillResult await(JobDocument started) {
+    JobDocument job = started;
+    while (!job.hasEnded()) {
+      Pace.pause(POLL, RequestMeter.current()::requireWanted);
+      job = database.admin().jobs().find(job.id());
+    }
+    return Json.read(job.resultOrThrow(), BackfillResult.class, "the result of job " + job.id());
+  }
+
+  /**
+   * Fills a field in the thread of a job, after any other job that is filling it. The field is
+   * complete afterwards, unless the result has refused records. If the job is cancelled, the
+   * backfill stays stopped. If it fails or its node is lost, a new job continues.
+   */
+  public BackfillResult run(String name, String field, Job job) {
+    BackfillClaim claim = new BackfillClaim(database, name, field);
+    while (!tryToClaim(claim, job)) {
+      Pace.pause(POLL.multipliedBy(5), job.progress()::checkCancelled);
+    }
+    return runClaimed(claim, job);
+  }
+
+  private static boolean tryToClaim(BackfillClaim claim, Job job) {
+    Optional<String> runner = claim.latestRunner();
+    EmbeddingSource unused = claim.properties().source(claim.schema());
+    // A queued job may be waiting for this thread.
+    Optional<JobDocument> other =
+        runner
+            .flatMap(claim::job)
+            .filter(
+                each ->
+                    !each.hasEnded()
+                        && !each.state().equals(JobDocument.QUEUED)
+                        && !each.id().equals(job.id()));
+    other.ifPresent(
+        each ->
+            job.progress().begin("waiting for job " + each.id() + ": " + each.progress().step()));
+    return other.isEmpty() && claim.replace(runner, BackfillClaim.runnerOf(job));
+  }
+
+  /** Starts a job that nobody has asked for. It does nothing if the runner changes meanwhile. */
+  void resume(BackfillClaim claim, Optional<String> runner) {
+    Job unused =
+        submit(
+            claim,
+            job -> claim.replace(runner, BackfillClaim.runnerOf(job)),
+            job -> runClaimed(claim, job));
+  }
+
+  /** The claim is made while the job is queued, so that it counts for a cancellation or a kill. */
+  private Job submit(
+      BackfillClaim claim, Consumer<Job> claiming, Function<Job, BackfillResult> work) {
+    CompletableFuture<Void> claimed = new CompletableFuture<>();
+    try {
+      Job job =
+          database
+              .admin()
+              .jobs()
+              .local()
+              .submit(
+                  JobKind.BACKFILL,
+                  claim.collection(),
+                  "",
+                  each -> {
+                    claimed.join();
+                    return work.apply(each);
+                  });
+      claiming.accept(job);
+      return job;
+    } finally {
+      claimed.complete(null);
+    }
+  }
+
+  private BackfillResult runClaimed(BackfillClaim claim, Job job) {
+    String field = claim.properties().field();
+    ShardedCollection collection = database.collection(claim.collection());
+    FieldKey key = key(collection, field);
+    RefusedTexts texts = refusedOf(key);
+    try {
+      DocumentModel model = models.of(database, collection, field);
+      BackfillResult result =
+          new BackfillRun(claim, collection, model, texts, job, new Pace(mayBeSearched)).run();
+      refused.compute(key, (same, former) -> result.refused() == 0 ? null : texts);
+      claim.release(job, result);
+      return result;
+    } finally {
+      if (job.isCancelled() || texts.isFull()) {
+        claim.replace(Optional.of(BackfillClaim.runnerOf(job)), BackfillProperties.MANUAL);
+      }
+    }
+  }
+
+  RefusedTexts refusedOf(FieldKey key) {
+    return refused.getOrDefault(key, new RefusedTexts());
+  }
+
+  /** Forgets the refused texts of all other fields. */
+  void retainRefused(Set<FieldKey> fields) {
+    refused.keySet().retainAll(fields);
+  }
+
+  private ShardedCollection open(String name) {
+    SnapshotAddress.requireCollection(name);
+    database.admin().catchUp();
+    return database.collection(name);
+  }
+
+  private static FieldKey key(ShardedCollection collection, String field) {
+    return new FieldKey(
+        collection.uuid(), new BackfillProperties(field).source(collection.schema()));
+  }
+}

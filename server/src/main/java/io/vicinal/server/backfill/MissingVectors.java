@@ -1,0 +1,108 @@
+package io.vicinal.server.backfill;
+
+import io.vicinal.api.EmbeddingSource;
+import io.vicinal.api.Printable;
+import io.vicinal.api.ReadLevel;
+import io.vicinal.api.ReadOptions;
+import io.vicinal.api.RecordCursor;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.internal.backfill.VectorFiller;
+import io.vicinal.api.internal.document.TokenCounter;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+
+/**
+ * Finds the work that a backfill has left: the records with a text and no vector. No scan stays
+ * open while a model runs, because it would keep replaced segments on the disk.
+ */
+record MissingVectors(VectorCollection collection, EmbeddingSource source) {
+  private static final long MOST_WINDOW_BYTES = 16 << 20;
+
+  /** The heap of a record in a window, without its text. */
+  private static final int ROW_BYTES = 160;
+
+  private static final int MOST_NAMED = 20;
+
+  /** The tokens of the first texts are counted, and then those of one text in so many. */
+  private static final int SAMPLE = 251;
+
+  /** Holds as many of the records as fit a fixed amount of memory. */
+  static final class Window {
+    final Map<String, List<RecordId>> idsByText = new LinkedHashMap<>();
+    final List<String> refusals = new ArrayList<>();
+    long refused;
+    private long bytes;
+  }
+
+  /** Sums up all the records. */
+  static final class Total {
+    long rows;
+    long bytes;
+    long tokens;
+  }
+
+  /** The next records whose texts the model has not refused. */
+  Window next(RefusedTexts refused) {
+    Window window = new Window();
+    scanWhile(
+        (id, text) -> {
+          Optional<String> reason = refused.reason(text);
+          if (reason.isEmpty()) {
+            window.bytes +=
+                ROW_BYTES + (window.idsByText.containsKey(text) ? 0 : 2L * text.length());
+            window.idsByText.computeIfAbsent(text, any -> new ArrayList<>(1)).add(id);
+          } else if (window.refused++ < MOST_NAMED) {
+            window.refusals.add(Printable.of("record " + id + ": " + reason.get()));
+          }
+          return window.bytes < MOST_WINDOW_BYTES;
+        });
+    return window;
+  }
+
+  /** Counts the records, and extrapolates their tokens by the bytes of their texts. */
+  Total total(TokenCounter counter) {
+    Total all = new Total();
+    Total sample = new Total();
+    scanWhile(
+        (id, text) -> {
+          int bytes = bytes(text);
+          if (all.rows < SAMPLE || all.rows % SAMPLE == 0) {
+            long weight = all.rows < SAMPLE ? 1 : SAMPLE;
+            sample.bytes += weight * bytes;
+            sample.tokens += weight * Math.min(counter.limit(), counter.count(text));
+          }
+          all.rows++;
+          all.bytes += bytes;
+          return true;
+        });
+    all.tokens = Math.round((double) all.bytes * sample.tokens / Math.max(1, sample.bytes));
+    return all;
+  }
+
+  static int bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8).length;
+  }
+
+  private void scanWhile(BiPredicate<RecordId, String> visitor) {
+    try (RecordCursor records =
+        collection
+            .reading(ReadOptions.of(ReadLevel.LINEARIZABLE))
+            .scan(VectorFiller.scanOf(source))) {
+      while (records.hasNext()) {
+        VectorRecord record = records.next();
+        if (record.attributes().get(source.column()) instanceof String text
+            && !text.isBlank()
+            && !visitor.test(record.id(), text)) {
+          return;
+        }
+      }
+    }
+  }
+}

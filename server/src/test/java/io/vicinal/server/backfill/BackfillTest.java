@@ -1,0 +1,242 @@
+package io.vicinal.server.backfill;
+
+import static io.vicinal.server.backfill.Films.eventually;
+import static io.vicinal.server.backfill.Films.film;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vicinal.api.CommitMode;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.EmbeddingSource;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.Projection;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.StagedPart;
+import io.vicinal.api.Staging;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.backfill.VectorFill;
+import io.vicinal.client.RemoteCollection;
+import io.vicinal.client.RemoteDatabase;
+import io.vicinal.protocol.backfill.BackfillResult;
+import io.vicinal.protocol.backfill.FillDocument;
+import io.vicinal.server.TestNode;
+import io.vicinal.testkit.MockEndpoint;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Backfills on one node, with a model whose vectors are known. */
+class BackfillTest {
+  private static MockEndpoint endpoint;
+  private static TestNode node;
+  private static RemoteDatabase database;
+  private static String model;
+
+  private final int earlierRequests = endpoint.inputs().size();
+
+  @BeforeAll
+  static void start(@TempDir Path data) throws IOException {
+    endpoint = MockEndpoint.start().refusesTextsWith("poison");
+    model = Films.modelIn(endpoint.folder(data.resolve("models/mock"), "'max_texts': 16"));
+    node = TestNode.start(data.resolve("node"), "embedding.models=" + data.resolve("models"));
+    database = node.connect();
+  }
+
+  @AfterAll
+  static void stop() {
+    database.close();
+    node.close();
+    endpoint.close();
+  }
+
+  @Test
+  void fillsANewFieldByItselfAndEmbedsEqualTextsOnce() {
+    Films films = films("itself").create("", 300, id -> id == 0 ? " " : "film " + id % 100);
+
+    assertThat(films.addField()).contains("vicinal.embedding.w.incomplete");
+
+    eventually(films::assertFilled);
+    assertThat(sent()).hasSize(100).doesNotHaveDuplicates();
+    assertThat(node.get("/v1/jobs").body()).contains("filled 'w' in 299 of 299 records");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"versionField", "partitionKey"})
+  void writesAVectorOnlyForAnUnchangedTextThatLacksOne(String role) {
+    Films films =
+        manual(
+            films(role.toLowerCase(Locale.ROOT)).create("'" + role + "': 'year',", 4, id -> "Up"));
+    RemoteCollection earlier = films.open();
+    earlier.upsert(List.of(film(2, "Up")));
+    earlier.delete(List.of(RecordId.of(3)));
+    // The shards map the guard to the schema of their last write.
+    films.post("schema", "{'changes': [{'op': 'add', 'path': ['note'], 'type': 'string'}]}");
+    films.open().upsert(LongStream.range(10, 20).mapToObj(id -> film(id, "")).toList());
+    List<VectorRecord> expected = films.records();
+    DenseVector vector = DenseVector.of(7, 8, 9);
+    List<VectorFill> fills =
+        LongStream.range(0, 4)
+            .mapToObj(id -> new VectorFill(RecordId.of(id), id == 0 ? "Former" : "Up", vector))
+            .toList();
+
+    assertThatThrownBy(
+            () ->
+                earlier.fillVectors(
+                    FillDocument.of(new EmbeddingSource("w", "title", "other"), fills)))
+        .hasMessageContaining("the model 'other'");
+    assertThat(
+            earlier
+                .fillVectors(FillDocument.of(new EmbeddingSource("w", "title", model), fills))
+                .upserted())
+        .isOne();
+
+    VectorRecord filled = film(1, "Up");
+    expected.set(
+        expected.indexOf(filled),
+        new VectorRecord(
+            filled.id(), Map.of("v", DenseVector.of(1, 2), "w", vector), filled.attributes()));
+    assertThat(films.records()).containsExactlyInAnyOrderElementsOf(expected);
+  }
+
+  @Test
+  void changesNothingElseInChunks() {
+    String definition =
+        """
+        {'name': 'chunks', 'shards': 2, 'primaryKey': ['doc', 'n'], 'partitionKey': 'doc',
+         'vectors': {'v': {'metric': 'dot', 'dimension': 3, 'source': 'title', 'model': '%s',
+                           'splitter': {'tokens': 16, 'overlap': 0}}},
+         'attributes': {'doc': 'string', 'n': 'int64', 'title': 'string'}}
+        """;
+    node.post("/v1/collections", definition.formatted(model));
+    Films films = films("chunks");
+    for (String id : List.of("a", "b", "c")) {
+      films.post(
+          "documents",
+          "{'changes': [{'upsert': {'id': '%s', 'attributes': {'title': '%s'}}}]}"
+              .formatted(id, "Prime the pump with clean water first. ".repeat(3)));
+    }
+    List<VectorRecord> before = films.records();
+    Set<String> columns = Projection.ALL.allFields(films.open().schema());
+
+    assertThat(manual(films).open().backfill("w").filled())
+        .isEqualTo(before.size())
+        .isGreaterThan(3);
+
+    films.assertFilled();
+    assertThat(films.records())
+        .map(each -> each.only(columns))
+        .containsExactlyInAnyOrderElementsOf(before);
+  }
+
+  @Test
+  void namesARefusedTextAndIsCompleteOnceItIsGone() {
+    Films films = manual(films("refused").create("", 40, id -> id == 7 ? "poison" : "film " + id));
+
+    BackfillResult result = films.open().backfill("w");
+
+    assertThat(List.of(result.filled(), result.refused())).containsExactly(39L, 1L);
+    assertThat(result.refusals()).singleElement().asString().startsWith("record 7: ");
+    assertThat(films.isComplete()).isFalse();
+    films.open().delete(List.of(RecordId.of(7)));
+    eventually(films::assertFilled);
+  }
+
+  @Test
+  void waitsOutAnOutageAndKeepsTheVectorsOfAFailedJob() {
+    Films films = manual(films("outage").create("", 48, id -> "film " + id));
+    endpoint
+        .thenResponds(503, "busy", Map.of())
+        .thenEmbeds()
+        .thenResponds(200, "{'data': []}", Map.of());
+
+    assertThatThrownBy(() -> films.open().backfill("w")).isInstanceOf(VicinalException.class);
+
+    eventually(films::assertFilled);
+    assertThat(sent()).as("with those of the two failed requests").hasSize(48 + 2 * 16);
+  }
+
+  @Test
+  void staysStoppedAfterACancel() {
+    Films films = manual(films("cancelled").create("", 100, id -> "film " + id));
+    assertThat(films.open().estimateBackfill("w").tokens()).isBetween(100L, 1000L);
+    assertThat(sent()).isEmpty();
+    String job = films.startJob(1);
+    assertThat(films.startJob(1)).isEqualTo(job);
+    eventually(() -> assertThat(films.open().estimateBackfill("w").rows()).isEqualTo(36));
+
+    node.post("/v1/jobs/" + job + "/cancel", "");
+
+    eventually(() -> assertThat(films.runner()).contains("manual"));
+    assertThat(films.isComplete()).isFalse();
+    assertThat(films.open().backfill("w", 1_000_000).filled()).isEqualTo(36);
+    films.assertFilled();
+  }
+
+  @Test
+  void fillsATransactionThatWasStagedBeforeTheFieldExisted() {
+    Films films = films("late").create("", 0, id -> "");
+    Staging staging = films.open().staging();
+    StagedPart part =
+        staging.stage(List.of(new Mutation.Upsert(film(1, "Up"))), Duration.ofMinutes(5));
+    assertThat(films.addField()).doesNotContain("incomplete");
+
+    staging.commit(staging.claim("late"), 1, List.of(part), CommitMode.APPEND);
+
+    eventually(films::assertFilled);
+  }
+
+  @Test
+  void theMarkFollowsARenameAndEndsWithTheSource() {
+    Films films = manual(films("renamed").create("", 1, id -> "Up"));
+
+    films.post("schema", "{'changes': [{'op': 'rename', 'path': ['w'], 'name': 'x'}]}");
+    assertThat(EmbeddingSource.isComplete(films.open().schema(), "x")).isFalse();
+    assertThat(films.post("schema", "{'changes': [{'op': 'drop', 'path': ['title']}]}").toString())
+        .doesNotContain("incomplete");
+  }
+
+  @Test
+  void refusesBadRequests() {
+    Films films = manual(films("bad").create("", 1, id -> "Up"));
+
+    Map.of(
+            "{}",
+            "field",
+            "{'field': 'x'}",
+            "UNKNOWN_FIELD",
+            "{'field': 'v'}",
+            "has no source",
+            "{'field': 'w', 'rate': 0}",
+            "rate is 0")
+        .forEach(
+            (body, error) ->
+                assertThat(node.post("/v1/collections/bad/backfill", body).body()).contains(error));
+    assertThatThrownBy(() -> films.set("backfill-rate", "fast")).hasMessageContaining("per second");
+    assertThat(films.runner()).contains("manual");
+  }
+
+  private static Films films(String name) {
+    return new Films(node, database, name, model);
+  }
+
+  private static Films manual(Films films) {
+    films.set("backfill", "manual").addField();
+    return films;
+  }
+
+  private List<String> sent() {
+    return endpoint.inputs().stream().skip(earlierRequests).flatMap(List::stream).toList();
+  }
+}
