@@ -5,6 +5,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteDatabase;
+import io.vicinal.spark.backfill.BackfillProcedure;
 import io.vicinal.spark.connection.CachedReads;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.connection.CollectionNames;
@@ -337,6 +338,7 @@ public final class VicinalCatalog extends Spark42Catalog
         (collection, path) -> DirectoryLoad.run(collection, path, WriteSettings.of(options)),
         List.of(
             TableSync.procedure(this),
+            BackfillProcedure.of(names()),
             DirectoryCompaction.procedure(this),
             VerifyProcedure.of(names(), options)));
   }

@@ -128,6 +128,34 @@ final class EmbeddingSourcesTest {
     Files.write(file, bytes);
   }
 
+  @Test
+  @Tag("slow") // Loads the model in the node and in the tasks.
+  void executorsBackfillAFieldThatGetsItsSource() throws IOException {
+    spark.sql(
+        """
+        CREATE TABLE vec.backfilled (id BIGINT NOT NULL, title STRING, v ARRAY<FLOAT>)
+        TBLPROPERTIES ('vector.v.dimension' = '384', 'vector.v.nullable' = 'true')""");
+    spark.sql(
+        "INSERT INTO vec.backfilled VALUES (1, 'A pump', NULL), (2, 'A pump', NULL), (3, 'Stocks fell', NULL), (4, ' ', NULL)");
+    spark.sql(
+        """
+        ALTER TABLE vec.backfilled SET TBLPROPERTIES ('vicinal.embedding.v.source' = 'title',
+          'embedding.v.model' = 'all-MiniLM-L6-v2', 'vicinal.embedding.v.backfill' = 'manual')""");
+    String call = "CALL vec.system.backfill('backfilled', 'V', map(%s))";
+    double before = textsOfTheNode();
+
+    assertThatThrownBy(() -> spark.sql(call.formatted("'rate', '0'")))
+        .hasMessageContaining("'rate' = '0'");
+    assertThat(spark.rows(call.formatted("'estimate', 'true'"))).hasToString("[[3,6,0,0,]]");
+    assertThat(spark.rows("SHOW TBLPROPERTIES vec.backfilled").toString()).contains("incomplete");
+    assertThat(spark.rows(call.formatted("'rate', '1000'"))).hasToString("[[3,6,3,0,]]");
+
+    assertEmbedded("backfilled", Map.of("A pump", 2L, "Stocks fell", 1L));
+    assertThat(textsOfTheNode()).isEqualTo(before);
+    assertThat(spark.rows("SHOW TBLPROPERTIES vec.backfilled").toString())
+        .doesNotContain("incomplete", "v.backfill");
+  }
+
   private double textsOfTheNode() throws IOException {
     String name = "vicinal_embedded_texts_total ";
     return spark.metrics().stream()
