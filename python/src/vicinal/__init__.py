@@ -5,7 +5,14 @@ films = db.create_collection("films", frame)
 films.search([0.1, 0.9], k=3, filter="year > 1950").to_pandas()
 """
 
-from vicinal._collection import Collection, Commit, Facet, Snapshot
+from vicinal._collection import (
+    BackfillEstimate,
+    BackfillResult,
+    Collection,
+    Commit,
+    Facet,
+    Snapshot,
+)
 from vicinal._database import Database, DroppedCollection, connect
 from vicinal._inference import Vector
 from vicinal._local import LocalDatabase, local
@@ -33,6 +40,8 @@ __version__ = "0.4.0.dev0"
 __all__ = [
     "AccessError",
     "AlreadyExistsError",
+    "BackfillEstimate",
+    "BackfillResult",
     "Collection",
     "Commit",
     "ConflictError",

@@ -45,6 +45,24 @@ class Snapshot:
 
 
 @dataclass(frozen=True)
+class BackfillEstimate:
+    """The records with a text and no vector, and about how many tokens their texts have."""
+
+    rows: int
+    tokens: int
+
+
+@dataclass(frozen=True)
+class BackfillResult:
+    """What a backfill has done. ``refusals`` names the first of the ``refused`` records."""
+
+    filled: int
+    embedded: int
+    refused: int
+    refusals: list[str]
+
+
+@dataclass(frozen=True)
 class Commit:
     """The last transaction of a writer. Its number is 0 if there is none."""
 
@@ -445,6 +463,19 @@ class Collection:
         index = _json.request({"analyzer": analyzer, "k1": k1, "b": b})
         alteration = {"from": present, "to": {**present, "text": {column: index}}}
         self._connection.action("alter-collection", Effect.UNREPEATABLE, **alteration)
+
+    def estimate_backfill(self, field: str) -> BackfillEstimate:
+        """How much `backfill` would embed. This runs no model."""
+        left = self._action("backfill", field=field, estimate=True)
+        return BackfillEstimate(left["rows"], left["tokens"])
+
+    def backfill(self, field: str, *, rate: int | None = None) -> BackfillResult:
+        """Has the nodes embed the stored texts that lack a field's vector, and waits for that.
+
+        ``rate`` limits the records per second, in place of the default pacing.
+        """
+        done = self._action("backfill", field=field, rate=rate)
+        return BackfillResult(done["filled"], done["embedded"], done["refused"], done["refusals"])
 
     def flush(self) -> None:
         """Seals the growing segments. Neither durability nor searches need this."""
