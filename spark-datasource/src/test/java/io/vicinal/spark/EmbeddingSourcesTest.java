@@ -136,7 +136,8 @@ final class EmbeddingSourcesTest {
         CREATE TABLE vec.backfilled (id BIGINT NOT NULL, title STRING, v ARRAY<FLOAT>)
         TBLPROPERTIES ('vector.v.dimension' = '384', 'vector.v.nullable' = 'true')""");
     spark.sql(
-        "INSERT INTO vec.backfilled VALUES (1, 'A pump', NULL), (2, 'A pump', NULL), (3, 'Stocks fell', NULL), (4, ' ', NULL)");
+        "INSERT INTO vec.backfilled VALUES (1, 'A pump', NULL), (2, 'A pump', NULL),"
+            + " (3, 'Stocks fell', NULL), (4, ' ', NULL)");
     spark.sql(
         """
         ALTER TABLE vec.backfilled SET TBLPROPERTIES ('vicinal.embedding.v.source' = 'title',

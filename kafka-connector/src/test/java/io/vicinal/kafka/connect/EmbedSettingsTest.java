@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.config.ConfigException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -142,6 +143,10 @@ class EmbedSettingsTest {
   void embedsADeclaredSourceOnTheWorkerWithoutAnOption(Platform platform) throws IOException {
     Books books = Texts.books(platform, Texts.MEANING.asNullable());
     books.alter(new EmbeddingSource("meaning", "title", EmbeddingSource.BUILT_IN_MODEL)::applyTo);
+    // A backfill would embed on the node.
+    SchemaChange manual =
+        new SchemaChange.SetProperty("vicinal.embedding.later.backfill", Optional.of("manual"));
+    platform.database().updateSchema(books.name(), List.of(manual));
     String before = platform.embeddedTexts();
 
     try (FakeWorker worker = new FakeWorker(books, Map.of(), 0)) {

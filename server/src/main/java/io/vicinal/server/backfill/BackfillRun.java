@@ -96,7 +96,8 @@ final class BackfillRun implements VectorFiller.Calls, Patience {
     if (refused.isFull()) {
       throw new VicinalException(
           ErrorCode.INVALID_CONFIGURATION,
-          "Cannot backfill '%s': the model '%s' has refused %d texts; check its endpoint, and start the backfill again"
+          ("Cannot backfill '%s': the model '%s' has refused %d texts; check its"
+                  + " endpoint, and start the backfill again")
               .formatted(source.field(), source.model(), RefusedTexts.LIMIT));
     }
     report("");
@@ -148,7 +149,8 @@ final class BackfillRun implements VectorFiller.Calls, Patience {
         || !EmbeddingSource.in(schema, source.field()).equals(Optional.of(source))) {
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,
-          "Cannot go on with the backfill of '%s': the field or its source has changed. If the field still has a source, a new job continues"
+          ("Cannot go on with the backfill of '%s': the field or its source has"
+                  + " changed. If the field still has a source, a new job continues")
               .formatted(source.field()));
     }
     claim.properties().requireRunner(schema, BackfillClaim.runnerOf(job));

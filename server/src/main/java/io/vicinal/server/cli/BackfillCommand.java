@@ -18,7 +18,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "backfill",
     description =
-        "Embeds the stored texts that lack the vector of a field. If a backfill of the field is running, waits for it.",
+        "Embeds the stored texts that lack the vector of a field. If a backfill of the field is"
+            + " running, waits for it.",
     mixinStandardHelpOptions = true,
     versionProvider = Vicinal.Version.class,
     footerHeading = "%nExample:%n",

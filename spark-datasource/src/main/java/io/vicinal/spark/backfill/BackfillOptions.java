@@ -30,7 +30,9 @@ record BackfillOptions(FolderModel model, Optional<Long> rate, boolean estimates
             throw new VicinalException(
                 ErrorCode.INVALID_ARGUMENT,
                 Printable.of(
-                    "Cannot backfill with the option '%s' = '%s'; expected '%s' with a folder, '%s' with 1 or more records per second, or '%s' with true or false"
+                    ("Cannot backfill with the option '%s' = '%s'; expected '%s' with"
+                            + " a folder, '%s' with 1 or more records per second, or '%s' with"
+                            + " true or false")
                         .formatted(name, value, EMBED_MODEL, RATE, ESTIMATE)));
           }
         });
@@ -47,7 +49,8 @@ record BackfillOptions(FolderModel model, Optional<Long> rate, boolean estimates
       throw new VicinalException(
           ErrorCode.INVALID_CONFIGURATION,
           Printable.of(
-              "Cannot backfill '%s' with the model '%s'; pass the folder of its model '%s' in the option '%s'"
+              ("Cannot backfill '%s' with the model '%s'; pass the folder of its model"
+                      + " '%s' in the option '%s'")
                   .formatted(source.field(), model.model().name(), source.model(), EMBED_MODEL)));
     }
   }

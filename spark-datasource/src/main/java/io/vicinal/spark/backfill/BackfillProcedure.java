@@ -41,7 +41,8 @@ public final class BackfillProcedure {
   private static final Parameter OPTIONS = SystemProcedure.optionalMap("options");
   private static final StructType RESULT =
       StructType.fromDDL(
-          "rows BIGINT NOT NULL, tokens BIGINT NOT NULL, filled BIGINT NOT NULL, refused BIGINT NOT NULL, refusals STRING NOT NULL");
+          "rows BIGINT NOT NULL, tokens BIGINT NOT NULL, filled BIGINT NOT NULL,"
+              + " refused BIGINT NOT NULL, refusals STRING NOT NULL");
 
   private BackfillProcedure() {}
 

@@ -34,7 +34,8 @@ public record BackfillProperties(String field) {
             () ->
                 new VicinalException(
                     ErrorCode.INVALID_ARGUMENT,
-                    "Cannot backfill '%s': it has no source; name its text column in the property '%s'"
+                    ("Cannot backfill '%s': it has no source; name its text column in"
+                            + " the property '%s'")
                         .formatted(field, ColumnProperties.source(field))));
   }
 
