@@ -1,7 +1,6 @@
 """Backfills of vector fields."""
 
 import pytest
-
 import vicinal
 
 
