@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,7 +45,7 @@ class BackfillTest {
   private static RemoteDatabase database;
   private static String model;
 
-  private final int earlierRequests = endpoint.inputs().size();
+  private int earlierRequests;
 
   @BeforeAll
   static void start(@TempDir Path data) throws IOException {
@@ -52,6 +53,11 @@ class BackfillTest {
     model = Films.modelIn(endpoint.folder(data.resolve("models/mock"), "'max_texts': 16"));
     node = TestNode.start(data.resolve("node"), "embedding.models=" + data.resolve("models"));
     database = node.connect();
+  }
+
+  @BeforeEach
+  void countRequests() {
+    earlierRequests = endpoint.inputs().size();
   }
 
   @AfterAll
