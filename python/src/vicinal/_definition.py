@@ -67,7 +67,10 @@ class Definition:
         if embed is None:
             return self
         if isinstance(embed, str):
-            embed = {self.only_vector(f"name one, as in embed={{'vector': {embed!r}}}"): embed}
+            # During a change of model, the node fills the new column by itself.
+            filled = [name for name in self.vectors if not self._replaced_by(name)]
+            remedy = f"name one, as in embed={{'vector': {embed!r}}}"
+            embed = {filled[0] if len(filled) == 1 else self.only_vector(remedy): embed}
         pairs = {spelled(to, self.types): spelled(text, self.types) for to, text in embed.items()}
         for vector, text in pairs.items():
             if vector not in self.vectors or self.types.get(text) in (None, VECTOR, SPARSE):
@@ -113,11 +116,42 @@ class Definition:
         return rows
 
     def only_vector(self, remedy: str) -> str:
-        if len(self.vectors) > 1:
+        """The column for a caller's own vectors, which a change of model never moves."""
+        original = self.original_vectors()
+        if not original:
+            raise InvalidInputError(
+                f"the collection's model was changed, so vectors must be of the model of"
+                f" {list(self.vectors)}; {remedy}"
+            )
+        if len(original) > 1:
             raise InvalidInputError(
                 f"the collection has the vector columns {list(self.vectors)}; {remedy}"
             )
-        return next(iter(self.vectors))
+        return original[0]
+
+    def original_vectors(self) -> list[str]:
+        """The vector columns that no change of model has added."""
+        return [name for name in self.vectors if self._replaced_by(name) is None]
+
+    def text_vector(self) -> str | None:
+        """The column that the node chooses for a search by text, if there is exactly one."""
+        idle = {name for name in self.vectors if self._setting(name, "incomplete") == "true"}
+        for name in self.vectors:
+            if former := self._replaced_by(name):
+                is_switched = self._setting(name, "switched") == "true" and name not in idle
+                idle.add(former if is_switched else name)
+        active = [name for name in self.vectors if name not in idle and self.model(name)]
+        return active[0] if len(active) == 1 else None
+
+    def model(self, vector: str) -> str | None:
+        return self.properties.get(f"embedding.{vector}.model")
+
+    def _replaced_by(self, vector: str) -> str | None:
+        """The column that a vector column replaces; empty if that was dropped."""
+        return self._setting(vector, "replaces")
+
+    def _setting(self, vector: str, key: str) -> str | None:
+        return self.properties.get(f"vicinal.embedding.{vector}.{key}")
 
 
 def spelled(name: str, known: Collection[str]) -> str:

@@ -47,5 +47,5 @@ class FieldModel:
 
     def _current(self) -> str | None:
         definition = Definition.fetch(self._connection, self._collection)
-        field = self._field or next(iter(definition.vectors), "")
-        return definition.properties.get(f"embedding.{field}.model")
+        field = self._field or next(iter(definition.original_vectors()), "")
+        return definition.model(field)

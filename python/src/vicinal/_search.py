@@ -14,7 +14,7 @@ from pyarrow import flight
 
 from vicinal import _cancellation, _columns, _forks, _frames, _json, _layouts
 from vicinal._connection import FLIGHT_ERRORS, Connection, empty_batch, is_unknown_action
-from vicinal._definition import VECTOR
+from vicinal._definition import VECTOR, Definition
 from vicinal._embedding import FieldModel
 from vicinal._inference import names
 from vicinal._sql import checked_filter
@@ -152,6 +152,11 @@ class Search:
         if is_single(query):
             query = np.asarray(query.values if isinstance(query, pa.ListScalar) else query)[None]
         elif isinstance(_first(query), str):
+            # Named, so that a switch of the model cannot part the vectors from their column.
+            if "field" not in self._search and (
+                field := Definition.fetch(self._connection, self._collection).text_vector()
+            ):
+                self._search["field"] = field
             self._model = FieldModel(self._connection, self._collection, self._search.get("field"))
             query = self._model.embed(query)
         return self._run(_columns.to_arrow("query", query, VECTOR))

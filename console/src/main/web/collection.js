@@ -59,6 +59,15 @@ export class Collection {
         name: field,
         model: own(collection.properties, `embedding.${field}.model`),
       }));
+    const setting = (/** @type {string} */ field, /** @type {string} */ key) =>
+      own(collection.properties, `vicinal.embedding.${field}.${key}`);
+    const idle = this.fields.map(({ name: field }) => {
+      if (setting(field, "incomplete") === "true") return field;
+      const former = setting(field, "replaces");
+      return former && setting(field, "switched") !== "true" ? field : former;
+    });
+    // The first is the default, which follows a change of model as the node's choice does.
+    this.fields.sort((a, b) => Number(idle.includes(a.name)) - Number(idle.includes(b.name)));
   }
 
   /** @param {string} [name] the first field if absent */

@@ -1,5 +1,6 @@
 package io.vicinal.api;
 
+import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.api.SchemaChange.Add;
 import io.vicinal.api.SchemaChange.Drop;
 import io.vicinal.api.SchemaChange.MakeNullable;
@@ -134,6 +135,9 @@ final class SchemaEditor {
             name, property);
       }
     }
+    FieldSuccession.allIn(before).stream()
+        .filter(each -> each.former().equals(name))
+        .forEach(each -> each.dropFormer(before, properties));
     ChunkingProperties.OF_OFFSETS.forEach(property -> properties.remove(property, name));
     sourceProperties().forEach(property -> properties.remove(property, name));
     columns.remove(column);
@@ -175,6 +179,7 @@ final class SchemaEditor {
     ChunkingProperties.OF_COLUMNS.forEach(property -> properties.replace(property, former, name));
     properties.replace(Expiry.COLUMN, former, name);
     sourceProperties().forEach(property -> properties.replace(property, former, name));
+    order.forEach(each -> properties.replace(ColumnProperties.replaces(each), former, name));
     Iterator<String> renamed = ColumnProperties.names(name).iterator();
     for (String property : ColumnProperties.names(former)) {
       set(properties, renamed.next(), Optional.ofNullable(properties.remove(property)));

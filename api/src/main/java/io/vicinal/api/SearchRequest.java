@@ -1,5 +1,6 @@
 package io.vicinal.api;
 
+import io.vicinal.api.internal.search.DefaultFields;
 import io.vicinal.api.filter.Filter;
 import java.util.List;
 import java.util.Optional;
@@ -57,6 +58,16 @@ public record SearchRequest(
         Optional.empty(),
         SearchMode.APPROXIMATE,
         Projection.ID_ONLY);
+  }
+
+  /**
+   * The k nearest to a text, in the collection's one vector field with a model. The search follows
+   * a change of model, even if the schema is older.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if the schema has several
+   */
+  public static SearchRequest ofText(CollectionSchema schema, String text, int k) {
+    return nearest(DefaultFields.forText(schema), new TextQuery(text, true), k);
   }
 
   /** Number of neighbours wanted. */

@@ -7,10 +7,17 @@ import io.vicinal.api.internal.text.Unicode;
  * model.
  *
  * @param text not blank, and of at most {@value #MAX_LENGTH} characters
+ * @param followsSwitch whether a node searches the field that it chooses for texts now, in place of
+ *     the request's. So a change of model reaches a handle that was opened before it
  */
-public record TextQuery(String text) implements QueryVector {
+public record TextQuery(String text, boolean followsSwitch) implements QueryVector {
   /** The most characters. A model reads only the start of a long text. */
   public static final int MAX_LENGTH = 32_768;
+
+  /** A text for the field that the request names. */
+  public TextQuery(String text) {
+    this(text, false);
+  }
 
   /** Refuses a text that is blank, too long or not Unicode. */
   public TextQuery {

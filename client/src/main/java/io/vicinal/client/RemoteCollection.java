@@ -424,6 +424,26 @@ public final class RemoteCollection implements VectorCollection {
   @Override
   public FusedResult searchFused(FusedRequest request) {
     request.check(schema());
+    try {
+      return fuse(request);
+    } catch (VicinalException e) {
+      FusedRequest named = withNamedFields(request);
+      if (e.code() != ErrorCode.INVALID_ARGUMENT || named.equals(request)) {
+        throw e;
+      }
+      // A node may be unable to choose: it is of an earlier release, or another field was added.
+      return fuse(named);
+    }
+  }
+
+  private static FusedRequest withNamedFields(FusedRequest request) {
+    return request.withBranches(
+        request.branches().stream()
+            .map(each -> each.query() instanceof TextQuery query ? each.withQuery(new TextQuery(query.text())) : each)
+            .toList());
+  }
+
+  private FusedResult fuse(FusedRequest request) {
     FusedBatches layout = FusedBatches.of(schema(), request);
     FusedCall call = new FusedCall(name(), FusedDocument.of(request), read);
     String ticket = Json.writeString(TicketDocument.of(call));

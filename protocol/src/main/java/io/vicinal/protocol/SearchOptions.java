@@ -111,7 +111,7 @@ public record SearchOptions(
   /** The options of a request; its query too, if it is examples. */
   public static SearchOptions of(SearchRequest request) {
     return new SearchOptions(
-        request.vectorField(),
+        FieldChoice.sent(request.vectorField(), request.query()),
         request.k(),
         EffortKeys.ef(request.effort()),
         EffortKeys.recallTarget(request.effort()),

@@ -1,5 +1,6 @@
 package io.vicinal.flink.table;
 
+import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.Chunking;
@@ -49,7 +50,8 @@ final class CatalogTables {
     return describe(
         chunking.documents(schema),
         address,
-        column -> sparse.shows(column) && !column.name().equals(chunking.vector()));
+        column -> sparse.shows(column) && !column.name().equals(chunking.vector())
+ && FieldSuccession.of(schema, column.name()).filter(each -> each.former().equals(chunking.vector())).isEmpty());
   }
 
   /**

@@ -1,5 +1,10 @@
 package io.vicinal.protocol.search;
 
+import java.util.stream.Stream;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.Examples;
+import io.vicinal.api.TextQuery;
+import io.vicinal.api.internal.search.DefaultFields;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.MatchQuery;
@@ -30,6 +35,12 @@ public final class FieldChoice {
     if (field != null && schema.findSparseField(field).isPresent()) {
       return field;
     }
+    if (field == null && query instanceof TextQuery) {
+      return DefaultFields.forText(schema);
+    }
+    if (field == null && query instanceof Examples examples && areStored(examples)) {
+      return DefaultFields.forExamples(schema);
+    }
     return query instanceof SparseVector ? sparse(schema, field) : dense(schema, field).name();
   }
 
@@ -39,15 +50,17 @@ public final class FieldChoice {
    * @throws VicinalException as {@link #of} does
    */
   public static VectorField dense(CollectionSchema schema, @Nullable String field) {
-    if (field != null) {
-      return schema.vectorField(field);
-    }
-    if (schema.vectorFields().size() > 1) {
-      throw notNamed(
-          "of a collection with several vector fields",
-          schema.vectorFields().stream().map(VectorField::name).toList());
-    }
-    return schema.vectorFields().get(0);
+    return schema.vectorField(field == null ? DefaultFields.forVectors(schema) : field);
+  }
+
+  /** The name that a document gives a request's field; null if the node is to choose. */
+  public static @Nullable String sent(String field, SearchQuery query) {
+    return query instanceof TextQuery text && text.followsSwitch() ? null : field;
+  }
+
+  private static boolean areStored(Examples examples) {
+    return Stream.concat(examples.positives().stream(), examples.negatives().stream())
+        .allMatch(RecordId.class::isInstance);
   }
 
   private static String sparse(CollectionSchema schema, @Nullable String field) {

@@ -17,7 +17,7 @@ import io.vicinal.api.TextQuery;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.api.filter.FilterText;
-import io.vicinal.api.internal.search.HybridFields;
+import io.vicinal.api.internal.search.DefaultFields;
 import io.vicinal.protocol.json.NamedConstant;
 import io.vicinal.protocol.json.Required;
 import io.vicinal.protocol.records.RecordCodec;
@@ -153,8 +153,8 @@ public record FusedDocument(
   }
 
   private List<BranchDocument> branchesOf(String query, CollectionSchema schema) {
-    String matched = textField == null ? HybridFields.text(schema) : textField;
-    String embedded = vectorField == null ? HybridFields.vector(schema) : vectorField;
+    String matched = textField == null ? DefaultFields.hybridText(schema) : textField;
+    String embedded = vectorField == null ? DefaultFields.hybridVector(schema) : vectorField;
     return List.of(
         new BranchDocument(
             matched, null, null, null, query, operator, null, null, null, null, null),
@@ -216,7 +216,7 @@ public record FusedDocument(
     static BranchDocument of(FusedBranch branch) {
       QueryVector query = branch.query();
       return new BranchDocument(
-          branch.vectorField(),
+          FieldChoice.sent(branch.vectorField(), query),
           query instanceof DenseVector dense ? RecordCodec.encodeVector(dense) : null,
           query instanceof SparseVector one ? SparseDocument.of(one) : null,
           query instanceof TextQuery embedded ? embedded.text() : null,

@@ -1,5 +1,7 @@
 package io.vicinal.spark.directory;
 
+import static io.vicinal.api.internal.rules.ColumnProperties.SYNC_MODEL;
+import static io.vicinal.api.internal.rules.ColumnProperties.SYNC_VECTOR;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
@@ -154,8 +156,8 @@ public final class DirectoryLoad {
   /** The model that a directory names for a field, or that a sync has filled it with. */
   private static Optional<String> modelOf(CollectionSchema schema, String field) {
     Map<String, String> properties = schema.layout().properties();
-    String synced = properties.getOrDefault(ColumnProperties.SYNC_MODEL, "");
-    if (synced.isEmpty() || !field.equalsIgnoreCase(properties.get(ColumnProperties.SYNC_VECTOR))) {
+    String synced = properties.getOrDefault(SYNC_MODEL, "");
+    if (synced.isEmpty() || !field.equalsIgnoreCase(properties.get(SYNC_VECTOR))) {
       return EmbeddingModel.nameIn(schema, field);
     }
     return Optional.of(

@@ -164,6 +164,15 @@ final class SearchArguments {
       chosen =
           chosen.stream().filter(column -> StoredTables.metric(table, column).isPresent()).toList();
     }
+    if (name.isEmpty() && !chosen.isEmpty()) {
+      String last = chosen.get(chosen.size() - 1).name();
+      chosen = chosen.stream().filter(column -> !StoredTables.isSuccessor(table, column)).toList();
+      if (chosen.isEmpty()) {
+        throw arguments.invalid(
+            "vector_column",
+            "is missing, and the table's model was changed; expected '%s', with query vectors of its model".formatted(last));
+      }
+    }
     if (chosen.size() != 1) {
       throw arguments.invalid(
           "vector_column",

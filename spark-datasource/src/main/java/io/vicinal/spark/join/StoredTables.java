@@ -1,5 +1,6 @@
 package io.vicinal.spark.join;
 
+import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Metric;
 import io.vicinal.api.PrimaryKey;
@@ -55,6 +56,11 @@ public final class StoredTables {
   /** The metric of the vector field that a column of a plan is, under whatever name. */
   public static Optional<Metric> metric(LogicalPlan plan, Expression column) {
     return property(plan, column, TableProperties::metricOf);
+  }
+
+  /** Whether a change of model has added the field that a column of a plan is. */
+  static boolean isSuccessor(LogicalPlan plan, Expression column) {
+    return property(plan, column, (properties, name) -> Optional.of(FieldSuccession.isSuccessor(properties, name))).orElse(false);
   }
 
   /** Whether a column of a plan has a text index, under whatever name. */

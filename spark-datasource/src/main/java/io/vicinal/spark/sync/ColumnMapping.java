@@ -1,5 +1,8 @@
 package io.vicinal.spark.sync;
 
+import static io.vicinal.api.internal.rules.ColumnProperties.SYNC_MODEL;
+import static io.vicinal.api.internal.rules.ColumnProperties.SYNC_VECTOR;
+import static io.vicinal.api.internal.rules.ColumnProperties.SYNC_TEXT;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
@@ -35,9 +38,9 @@ record ColumnMapping(String columns, String text, String vector, String model, S
   static ColumnMapping in(Map<String, String> properties) {
     return new ColumnMapping(
         properties.getOrDefault(ColumnProperties.SYNC_COLUMNS, ""),
-        properties.getOrDefault(ColumnProperties.SYNC_TEXT, ""),
-        properties.getOrDefault(ColumnProperties.SYNC_VECTOR, "embedding"),
-        properties.getOrDefault(ColumnProperties.SYNC_MODEL, ""),
+        properties.getOrDefault(SYNC_TEXT, ""),
+        properties.getOrDefault(SYNC_VECTOR, "embedding"),
+        properties.getOrDefault(SYNC_MODEL, ""),
         properties.getOrDefault(CHUNKING, ""));
   }
 
@@ -45,11 +48,11 @@ record ColumnMapping(String columns, String text, String vector, String model, S
     return Map.of(
         ColumnProperties.SYNC_COLUMNS,
         columns,
-        ColumnProperties.SYNC_TEXT,
+        SYNC_TEXT,
         text,
-        ColumnProperties.SYNC_VECTOR,
+        SYNC_VECTOR,
         vector,
-        ColumnProperties.SYNC_MODEL,
+        SYNC_MODEL,
         model,
         CHUNKING,
         chunking);

@@ -6,7 +6,26 @@ import java.util.List;
 
 /** Knows the properties of a table that belong to one column, and go where it goes. */
 public final class ColumnProperties {
+  /** The column that Spark's sync embeds. */
+  public static final String SYNC_TEXT = "sync.embed";
+
+  /** The column that has those embeddings. */
+  public static final String SYNC_VECTOR = "sync.embed-into";
+
+  /** The name of their model, or for the one on the class path some numbers, with commas. */
+  public static final String SYNC_MODEL = "sync.model";
+
   private ColumnProperties() {}
+
+  /** The property that names the former field of a {@link FieldSuccession}. */
+  public static String replaces(String successor) {
+    return "vicinal.embedding." + successor + ".replaces";
+  }
+
+  /** The property that is {@code true} once a {@link FieldSuccession} is switched. */
+  public static String switched(String successor) {
+    return "vicinal.embedding." + successor + ".switched";
+  }
 
   /**
    * The property that names the text column which a vector field is embedded from. Its prefix keeps
@@ -42,6 +61,8 @@ public final class ColumnProperties {
   /** Those of its embedding model and its text index, in the same order for every column. */
   public static List<String> names(String column) {
     List<String> names = new ArrayList<>(TextProperties.names(column));
+    names.add(replaces(column));
+    names.add(switched(column));
     names.add(EmbeddingModel.property(column));
     names.add(source(column));
     names.add(text(column));

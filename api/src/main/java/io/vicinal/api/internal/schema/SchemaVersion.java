@@ -1,5 +1,7 @@
 package io.vicinal.api.internal.schema;
 
+import io.vicinal.api.internal.rules.ColumnProperties;
+import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingSource;
@@ -234,6 +236,10 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
     for (TableColumn column : columns) {
       for (String name : TextProperties.names(column.name())) {
         properties.compute(name, (key, own) -> later.schema.layout().properties().get(key));
+      }
+      if (FieldSuccession.isSuccessor(later.schema.layout().properties(), column.name())) {
+        // Searches that name no field pass it over.
+        properties.put(ColumnProperties.replaces(column.name()), FieldSuccession.DROPPED);
       }
     }
     if (later.continues(this)) {

@@ -1,5 +1,7 @@
 package io.vicinal.spark.table.definition;
 
+import static io.vicinal.api.internal.rules.ColumnProperties.SYNC_VECTOR;
+import static io.vicinal.api.internal.rules.ColumnProperties.SYNC_TEXT;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SchemaChange;
@@ -17,15 +19,6 @@ import java.util.stream.Collectors;
 public final class ColumnProperties {
   /** The columns that a sync copies, separated by commas. */
   public static final String SYNC_COLUMNS = "sync.columns";
-
-  /** The column that a sync embeds. */
-  public static final String SYNC_TEXT = "sync.embed";
-
-  /** The column that has those embeddings. */
-  public static final String SYNC_VECTOR = "sync.embed-into";
-
-  /** The name of their model, or for the one on the class path some numbers, with commas. */
-  public static final String SYNC_MODEL = "sync.model";
 
   /** What a sync of release 0.2.0 has kept of its source's columns, separated by commas. */
   public static final String SYNC_HASHES = "sync.column-ids";
