@@ -11,6 +11,7 @@ from vicinal._collection import (
     Collection,
     Commit,
     Facet,
+    ModelChange,
     Snapshot,
 )
 from vicinal._database import Database, DroppedCollection, connect
@@ -52,6 +53,7 @@ __all__ = [
     "InvalidInputError",
     "LocalDatabase",
     "Match",
+    "ModelChange",
     "NotFoundError",
     "Result",
     "SearchOptions",

@@ -63,6 +63,20 @@ class BackfillResult:
 
 
 @dataclass(frozen=True)
+class ModelChange:
+    """The report of `Collection.change_model`. Searches by text use ``active_field``."""
+
+    old_field: str
+    new_field: str
+    model: str
+    active_field: str
+    texts: int
+    tokens: int
+    truncated_texts: int
+    overlap: float | None
+
+
+@dataclass(frozen=True)
 class Commit:
     """The last transaction of a writer. Its number is 0 if there is none."""
 
@@ -476,6 +490,54 @@ class Collection:
         """
         done = self._action("backfill", field=field, rate=rate)
         return BackfillResult(done["filled"], done["embedded"], done["refused"], done["refusals"])
+
+    def change_model(
+        self,
+        model: str | None = None,
+        *,
+        mode: Literal["estimate", "prepare", "switch", "undo"] = "switch",
+        field: str | None = None,
+        new_field: str | None = None,
+        source: str | None = None,
+        queries: Sequence[str] | None = None,
+        k: int = 10,
+        min_overlap: float | None = None,
+    ) -> ModelChange:
+        """Fills a new vector column with another model, and switches searches by text to it.
+
+        The node does the work. Call again to continue a change that was interrupted.
+
+        Args:
+            model: One that the nodes have. An undo takes none.
+            mode: ``estimate`` changes nothing, ``prepare`` stops before the switch, and ``undo``
+                switches back.
+            field: The old vector column, if several have a model.
+            new_field: By default, the old name with a number.
+            source: The text column, if the collection does not name it.
+            queries: Their k old and new results are compared; by default, those of stored records.
+            min_overlap: Raises `ConflictError` instead of switching, if the overlap is lower.
+        """
+        report = self._action(
+            "change-model",
+            model=model,
+            mode=mode,
+            field=field,
+            newField=new_field,
+            source=source,
+            queries=None if queries is None else names(queries),
+            k=None if mode == "undo" else k,
+            minOverlap=min_overlap,
+        )
+        return ModelChange(
+            report["oldField"],
+            report["newField"],
+            report["model"],
+            report["activeField"],
+            report["texts"],
+            report["tokens"],
+            report["truncatedTexts"],
+            report.get("overlap"),
+        )
 
     def flush(self) -> None:
         """Seals the growing segments. Neither durability nor searches need this."""

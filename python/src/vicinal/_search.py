@@ -152,11 +152,8 @@ class Search:
         if is_single(query):
             query = np.asarray(query.values if isinstance(query, pa.ListScalar) else query)[None]
         elif isinstance(_first(query), str):
-            # Named, so that a switch of the model cannot part the vectors from their column.
-            if "field" not in self._search and (
-                field := Definition.fetch(self._connection, self._collection).text_vector()
-            ):
-                self._search["field"] = field
+            if "field" not in self._search:
+                self._name_text_vector()
             self._model = FieldModel(self._connection, self._collection, self._search.get("field"))
             query = self._model.embed(query)
         return self._run(_columns.to_arrow("query", query, VECTOR))
@@ -166,6 +163,13 @@ class Search:
         self._search.update(query)
         self._is_described = True
         return self._run(pa.nulls(0, pa.list_(pa.float32())))
+
+    def _name_text_vector(self) -> None:
+        """A batch of texts is sent as vectors, for which the node may choose another column."""
+        definition = Definition.fetch(self._connection, self._collection)
+        field = definition.text_vector()
+        if field and definition.original_vectors() != [field]:
+            self._search["field"] = field
 
     def _run(self, vectors: pa.Array) -> Iterator[pa.RecordBatch]:
         columns = {"vector": vectors}

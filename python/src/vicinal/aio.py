@@ -143,6 +143,7 @@ class AsyncCollection(_Facade[Collection]):
     make_nullable = _awaited(write, Collection.make_nullable)
     set_text_index = _awaited(write, Collection.set_text_index)
     backfill = _awaited(write, Collection.backfill)
+    change_model = _awaited(write, Collection.change_model)
     flush = _awaited(write, Collection.flush)
     create_snapshot = _awaited(write, Collection.create_snapshot)
     delete_snapshot = _awaited(write, Collection.delete_snapshot)

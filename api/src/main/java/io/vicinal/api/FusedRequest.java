@@ -73,13 +73,15 @@ public record FusedRequest(
 
   /**
    * A hybrid search from one text, which a node matches in the collection's one text field, and
-   * embeds for its one vector field with a model. The branches are in that order. The search follows a change of model, even if the schema is older.
+   * embeds for its one vector field with a model. The branches are in that order. The search
+   * follows a change of model, even if the schema is older.
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if the schema has none or several
    *     of either
    */
   public static FusedRequest ofText(CollectionSchema schema, MatchQuery query, int k) {
-    FusedRequest named = ofText(DefaultFields.hybridText(schema), DefaultFields.hybridVector(schema), query, k);
+    FusedRequest named =
+        ofText(DefaultFields.hybridText(schema), DefaultFields.hybridVector(schema), query, k);
     FusedBranch following = named.branches.get(1).withQuery(new TextQuery(query.text(), true));
     return named.withBranches(List.of(named.branches.get(0), following));
   }

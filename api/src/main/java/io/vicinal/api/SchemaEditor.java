@@ -1,6 +1,5 @@
 package io.vicinal.api;
 
-import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.api.SchemaChange.Add;
 import io.vicinal.api.SchemaChange.Drop;
 import io.vicinal.api.SchemaChange.MakeNullable;
@@ -12,6 +11,7 @@ import io.vicinal.api.SchemaChange.Widen;
 import io.vicinal.api.SchemaChange.WidenVector;
 import io.vicinal.api.internal.rules.ChunkingProperties;
 import io.vicinal.api.internal.rules.ColumnProperties;
+import io.vicinal.api.internal.rules.FieldSuccession;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;

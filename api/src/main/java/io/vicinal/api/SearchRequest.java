@@ -1,7 +1,7 @@
 package io.vicinal.api;
 
-import io.vicinal.api.internal.search.DefaultFields;
 import io.vicinal.api.filter.Filter;
+import io.vicinal.api.internal.search.DefaultFields;
 import java.util.List;
 import java.util.Optional;
 

@@ -34,6 +34,7 @@ final class TidyRules {
               "EngineOptions", "options of an engine, each with a method that changes it alone"),
           Map.entry("FusedDocument", "the body of a request, whose keys are its parameters"),
           Map.entry("JobDocument", "the body of an answer, whose keys are its parameters"),
+          Map.entry("ModelChangeRequest", "the body of a request, whose keys are its parameters"),
           Map.entry("ScanDocument", "the body of a request, whose keys are its parameters"),
           Map.entry("StorageOptions", "options of storage, each with a method that changes it"),
           Map.entry(

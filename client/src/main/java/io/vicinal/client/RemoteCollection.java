@@ -78,6 +78,8 @@ import io.vicinal.protocol.collection.CollectionReference;
 import io.vicinal.protocol.collection.CollectionUuid;
 import io.vicinal.protocol.collection.CompactionDocument;
 import io.vicinal.protocol.collection.FederationMemberDocument;
+import io.vicinal.protocol.collection.ModelChangeReport;
+import io.vicinal.protocol.collection.ModelChangeRequest;
 import io.vicinal.protocol.collection.NewAttributes;
 import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.collection.ReadColumns;
@@ -439,7 +441,11 @@ public final class RemoteCollection implements VectorCollection {
   private static FusedRequest withNamedFields(FusedRequest request) {
     return request.withBranches(
         request.branches().stream()
-            .map(each -> each.query() instanceof TextQuery query ? each.withQuery(new TextQuery(query.text())) : each)
+            .map(
+                each ->
+                    each.query() instanceof TextQuery query
+                        ? each.withQuery(new TextQuery(query.text()))
+                        : each)
             .toList());
   }
 
@@ -678,6 +684,17 @@ public final class RemoteCollection implements VectorCollection {
    */
   public CollectionSchema currentSchema() {
     return reopen().schema();
+  }
+
+  /**
+   * Has a node change the embedding model, and waits for its job. If the node fails, the call is
+   * repeated, which continues the change. This handle keeps its schema.
+   */
+  public ModelChangeReport changeModel(ModelChangeRequest request) {
+    byte[] body = new CollectionCall<>(name(), null, request).encode();
+    byte[] answer =
+        connection.attempt(Effect.NONE, () -> connection.longAction(Actions.CHANGE_MODEL, body));
+    return Json.readResponse(answer, ModelChangeReport.class);
   }
 
   /** Transactions in two phases, and bulk commits of segments. */

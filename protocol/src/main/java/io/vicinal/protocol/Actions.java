@@ -19,6 +19,8 @@ import io.vicinal.protocol.collection.CollectionUuid;
 import io.vicinal.protocol.collection.CompactionDocument;
 import io.vicinal.protocol.collection.DroppedDocument;
 import io.vicinal.protocol.collection.FederationDocument;
+import io.vicinal.protocol.collection.ModelChangeReport;
+import io.vicinal.protocol.collection.ModelChangeRequest;
 import io.vicinal.protocol.collection.NewName;
 import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.collection.SchemaUpdate;
@@ -145,6 +147,9 @@ public final class Actions {
 
   /** {@link FillDocument} to the counts of a write. */
   public static final String FILL_VECTORS = "fill-vectors";
+
+  /** A {@link ModelChangeRequest} with the key {@code collection}, to {@link ModelChangeReport}. */
+  public static final String CHANGE_MODEL = "change-model";
 
   /** {@link CollectionReference} to {@link ShardList}. */
   public static final String LIST_SHARDS = "list-shards";

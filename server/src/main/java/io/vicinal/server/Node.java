@@ -45,6 +45,7 @@ import io.vicinal.server.logging.AccessLog;
 import io.vicinal.server.logging.SlowSearchLog;
 import io.vicinal.server.metrics.AccessMetrics;
 import io.vicinal.server.metrics.NodeMetrics;
+import io.vicinal.server.model.ModelChanges;
 import io.vicinal.server.rest.BackupService;
 import io.vicinal.server.rest.RestService;
 import io.vicinal.server.rest.Served;
@@ -258,10 +259,16 @@ public final class Node implements AutoCloseable {
     opened.admin().balanceBy(configuration.cluster().replication().balance());
     configuration.keys().key().ifPresent(place -> watch(place, encryption));
     requireNotStopping();
+    opened.admin().jobs().local().offerModels(models.names());
     attach(opened);
     backfills = new Backfills(opened, models, this::mayBeSearched);
     ShardedBatches sharded =
-        new ShardedBatches(opened, models, started(backups).stores(), started(backfills));
+        new ShardedBatches(
+            opened,
+            models,
+            started(backups).stores(),
+            started(backfills),
+            modelChanges(started(backfills)));
     BatchDatabase batches = withExternals(sharded);
     served = batches;
     readiness.requireOpened(() -> names(opened.status().unserved()));
@@ -297,6 +304,10 @@ public final class Node implements AutoCloseable {
   private Backfills servedBackfills() {
     BatchDatabase unused = servedDatabase();
     return started(backfills);
+  }
+
+  private ModelChanges modelChanges(Backfills filling) {
+    return new ModelChanges(started(database), models, filling);
   }
 
   private void replaceLostReplicas(ClusterAdmin admin) {
@@ -349,7 +360,8 @@ public final class Node implements AutoCloseable {
         this::flightPort,
         admission,
         models,
-        this::servedBackfills);
+        this::servedBackfills,
+        () -> modelChanges(servedBackfills()));
   }
 
   private FlightService startFlight(

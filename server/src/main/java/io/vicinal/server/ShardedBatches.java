@@ -23,6 +23,8 @@ import io.vicinal.protocol.ShardList;
 import io.vicinal.protocol.ShardList.ShardDescription;
 import io.vicinal.protocol.backfill.BackfillRequest;
 import io.vicinal.protocol.backfill.FillDocument;
+import io.vicinal.protocol.collection.ModelChangeReport;
+import io.vicinal.protocol.collection.ModelChangeRequest;
 import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.server.backfill.Backfills;
@@ -31,6 +33,7 @@ import io.vicinal.server.backup.PurgeJobs;
 import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
 import io.vicinal.server.flight.scan.BatchSource;
+import io.vicinal.server.model.ModelChanges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,22 +49,31 @@ final class ShardedBatches implements BatchDatabase {
   private final UnaryOperator<ShardedCollection> view;
   private final List<ConfiguredStore> stores;
   private final Backfills backfills;
+  private final ModelChanges modelChanges;
 
   ShardedBatches(
       ShardedDatabase database,
       QueryEmbedder embedder,
       List<ConfiguredStore> stores,
-      Backfills backfills) {
-    this(database, stores, backfills, collection -> collection.embeddingWith(embedder));
+      Backfills backfills,
+      ModelChanges modelChanges) {
+    this(
+        database,
+        stores,
+        backfills,
+        modelChanges,
+        collection -> collection.embeddingWith(embedder));
   }
 
   private ShardedBatches(
       ShardedDatabase database,
       List<ConfiguredStore> stores,
       Backfills backfills,
+      ModelChanges modelChanges,
       UnaryOperator<ShardedCollection> view) {
     this.stores = stores;
     this.backfills = backfills;
+    this.modelChanges = modelChanges;
     this.database = database;
     this.view = view;
   }
@@ -70,7 +82,11 @@ final class ShardedBatches implements BatchDatabase {
   ShardedBatches withoutCache() {
     ReadOptions uncached = ReadOptions.DEFAULT.withoutCache();
     return new ShardedBatches(
-        database, stores, backfills, collection -> view.apply(collection).reading(uncached));
+        database,
+        stores,
+        backfills,
+        modelChanges,
+        collection -> view.apply(collection).reading(uncached));
   }
 
   @Override
@@ -90,14 +106,16 @@ final class ShardedBatches implements BatchDatabase {
 
   @Override
   public BatchCollection collection(String name) {
-    return new Batches(view.apply(database.collection(name)), database, stores, backfills);
+    return new Batches(
+        view.apply(database.collection(name)), database, stores, backfills, modelChanges);
   }
 
   private record Batches(
       ShardedCollection sharded,
       ShardedDatabase cluster,
       List<ConfiguredStore> stores,
-      Backfills backfills)
+      Backfills backfills,
+      ModelChanges modelChanges)
       implements BatchCollection {
     @Override
     public VectorCollection collection() {
@@ -106,7 +124,7 @@ final class ShardedBatches implements BatchDatabase {
 
     @Override
     public BatchCollection reading(ReadOptions options) {
-      return new Batches(sharded.reading(options), cluster, stores, backfills);
+      return new Batches(sharded.reading(options), cluster, stores, backfills, modelChanges);
     }
 
     @Override
@@ -121,7 +139,7 @@ final class ShardedBatches implements BatchDatabase {
 
     @Override
     public BatchCollection atSchema(int id) {
-      return new Batches(sharded.atSchema(id), cluster, stores, backfills);
+      return new Batches(sharded.atSchema(id), cluster, stores, backfills, modelChanges);
     }
 
     @Override
@@ -209,6 +227,12 @@ final class ShardedBatches implements BatchDatabase {
     @Override
     public WriteResult fillVectors(FillDocument vectors) {
       return sharded.fillVectors(vectors.field(), vectors.toFills(sharded.schema()));
+    }
+
+    @Override
+    public ModelChangeReport changeModel(ModelChangeRequest request) {
+      Job job = modelChanges.start(sharded.name(), request);
+      return Json.read(job.await(), ModelChangeReport.class, "the result of job " + job.id());
     }
 
     @Override

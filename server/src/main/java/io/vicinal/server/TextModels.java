@@ -10,12 +10,13 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.SystemFiles;
+import io.vicinal.api.internal.document.TokenCounter;
 import io.vicinal.api.internal.request.RequestMeter;
-import io.vicinal.api.internal.search.QueryEmbedder;
 import io.vicinal.core.memory.MemoryLimits;
 import io.vicinal.embedding.FieldEmbedder;
 import io.vicinal.embedding.SentenceEmbedder;
 import io.vicinal.server.config.Options;
+import io.vicinal.server.model.ModelLookup;
 import io.vicinal.server.text.DocumentModel;
 import io.vicinal.server.text.DocumentModels;
 import java.io.IOException;
@@ -35,7 +36,7 @@ import java.util.stream.Stream;
  * first use on. A collection's property only chooses among them, and is never opened as a path or
  * an address. Thread safe.
  */
-final class TextModels implements QueryEmbedder, DocumentModels, AutoCloseable {
+final class TextModels implements ModelLookup, DocumentModels, AutoCloseable {
   private static final int MOST_TEXTS = 256;
 
   /** So many are embedded at a time; then other requests have their turn. */
@@ -156,6 +157,25 @@ final class TextModels implements QueryEmbedder, DocumentModels, AutoCloseable {
     }
   }
 
+  @Override
+  public EmbeddingModel named(String name) {
+    List<SentenceEmbedder> labeled = new ArrayList<>();
+    for (String each : names()) {
+      if (each.startsWith(name + "@") && !labeled.contains(find(each))) {
+        labeled.add(find(each));
+      }
+    }
+    boolean isLabel = labeled.size() == 1 && !name.equals(SentenceEmbedder.BUILT_IN);
+    return (isLabel ? labeled.get(0) : find(name)).forNewField().model();
+  }
+
+  @Override
+  public TokenCounter counter(CollectionSchema schema, String field) {
+    return find(EmbeddingModel.nameIn(schema, field).orElseThrow())
+        .forField(schema, field)
+        .tokenCounter();
+  }
+
   /** The number of texts that were embedded for writes. */
   long writtenTexts() {
     return written.sum();
@@ -229,7 +249,7 @@ final class TextModels implements QueryEmbedder, DocumentModels, AutoCloseable {
             .formatted(name, Options.EMBEDDING_MODELS.key(), names()));
   }
 
-  private synchronized Set<String> names() {
+  synchronized Set<String> names() {
     Set<String> names = new TreeSet<>(Set.of(SentenceEmbedder.BUILT_IN));
     for (SentenceEmbedder each : loaded) {
       each.fieldModels().forEach(model -> names.add(model.name()));

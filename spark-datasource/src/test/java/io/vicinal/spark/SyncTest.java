@@ -36,6 +36,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -315,6 +316,36 @@ final class SyncTest {
       sync(Map.of("embed-model", folder, "on-error", "skip"));
       assertThat(spark.rows("SELECT id FROM vec." + name + " ORDER BY id"))
           .hasToString("[[1], [3]]");
+    }
+  }
+
+  @Test
+  @Tag("slow") // Loads the built-in model in the node and in the tasks.
+  void goesOnThroughAChangeOfModel(@TempDir Path models) throws IOException {
+    try (MockEndpoint endpoint = MockEndpoint.start()) {
+      String folder = endpoint.folder(models.resolve("hosted")).toString();
+      Map<String, String> old = Map.of("embed", "body", "embed-model", folder);
+      commit("id, body", "(1, 'a cat'), (2, 'a ship')");
+      sync(old);
+
+      String change = "CALL vec.system.change_model('%s', 'all-MiniLM-L6-v2', k => '1')";
+      assertThat(spark.rows(change.formatted(name)).toString())
+          .startsWith("[[embedding,embedding_2,all-MiniLM-L6-v2,embedding_2,2,");
+      commit("id, body", "(1, 'a cat'), (2, 'a ship'), (3, 'a pump')");
+      assertThat(sync(old)).isEqualTo("update +1 -0");
+      assertThat(sync(Map.of("embed-model", folder, "reload", "true"))).doesNotContain("replaced");
+      String search =
+          "SELECT id FROM vector_search('vec.%s', vec.embed('a pump', '%s'), 1)"
+              .formatted(name, folder);
+      assertThat(spark.rows(search)).hasToString("[[3]]");
+
+      spark.sql("ALTER TABLE vec." + name + " DROP COLUMN embedding");
+      assertThatThrownBy(() -> spark.rows(search)).hasMessageContaining("model was changed");
+      commit("id, body", "(1, 'a cat'), (2, 'a boat'), (3, 'a pump')");
+      assertThatThrownBy(() -> sync(old)).hasMessageContaining("was changed to the model");
+      assertThat(sync(Map.of("embed-model", "all-MiniLM-L6-v2"))).isEqualTo("update +1 -0");
+      assertThat(spark.rows("SELECT id FROM vec." + name + " WHERE size(embedding_2) = 384"))
+          .hasSize(3);
     }
   }
 

@@ -7,6 +7,7 @@ import io.vicinal.cluster.collection.OpenCollections;
 import io.vicinal.cluster.health.Heartbeats;
 import io.vicinal.cluster.job.Jobs;
 import io.vicinal.cluster.job.LocalPurges;
+import io.vicinal.cluster.job.ModelPreflight;
 import io.vicinal.cluster.membership.JoinHandshake;
 import io.vicinal.cluster.metadata.MetadataLog;
 import io.vicinal.cluster.peer.DigestStep;
@@ -219,6 +220,7 @@ final class PeerRequestHandler implements PeerHandler {
       case DISK_USE -> done(DiskUse.of(keys.files(), opened().collections()).encode());
       case DISK_SHORTAGE -> done(opened().collections().disk().answer(request.body()));
       case JOBS -> done(opened().jobs().answer(request.body()));
+      case MODELS -> done(new ModelPreflight(opened().jobs()).answer());
       case CATALOG -> done(started(metadata).sendCatalog(request));
       case VERSIONS -> done(versions.answer(VersionMessage.decode(request.body())).encode());
       case LEASE_NAMES -> started(metadata).answer(request).thenApply(Applied::encode);

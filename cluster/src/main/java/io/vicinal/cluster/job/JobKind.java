@@ -9,10 +9,11 @@ public enum JobKind {
   VERIFY,
   DELETE,
   PURGE,
-  BACKFILL;
+  BACKFILL,
+  CHANGE_MODEL;
 
   /** Its name in documents and metrics. */
   public String text() {
-    return name().toLowerCase(Locale.ROOT);
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

@@ -12,10 +12,12 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,6 +51,8 @@ public final class LocalJobs implements AutoCloseable {
   private final Map<Outcome, Long> outcomes = new ConcurrentHashMap<>();
   private final Deque<JobDocument> ended = new ArrayDeque<>();
   private boolean closed;
+
+  private volatile Optional<List<String>> models = Optional.empty();
 
   private record Outcome(String kind, String state) {}
 
@@ -85,6 +89,15 @@ public final class LocalJobs implements AutoCloseable {
   /** The node that an id names. */
   static String nodeOf(String id) {
     return id.substring(0, Math.max(0, id.lastIndexOf('-')));
+  }
+
+  /** Names the embedding models that this node can run, for {@link ModelPreflight}. */
+  public void offerModels(Collection<String> names) {
+    models = Optional.of(List.copyOf(names));
+  }
+
+  Optional<List<String>> models() {
+    return models;
   }
 
   /** The name of this node; empty if it is standalone. */

@@ -130,6 +130,8 @@ public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
     DISK_SHORTAGE(75),
     /** To list or cancel jobs of the asked node; {@code Jobs} says more. */
     JOBS(40),
+    /** To name the embedding models of the asked node; {@code ModelPreflight} says more. */
+    MODELS(110),
 
     /** To follow the latest catalog. Nodes know it that know the ids of schemas. */
     FOLLOW_CATALOG(41),

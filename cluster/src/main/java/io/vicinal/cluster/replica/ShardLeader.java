@@ -111,6 +111,7 @@ record ShardLeader(
           LEASE_NAMES,
           REVOKE_NAMES,
           JOBS,
+          MODELS,
           DISK_USE,
           DISK_SHORTAGE,
           FOLLOW_CATALOG,

@@ -370,6 +370,7 @@ final class SimulatedNode {
           REVOKE_NAMES,
           TRANSFER_LEADERSHIP,
           JOBS,
+          MODELS,
           PREPARE_NEW_LOG,
           OFFER_WHOLE_STATE,
           REPLICA_WORKS,

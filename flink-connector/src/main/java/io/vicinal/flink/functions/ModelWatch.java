@@ -58,8 +58,8 @@ final class ModelWatch implements AutoCloseable {
           Printable.of(
               ("Cannot go on embedding with model '%s': vector field '%s' of %s has come to name"
                       + " model '%s'. To keep the stored vectors, set the property '%s' back to"
-                      + " '%1$s', and start the job again. To change the model, embed all stored"
-                      + " records again with the new one, and start the job with it too")
+                      + " '%1$s', and start the job again. To change the model, then run"
+                      + " 'vicinal collections change-model'")
                   .formatted(
                       model.name(), field, target, named.get(), EmbeddingModel.property(field))));
     }

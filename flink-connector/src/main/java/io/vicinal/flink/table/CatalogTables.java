@@ -1,6 +1,5 @@
 package io.vicinal.flink.table;
 
-import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.Chunking;
@@ -8,6 +7,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ListType;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.flink.columns.ColumnTypes;
 import io.vicinal.flink.columns.DocumentTables;
 import io.vicinal.flink.columns.SparseRows;
@@ -50,8 +50,12 @@ final class CatalogTables {
     return describe(
         chunking.documents(schema),
         address,
-        column -> sparse.shows(column) && !column.name().equals(chunking.vector())
- && FieldSuccession.of(schema, column.name()).filter(each -> each.former().equals(chunking.vector())).isEmpty());
+        column ->
+            sparse.shows(column)
+                && !column.name().equals(chunking.vector())
+                && FieldSuccession.of(schema, column.name())
+                    .filter(each -> each.former().equals(chunking.vector()))
+                    .isEmpty());
   }
 
   /**

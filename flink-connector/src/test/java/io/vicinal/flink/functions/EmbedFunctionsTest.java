@@ -385,12 +385,12 @@ final class EmbedFunctionsTest {
         sql.executeSql(setModel.formatted(modelIn(newer)));
 
         assertThat(List.of(node, client))
-            .allSatisfy(log -> assertThat(log.containing("and switch an alias")).hasSize(1));
+            .allSatisfy(log -> assertThat(log.containing("collections change-model")).hasSize(1));
       }
       assertThatThrownBy(job::await)
           .hasStackTraceContaining("has come to name model '%s'", modelIn(newer))
           .hasStackTraceContaining("'embedding.v.model' back to '%s'", modelIn(older))
-          .hasStackTraceContaining("embed all stored records again");
+          .hasStackTraceContaining("collections change-model");
 
       sql.executeSql(setModel.formatted(modelIn(older)));
       sql.executeSql(insert.formatted(older, "(VALUES (1, 'a'), (2, 'b')) t (id, body)")).await();

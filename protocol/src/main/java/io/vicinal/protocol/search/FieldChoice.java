@@ -1,20 +1,20 @@
 package io.vicinal.protocol.search;
 
-import java.util.stream.Stream;
-import io.vicinal.api.RecordId;
-import io.vicinal.api.Examples;
-import io.vicinal.api.TextQuery;
-import io.vicinal.api.internal.search.DefaultFields;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Examples;
 import io.vicinal.api.MatchQuery;
+import io.vicinal.api.RecordId;
 import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SparseField;
 import io.vicinal.api.SparseVector;
+import io.vicinal.api.TextQuery;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.TextProperties;
+import io.vicinal.api.internal.search.DefaultFields;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the vector field of a search whose document leaves the name out. */

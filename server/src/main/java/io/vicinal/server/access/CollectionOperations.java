@@ -92,6 +92,7 @@ final class CollectionOperations {
           .add("backfill", role(Role.ADMIN), UNMEASURED)
           .add("fillVectors", batchWriter(), WRITES)
           .add("commitParts", CollectionOperations::commitParts, WRITES)
+          .add("changeModel", DatabaseOperations.adminOfEverything(), UNMEASURED)
           .add("purge", DatabaseOperations.adminOfEverything(), UNMEASURED);
 
   private CollectionOperations() {}

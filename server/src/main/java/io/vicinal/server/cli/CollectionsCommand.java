@@ -48,6 +48,7 @@ import picocli.CommandLine.Parameters;
       AttachCommand.class,
       AlterCommand.class,
       CollectionsCommand.Rename.class,
+      ChangeModelCommand.class,
       CompactCommand.class,
       PurgeCommand.class,
       BackfillCommand.class,

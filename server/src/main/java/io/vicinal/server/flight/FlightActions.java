@@ -36,6 +36,8 @@ import io.vicinal.protocol.collection.CollectionUuid;
 import io.vicinal.protocol.collection.CompactionDocument;
 import io.vicinal.protocol.collection.DroppedDocument;
 import io.vicinal.protocol.collection.FederationDocument;
+import io.vicinal.protocol.collection.ModelChangeReport;
+import io.vicinal.protocol.collection.ModelChangeRequest;
 import io.vicinal.protocol.collection.NewAttributes;
 import io.vicinal.protocol.collection.NewName;
 import io.vicinal.protocol.collection.PurgeDocument;
@@ -88,6 +90,7 @@ final class FlightActions {
           new ActionType(Actions.ADD_ATTRIBUTES, "Adds attributes to a collection."),
           new ActionType(Actions.ALTER_COLLECTION, "Gives a collection a new schema."),
           new ActionType(Actions.UPDATE_SCHEMA, "Adds, drops, renames or widens columns."),
+          new ActionType(Actions.CHANGE_MODEL, "Moves a collection to another embedding model."),
           new ActionType(Actions.RENAME_COLLECTION, "Gives a collection another name."),
           new ActionType(Actions.REVERT_ALTERATION, "Takes unused new columns back."),
           new ActionType(Actions.STAGE_COLLECTION, "Creates a collection to publish later."),
@@ -208,6 +211,8 @@ final class FlightActions {
       case Actions.ADD_ATTRIBUTES -> add(Json.readRequest(body, AttributeAddition.class, "body"));
       case Actions.ALTER_COLLECTION -> describe(alteration(body).applyTo(database));
       case Actions.UPDATE_SCHEMA -> update(CollectionCall.parse(body, SchemaUpdate.class));
+      case Actions.CHANGE_MODEL ->
+          changeModel(CollectionCall.parse(body, ModelChangeRequest.class));
       case Actions.RENAME_COLLECTION -> rename(CollectionCall.parse(body, NewName.class));
       case Actions.REVERT_ALTERATION -> revert(alteration(body));
       case Actions.STAGE_COLLECTION -> stage(body);
@@ -300,6 +305,10 @@ final class FlightActions {
 
   private CollectionDescription update(CollectionCall<SchemaUpdate> call) {
     return describe(call.document().applyTo(database, call.collection()));
+  }
+
+  private ModelChangeReport changeModel(CollectionCall<ModelChangeRequest> call) {
+    return batches.collection(call.collection()).changeModel(call.document());
   }
 
   private CollectionDescription rename(CollectionCall<NewName> call) {

@@ -94,6 +94,7 @@ public final class RestService implements AutoCloseable, ReadinessWatch.Listener
             new JobRoutes(() -> served.admin().get().jobs()).routes(),
             new PurgeRoutes(served.database(), served.admin(), served.backups()).routes(),
             new BackfillRoutes(served.database(), served.backfills()).routes(),
+            new ModelRoutes(served.database(), served.modelChanges()).routes(),
             new DroppedRoutes(served.database()).routes(),
             new SampleRoutes(served.database()).routes(),
             new WriterRoutes(served.database(), served.admin()).routes(),

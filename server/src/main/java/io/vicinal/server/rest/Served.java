@@ -9,6 +9,7 @@ import io.vicinal.protocol.cluster.ClusterDocument;
 import io.vicinal.server.access.Caller;
 import io.vicinal.server.access.Gate;
 import io.vicinal.server.backfill.Backfills;
+import io.vicinal.server.model.ModelChanges;
 import io.vicinal.server.text.DocumentModels;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -28,6 +29,7 @@ import java.util.function.Supplier;
  * @param admission to the memory for requests
  * @param models what embeds the texts of writes
  * @param backfills what embeds stored texts
+ * @param modelChanges what moves a collection to another model
  */
 public record Served(
     Gate gate,
@@ -39,4 +41,5 @@ public record Served(
     IntSupplier flightPort,
     Admission admission,
     DocumentModels models,
-    Supplier<Backfills> backfills) {}
+    Supplier<Backfills> backfills,
+    Supplier<ModelChanges> modelChanges) {}

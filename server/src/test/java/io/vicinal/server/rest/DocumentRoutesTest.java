@@ -87,7 +87,7 @@ class DocumentRoutesTest {
 
     assertOk(empty);
     assertThat(empty.header("x-vicinal-warning")).isEmpty();
-    assertThat(filled.header("x-vicinal-warning")).contains("'remodeled'", "switch an alias");
+    assertThat(filled.header("x-vicinal-warning")).contains("'remodeled'", "change-model");
     assertThat(distanceOfPumps(path)).isPositive();
 
     assertThat(node.post(path + "/schema", change.formatted(older)).header("x-vicinal-warning"))

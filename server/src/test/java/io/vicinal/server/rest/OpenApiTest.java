@@ -56,6 +56,8 @@ import io.vicinal.protocol.collection.CompactionDocument;
 import io.vicinal.protocol.collection.DroppedDocument;
 import io.vicinal.protocol.collection.FederationDocument;
 import io.vicinal.protocol.collection.FederationMemberDocument;
+import io.vicinal.protocol.collection.ModelChangeReport;
+import io.vicinal.protocol.collection.ModelChangeRequest;
 import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.collection.SplitterDocument;
 import io.vicinal.protocol.json.Json;
@@ -150,6 +152,8 @@ class OpenApiTest {
           Map.entry("BackfillResult", BackfillResult.class),
           Map.entry("Purge", PurgeDocument.class),
           Map.entry("StoredBackup", PurgeDocument.StoredBackup.class),
+          Map.entry("ModelChangeRequest", ModelChangeRequest.class),
+          Map.entry("ModelChangeReport", ModelChangeReport.class),
           Map.entry("Dropped", DroppedDocument.class),
           Map.entry("DroppedListing", DroppedDocument.Listing.class),
           Map.entry("DroppedReference", DroppedDocument.Reference.class),
@@ -233,6 +237,9 @@ class OpenApiTest {
                     () -> 1,
                     new Admission(MemoryBudget.shared()),
                     DocumentModels.NONE,
+                    () -> {
+                      throw new AssertionError("no backfill is expected");
+                    },
                     () -> {
                       throw new AssertionError("no backfill is expected");
                     }),

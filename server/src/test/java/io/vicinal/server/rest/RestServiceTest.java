@@ -57,6 +57,9 @@ class RestServiceTest {
               DocumentModels.NONE,
               () -> {
                 throw new AssertionError("no backfill is expected");
+              },
+              () -> {
+                throw new AssertionError("no backfill is expected");
               }),
           readiness,
           NodeMetrics.create("0", Optional::empty, List::of),

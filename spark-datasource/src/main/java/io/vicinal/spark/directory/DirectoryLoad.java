@@ -2,6 +2,7 @@ package io.vicinal.spark.directory;
 
 import static io.vicinal.api.internal.rules.ColumnProperties.SYNC_MODEL;
 import static io.vicinal.api.internal.rules.ColumnProperties.SYNC_VECTOR;
+
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
@@ -20,7 +21,6 @@ import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.protocol.json.TypeNames;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.connection.CollectionHandle;
-import io.vicinal.spark.table.definition.ColumnProperties;
 import io.vicinal.spark.table.definition.TableProperties;
 import io.vicinal.spark.write.Commit;
 import io.vicinal.spark.write.JobParts;

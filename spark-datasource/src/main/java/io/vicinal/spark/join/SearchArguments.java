@@ -170,7 +170,8 @@ final class SearchArguments {
       if (chosen.isEmpty()) {
         throw arguments.invalid(
             "vector_column",
-            "is missing, and the table's model was changed; expected '%s', with query vectors of its model".formatted(last));
+            "is missing, and the table's model was changed; name '%s', and use its model"
+                .formatted(last));
       }
     }
     if (chosen.size() != 1) {

@@ -1,9 +1,9 @@
 package io.vicinal.spark.join;
 
-import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Metric;
 import io.vicinal.api.PrimaryKey;
+import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.spark.columns.DistanceColumn;
 import io.vicinal.spark.functions.VectorConversions;
 import io.vicinal.spark.interop.Seqs;
@@ -60,7 +60,11 @@ public final class StoredTables {
 
   /** Whether a change of model has added the field that a column of a plan is. */
   static boolean isSuccessor(LogicalPlan plan, Expression column) {
-    return property(plan, column, (properties, name) -> Optional.of(FieldSuccession.isSuccessor(properties, name))).orElse(false);
+    return property(
+            plan,
+            column,
+            (properties, name) -> Optional.of(FieldSuccession.isSuccessor(properties, name)))
+        .orElse(false);
   }
 
   /** Whether a column of a plan has a text index, under whatever name. */

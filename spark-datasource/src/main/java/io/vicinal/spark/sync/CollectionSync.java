@@ -5,8 +5,10 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
+import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.spark.connection.CachedReads;
 import io.vicinal.spark.connection.CollectionHandle;
@@ -195,19 +197,20 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
     WantedTable wanted = wanted(target);
     CollectionSpec present = target.collection().spec().withSchema(followed(target).result());
     boolean mayGrow =
-        List.of(source.stored().fieldNames()).containsAll(present.schema().layout().order())
+        List.of(source.stored().fieldNames())
+                .containsAll(withoutSuccessors(present).schema().layout().order())
             && wanted.conflicts(present).isEmpty();
     CollectionSpec kept = mayGrow ? present.withSchema(extended(target)) : present;
-    CollectionSpec spec = wanted.replace(kept);
+    CollectionSpec own = withoutSuccessors(kept);
+    CollectionSpec fresh = wanted.replace(own);
+    boolean isSame = fresh.equals(own) && fresh.schema().isIdenticalTo(own.schema());
+    CollectionSpec spec = isSame ? kept : fresh;
     if (!options.reloads()) {
       target.requireSettingsIn(present.schema(), spec.schema());
     }
     source.warnOfRounding(collection, spec.schema());
     checkRows(spec);
-    if (spec.equals(kept)
-        && spec.schema().isIdenticalTo(kept.schema())
-        && !target.position().isExhausted()
-        && !source.outdatesChunksOf(present.schema())) {
+    if (isSame && !target.position().isExhausted() && !source.outdatesChunksOf(present.schema())) {
       return run.loaded(reason, loadInPlace(target, kept.schema()).upserted());
     }
     List<String> snapshots = target.warnOfSnapshots();
@@ -215,6 +218,15 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
     String replaced =
         "; the collection was replaced" + (snapshots.isEmpty() ? "" : ", without its snapshots");
     return run.loaded(reason == null ? null : reason + replaced, result.upserted());
+  }
+
+  /** The node fills the new field of a change of model, so the source need not have it. */
+  private static CollectionSpec withoutSuccessors(CollectionSpec spec) {
+    List<SchemaChange.Drop> drops =
+        FieldSuccession.allIn(spec.schema()).stream()
+            .map(each -> new SchemaChange.Drop(each.successor()))
+            .toList();
+    return spec.withSchema(SchemaChange.applyAll(spec.schema(), drops));
   }
 
   private WriteResult loadInPlace(SyncedCollection target, CollectionSchema columns) {

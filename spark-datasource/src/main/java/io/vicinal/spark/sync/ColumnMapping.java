@@ -1,8 +1,9 @@
 package io.vicinal.spark.sync;
 
 import static io.vicinal.api.internal.rules.ColumnProperties.SYNC_MODEL;
-import static io.vicinal.api.internal.rules.ColumnProperties.SYNC_VECTOR;
 import static io.vicinal.api.internal.rules.ColumnProperties.SYNC_TEXT;
+import static io.vicinal.api.internal.rules.ColumnProperties.SYNC_VECTOR;
+
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;

@@ -61,6 +61,7 @@ record SourceRows(
         target.map(found -> found.mappingIn(table)).orElse(ColumnMapping.in(Map.of()));
     ColumnMapping mapping =
         chunks.map(cut -> earlier.with(options, cut)).orElseGet(() -> earlier.with(options));
+    target.ifPresent(found -> found.requireChangedModel(mapping, options));
     StructType copied = mapping.copied(table);
     Predicate<String> isCopied = name -> ColumnNames.find(copied, name).isPresent();
     Optional<String> kept =

@@ -7,6 +7,7 @@ import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.spark.table.definition.Dimensions;
 import io.vicinal.spark.table.definition.WantedTable;
 import java.util.ArrayList;
@@ -96,6 +97,19 @@ interface SyncTarget {
   default ColumnMapping mappingIn(LakeTable source) {
     Map<String, String> names = sourceNames(source);
     return names.isEmpty() ? mapping() : mapping().following(names, source.columns());
+  }
+
+  /** Keeps the options from before a change of model from loading the old model's vectors again. */
+  default void requireChangedModel(ColumnMapping wanted, SyncOptions options) {
+    ColumnMapping own = mapping();
+    if (FieldSuccession.isSuccessor(schema().layout().properties(), own.vector())
+        && !options.reloads()
+        && !(wanted.vector().equals(own.vector()) && wanted.model().equals(own.model()))) {
+      throw refusal(
+          "was changed to the model '%s'; pass it in the option '%s', and leave out '%s'"
+              .formatted(
+                  Printable.of(own.model()), SyncOptions.EMBED_MODEL, SyncOptions.EMBED_INTO));
+    }
   }
 
   /** Refuses an update of a target that differs from what the source and the options ask for. */

@@ -107,6 +107,7 @@ public final class SystemProcedures {
             List.of(COLLECTION),
             StructType.fromDDL("kind STRING NOT NULL, name STRING NOT NULL"),
             maintaining((collection, arguments) -> purge(collection))),
+        new ChangeModelProcedure(names).procedure(),
         new SystemProcedure(
             "load",
             "upserts the records of a directory of segments, without indexing them again",

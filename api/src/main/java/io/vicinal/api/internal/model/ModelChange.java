@@ -26,9 +26,8 @@ public final class ModelChange {
                 Printable.of(
                     ("Vector field '%s' of collection '%s' no longer names the model '%.200s'."
                             + " If that model made stored vectors, searches by text find wrong"
-                            + " records until those are embedded again. In that case you can also"
-                            + " set the property '%s' back, load a second collection with the new"
-                            + " model, and switch an alias")
+                            + " records. In that case set the property '%s' back, and run"
+                            + " 'vicinal collections change-model'")
                         .formatted(
                             field,
                             altered.name(),

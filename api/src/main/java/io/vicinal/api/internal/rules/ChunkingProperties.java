@@ -174,7 +174,10 @@ public final class ChunkingProperties {
     if (EmbeddingModel.nameIn(next, field.get())
         .filter(new EmbeddingModel(model.get(), 1)::isNamed)
         .isEmpty()) {
-      throw staleVectors(EmbeddingModel.property(field.get()), model.get(), "model");
+      throw staleVectors(
+          EmbeddingModel.property(field.get()),
+          model.get(),
+          "run 'vicinal collections change-model'");
     }
     String former = before.layout().properties().getOrDefault(TEXT, "");
     String text = next.layout().properties().getOrDefault(TEXT, "");
@@ -183,16 +186,16 @@ public final class ChunkingProperties {
     if (texts.contains(former)
         && nextName.apply(former).filter(name -> !name.equals(text)).isPresent()
         && texts.stream().map(nextName).anyMatch(Optional.of(text)::equals)) {
-      throw staleVectors(TEXT, former, "column");
+      throw staleVectors(
+          TEXT, former, "add a vector field for the new column, and name it in '" + VECTOR + "'");
     }
   }
 
-  private static VicinalException staleVectors(String property, String former, String kind) {
+  private static VicinalException staleVectors(String property, String former, String remedy) {
     return new VicinalException(
         ErrorCode.INVALID_ARGUMENT,
-        ("Cannot change '%s': unchanged chunks would keep the vectors of '%s'; add a vector field"
-                + " for the new %s, and name it in '%s'")
-            .formatted(property, Printable.of(former), kind, VECTOR));
+        "Cannot change '%s': unchanged chunks would keep the vectors of '%s'; %s"
+            .formatted(property, Printable.of(former), remedy));
   }
 
   /** Without the property it is the first field, which stays so when others are added. */

@@ -1,7 +1,5 @@
 package io.vicinal.api.internal.schema;
 
-import io.vicinal.api.internal.rules.ColumnProperties;
-import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingSource;
@@ -16,6 +14,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.rules.ChunkingProperties;
 import io.vicinal.api.internal.rules.ColumnProperties;
+import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.api.internal.rules.PurgeRules;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.api.internal.rules.TextProperties;

@@ -1,17 +1,17 @@
 package io.vicinal.api.internal.search;
 
-import io.vicinal.api.internal.rules.ColumnProperties;
-import java.util.Optional;
-import io.vicinal.api.Printable;
-import io.vicinal.api.EmbeddingSource;
-import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Printable;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.ColumnProperties;
+import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.api.internal.rules.TextProperties;
 import java.util.List;
+import java.util.Optional;
 
 /** Chooses the fields of a search that names none. */
 public final class DefaultFields {
@@ -36,31 +36,36 @@ public final class DefaultFields {
             .toList();
     Optional<String> heir =
         withModel(schema, all).stream()
-            .filter(name -> FieldSuccession.DROPPED.equals(schema.layout().properties().get(ColumnProperties.replaces(name))))
+            .filter(
+                name ->
+                    FieldSuccession.DROPPED.equals(
+                        schema.layout().properties().get(ColumnProperties.replaces(name))))
             .findFirst();
     if (heir.isPresent()) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           Printable.of(
-          ("Cannot choose a field for query vectors: the collection's model was changed to '%s'."
-                  + " Use that model and name the field '%s'. Once all callers use that model,"
-                  + " you can unset the property '%s' instead")
-              .formatted(EmbeddingModel.nameIn(schema, heir.get()).orElseThrow(), heir.get(), ColumnProperties.replaces(heir.get()))));
+              ("Cannot choose a field for query vectors: the collection's model was changed to"
+                      + " '%s'. Use that model and name the field '%s'. Once all callers use it,"
+                      + " you can unset the property '%s' instead")
+                  .formatted(
+                      EmbeddingModel.nameIn(schema, heir.get()).orElseThrow(),
+                      heir.get(),
+                      ColumnProperties.replaces(heir.get()))));
     }
     return single(schema, original);
   }
 
   /**
-   * The field for a recommendation by stored records. It is
-   * complete, and follows the switch of a change of model.
+   * The field for a recommendation by stored records. It follows the switch of a change of model.
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} unless there is exactly one
    */
   public static String forExamples(CollectionSchema schema) {
-    return single(schema, active(schema));
+    return single(schema, schema.vectorFields().size() == 1 ? names(schema) : active(schema));
   }
 
-  /** As {@link #forExamples}, but among the fields with a model, if there are any. */
+  /** The same for a text. That field is always complete, and has a model if any has one. */
   public static String forText(CollectionSchema schema) {
     List<String> active = active(schema);
     List<String> embedded = withModel(schema, active);
@@ -73,7 +78,8 @@ public final class DefaultFields {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           ("Cannot choose a vector field: none of %s is complete; run its backfill, or name it to"
-                  + " search the records that have a vector").formatted(names(schema)));
+                  + " search the records that have a vector")
+              .formatted(names(schema)));
     }
     return active;
   }
@@ -85,7 +91,10 @@ public final class DefaultFields {
             && EmbeddingModel.nameIn(schema, field).isEmpty();
     return !isEmpty
         && EmbeddingSource.isComplete(schema, field)
-        && FieldSuccession.of(schema, field).map(FieldSuccession::active).orElse(field).equals(field);
+        && FieldSuccession.of(schema, field)
+            .map(FieldSuccession::active)
+            .orElse(field)
+            .equals(field);
   }
 
   private static List<String> names(CollectionSchema schema) {

@@ -15,6 +15,8 @@ import io.vicinal.cluster.transaction.ShardedStaging;
 import io.vicinal.protocol.ShardList;
 import io.vicinal.protocol.backfill.BackfillRequest;
 import io.vicinal.protocol.backfill.FillDocument;
+import io.vicinal.protocol.collection.ModelChangeReport;
+import io.vicinal.protocol.collection.ModelChangeRequest;
 import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.protocol.transaction.CommitDocument;
@@ -181,6 +183,11 @@ public interface BatchCollection {
   /** Writes the vectors of a backfill that runs elsewhere. */
   default WriteResult fillVectors(FillDocument vectors) {
     throw withoutShards("cannot be backfilled");
+  }
+
+  /** Runs a change of the embedding model as a job, and waits for it. */
+  default ModelChangeReport changeModel(ModelChangeRequest request) {
+    throw withoutShards("cannot change its model");
   }
 
   private VicinalException withoutShards(String lack) {

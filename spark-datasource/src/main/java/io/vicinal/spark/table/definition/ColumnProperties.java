@@ -1,7 +1,8 @@
 package io.vicinal.spark.table.definition;
 
-import static io.vicinal.api.internal.rules.ColumnProperties.SYNC_VECTOR;
 import static io.vicinal.api.internal.rules.ColumnProperties.SYNC_TEXT;
+import static io.vicinal.api.internal.rules.ColumnProperties.SYNC_VECTOR;
+
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SchemaChange;

@@ -1,0 +1,339 @@
+package io.vicinal.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.EmbeddingSource;
+import io.vicinal.api.Existing;
+import io.vicinal.api.FusedRequest;
+import io.vicinal.api.MatchQuery;
+import io.vicinal.api.Metric;
+import io.vicinal.api.RecordCursor;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.ScanRequest;
+import io.vicinal.api.SchemaChange;
+import io.vicinal.api.SearchRequest;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.client.RemoteCollection;
+import io.vicinal.client.RemoteDatabase;
+import io.vicinal.embedding.SentenceEmbedder;
+import io.vicinal.protocol.collection.ModelChangeRequest;
+import io.vicinal.server.TestNode;
+import io.vicinal.testkit.MockEndpoint;
+import io.vicinal.testkit.TestPorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Changes between models of one dimension, so that only the results show a wrong field. */
+class ChangeModelCommandTest {
+  private static final String PROMPT = "new ";
+  private static final List<String> TITLES =
+      List.of("Up", "Heat", "Alien", "Brazil", "Vertigo", "Rashomon");
+
+  private static MockEndpoint endpoint;
+  private static TestNode node;
+  private static RemoteDatabase database;
+  private static String first;
+  private static String second;
+
+  @BeforeAll
+  static void start(@TempDir Path data) throws IOException {
+    endpoint = MockEndpoint.start();
+    first = modelIn(endpoint.folder(data.resolve("models/first")));
+    second =
+        modelIn(
+            endpoint.folder(
+                data.resolve("models/second"),
+                "'document_prompt': 'new ', 'query_prompt': 'new ', 'max_text_bytes': 100"));
+    node = TestNode.start(data.resolve("node"), "embedding.models=" + data.resolve("models"));
+    database = node.connect();
+  }
+
+  @AfterAll
+  static void stop() {
+    database.close();
+    node.close();
+    endpoint.close();
+  }
+
+  @Test
+  void textsFollowTheSwitchAndVectorsStay() {
+    RemoteCollection films = create("films");
+    int before = endpoint.inputs().size();
+    assertThat(done("change-model films --estimate " + second)).contains("6 texts");
+    assertThat(films.currentSchema()).isEqualTo(films.schema());
+
+    assertThat(done("change-model films --prepare " + second))
+        .contains("results: 1.000", "use 'v'");
+    assertThat(endpoint.inputs().stream().skip(before).flatMap(List::stream)).hasSameSizeAs(TITLES);
+    assertSearchesWith("", films);
+    assertThat(run("alter films --drop v --yes").err()).contains("not switched to 'v_2'");
+
+    assertThat(films.changeModel(ModelChangeRequest.to(second)).activeField()).isEqualTo("v_2");
+    assertSearchesWith(PROMPT, films);
+    assertFindsHeat("films", vectorKey(""));
+    assertFindsHeat("films", "'field': 'v', 'text': 'Heat'");
+    assertThat(post("films/embed", "{'texts': ['Heat']}").json().at("/vectors/0/1").asInt())
+        .isEqualTo("Heat".length());
+    String like = "{'k': 5, 'recommend': {'positive': [1]}%s}";
+    assertThat(neighbors("films", like.formatted("")))
+        .isEqualTo(neighbors("films", like.formatted(", 'field': 'v_2'")));
+
+    done("change-model films --undo");
+    assertSearchesWith("", films);
+    done("change-model films " + second);
+    done("alter films --drop v --yes");
+    assertSearchesWith(PROMPT, films);
+    assertThat(node.post("/v1/collections/films/search", "{'k': 1, " + vectorKey("") + "}").body())
+        .contains("name the field 'v_2'");
+    assertFindsHeat("films", "'field': 'v_2', " + vectorKey(PROMPT));
+
+    assertThat(done("change-model films " + first)).contains("use 'v_3'");
+    assertSearchesWith("", films);
+  }
+
+  @Test
+  void snapshotsAndRenamesKeepTheChoice() {
+    RemoteCollection films = create("kept");
+    films.createSnapshot("before", Optional.empty());
+    done("change-model kept " + second);
+    films.createSnapshot("switched", Optional.empty());
+    done("alter kept --rename v:old --rename v_2:young --yes");
+    assertSearchesWith(PROMPT, database.collection("kept"));
+    done("alter kept --drop old --yes");
+
+    assertSearchesWith(PROMPT, database.collection("kept@switched"));
+    assertSearchesWith("", database.collection("kept@before"));
+    database.restoreCollection("kept@before", "kept", Existing.REPLACED);
+    assertSearchesWith("", database.collection("kept"));
+    assertFindsHeat("kept", vectorKey(""));
+    done("change-model kept " + second);
+    assertSearchesWith(PROMPT, database.collection("kept"));
+  }
+
+  @Test
+  void aFailedChangeDoesNotSwitchAndCanBeRepeated() {
+    RemoteCollection films = create("failed");
+    films.upsert(List.of(new VectorRecord(RecordId.of(9), Map.of(), Map.of("title", "Taboo"))));
+    endpoint.refusesTextsWith(PROMPT + "Taboo");
+    assertThat(run("change-model failed " + second).err()).contains("refuses", "record 9");
+    films.delete(List.of(RecordId.of(9)));
+    assertSearchesWith("", films);
+    assertThat(run("change-model failed " + first).err()).contains("has not ended");
+
+    assertThat(run("change-model failed -k 1 --min-overlap 1 " + second).err())
+        .contains("the overlap is 0.");
+    assertSearchesWith("", films);
+    done("change-model failed -k 1 --min-overlap 1 --query Heat --query Up " + second);
+    assertSearchesWith(PROMPT, films);
+  }
+
+  @Test
+  void refusesBeforeAnythingChanges() {
+    RemoteCollection films = create("refused");
+    Map.of(
+            "absent",
+            "lacks the model 'absent'",
+            first,
+            "already has the model",
+            second + " --source year",
+            "expected a string column",
+            second + " --new-field title",
+            "there is a column 'title'",
+            second + " --min-overlap 2",
+            "expected 0 to 1",
+            second + " --query=",
+            "not blank",
+            "--undo",
+            "no old field")
+        .forEach(
+            (options, error) ->
+                assertThat(run("change-model refused " + options).err()).contains(error));
+    films.createSnapshot("monday", Optional.empty());
+    assertThat(run("change-model refused@monday " + second).err()).contains("snapshot");
+    assertThat(films.currentSchema()).isEqualTo(films.schema());
+  }
+
+  @Test
+  void aTextPassesOverAnIncompleteFieldAndAnEarlierHandleOverAnUnrelatedOne() {
+    RemoteCollection films = create("added");
+    List<SchemaChange> changes = new ArrayList<>();
+    changes.add(new SchemaChange.Add(VectorField.of("w", 3, Metric.DOT).asNullable()));
+    changes.addAll(new EmbeddingSource("w", "title", second).changes());
+    changes.add(
+        new SchemaChange.SetProperty("vicinal.embedding.w.backfill", Optional.of("manual")));
+    database.updateSchema("added", changes);
+    assertSearchesWith("", films);
+
+    post("added/backfill", "{'field': 'w'}");
+    assertHybridWith("", films);
+  }
+
+  @Test
+  void movesDocumentsWithoutASourceToAModelThatReadsFewerTokens() {
+    String definition =
+        """
+        {'name': 'manuals', 'primaryKey': ['doc', 'n'], 'partitionKey': 'doc',
+         'vectors': {'v': {'metric': 'euclidean', 'dimension': 3}},
+         'attributes': {'doc': 'string', 'n': 'int64', 'body': 'string'},
+         'properties': {'chunking.text': 'body', 'chunking.vector': 'v', 'embedding.v.model': '%s'}}
+        """;
+    assertThat(node.post("/v1/collections", definition.formatted(first)).status()).isEqualTo(201);
+    String upsert = "{'changes': [{'upsert': {'id': '%s', 'attributes': {'body': '%s'}}}]}";
+    String lengthy = upsert.formatted("a", "Prime the pump with clean water. ".repeat(6));
+    post("manuals/documents", lengthy);
+
+    assertThat(done("change-model manuals " + second)).contains("about 1 texts are longer");
+    post("manuals/documents", upsert.formatted("b", "Heat"));
+    assertFindsHeat("manuals", vectorKey(""));
+    done("alter manuals --drop v --yes");
+    post("manuals/documents", lengthy);
+
+    assertFindsHeat("manuals", "'text': 'Heat'");
+    try (RecordCursor chunks = database.collection("manuals").scan(ScanRequest.ALL)) {
+      assertThat(chunks)
+          .toIterable()
+          .hasSizeGreaterThan(2)
+          .allSatisfy(
+              chunk ->
+                  assertThat(chunk.vectors())
+                      .isEqualTo(
+                          Map.of(
+                              "v_2",
+                              DenseVector.of(
+                                  MockEndpoint.vector(PROMPT + chunk.attributes().get("body"))))));
+    }
+  }
+
+  @Test
+  @Tag("slow") // Starts a cluster.
+  void needsTheModelOnEveryNodeAndSwitchesThemAll(@TempDir Path data) throws IOException {
+    endpoint.folder(data.resolve("a/models/shared"));
+    endpoint.folder(data.resolve("b/models/shared"));
+    endpoint.folder(data.resolve("a/models/own"), "'document_prompt': 'own '");
+    String members =
+        "a=127.0.0.1:%s,b=127.0.0.1:%s".formatted(TestPorts.reserve(), TestPorts.reserve());
+    Function<String, TestNode> member =
+        name ->
+            TestNode.start(
+                data.resolve(name + "/node"),
+                "cluster.node=" + name,
+                "cluster.members=" + members,
+                "embedding.models=" + data.resolve(name + "/models"));
+    CompletableFuture<TestNode> starting = CompletableFuture.supplyAsync(() -> member.apply("b"));
+    try (TestNode one = member.apply("a");
+        TestNode other = starting.join()) {
+      String films = "/v1/collections/films";
+      one.post(
+          "/v1/collections",
+          "{'name': 'films', 'vectors': {'v': {'dimension': 1, 'metric': 'dot'}},"
+              + " 'attributes': {'title': 'string'}, 'properties': {'embedding.v.text': 'title'}}");
+      one.post(
+          films + "/records",
+          "{'records': [{'id': 1, 'vectors': {'v': [1]}, 'attributes': {'title': 'Up'}}]}");
+
+      assertThat(one.post(films + "/change-model", "{'model': 'own'}").body())
+          .contains("node 'b' lacks 'own@");
+      assertThat(one.post(films + "/change-model", "{'model': 'shared'}").body())
+          .contains("activeField", "v_2");
+      assertThat(other.post(films + "/search", "{'text': 'Up', 'k': 1}").body())
+          .contains("neighbors");
+    }
+  }
+
+  /** Each search by text is embedded with that prompt, and finds the vector of the same model. */
+  private static void assertSearchesWith(String prompt, RemoteCollection films) {
+    assertFindsHeat(films.name(), "'text': 'Heat'");
+    assertThat(endpoint.inputs()).last().isEqualTo(List.of(prompt + "Heat"));
+    assertThat(
+            films
+                .search(SearchRequest.ofText(films.schema(), "Up", 1))
+                .neighbors()
+                .get(0)
+                .distance())
+        .isZero();
+    assertThat(endpoint.inputs()).last().isEqualTo(List.of(prompt + "Up"));
+    post(films.name() + "/search/fused", "{'k': 1, 'text': 'Vertigo'}");
+    assertThat(endpoint.inputs()).last().isEqualTo(List.of(prompt + "Vertigo"));
+    assertHybridWith(prompt, films);
+  }
+
+  private static void assertHybridWith(String prompt, RemoteCollection films) {
+    assertThat(
+            films
+                .searchFused(FusedRequest.ofText(films.schema(), MatchQuery.of("Brazil"), 1))
+                .neighbors())
+        .hasSize(1);
+    assertThat(endpoint.inputs()).last().isEqualTo(List.of(prompt + "Brazil"));
+  }
+
+  private static void assertFindsHeat(String name, String keys) {
+    assertThat(neighbors(name, "{'k': 1, " + keys + "}").at("/0/distance").asDouble(-1)).isZero();
+  }
+
+  private static JsonNode neighbors(String name, String search) {
+    return post(name + "/search", search).json().findValue("neighbors");
+  }
+
+  private static String vectorKey(String prompt) {
+    return "'vector': " + Arrays.toString(MockEndpoint.vector(prompt + "Heat"));
+  }
+
+  private static RemoteCollection create(String name) {
+    String definition =
+        """
+        {'name': '%s', 'shards': 2, 'attributes': {'title': 'string', 'year': 'int32'},
+         'vectors': {'v': {'metric': 'euclidean', 'dimension': 3,
+                           'source': 'title', 'model': '%s'}},
+         'properties': {'text.title.analyzer': 'english'}}
+        """;
+    assertThat(node.post("/v1/collections", definition.formatted(name, first)).status())
+        .isEqualTo(201);
+    RemoteCollection films = database.collection(name);
+    films.upsert(
+        TITLES.stream()
+            .map(
+                title ->
+                    new VectorRecord(
+                        RecordId.of(TITLES.indexOf(title)), Map.of(), Map.of("title", title)))
+            .toList());
+    return films;
+  }
+
+  private static TestNode.Answer post(String path, String body) {
+    TestNode.Answer answer = node.post("/v1/collections/" + path, body);
+    assertThat(answer.status()).as(answer.body()).isLessThan(300);
+    return answer;
+  }
+
+  private static Outcome run(String command) {
+    return Outcome.of(
+        ("collections " + command + " --node=" + node.node().restUri()).split(" ", -1));
+  }
+
+  private static String done(String command) {
+    Outcome outcome = run(command);
+    assertThat(outcome.code()).as(command + ": " + outcome.err()).isZero();
+    return outcome.out();
+  }
+
+  private static String modelIn(Path folder) {
+    try (SentenceEmbedder embedder = SentenceEmbedder.open(folder.toString(), 1)) {
+      return embedder.model().name();
+    }
+  }
+}
