@@ -1,12 +1,15 @@
 package io.vicinal.arrow;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.ListType;
+import io.vicinal.api.RecordPatch;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.internal.schema.SchemaMapping;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -16,6 +19,8 @@ import org.apache.arrow.vector.types.pojo.Field;
 /** Turns the write batches of one version of a schema into those of a later one. Immutable. */
 public final class WriteMapping {
   private static final ListType NAMES = new ListType(ScalarType.STRING);
+
+  private final SchemaMapping mapping;
 
   /** The operation, then the columns of records. */
   private final List<ColumnMapping> plain = new ArrayList<>();
@@ -28,6 +33,7 @@ public final class WriteMapping {
 
   /** Maps the batches of the source to the target. */
   public WriteMapping(SchemaMapping mapping) {
+    this.mapping = mapping;
     List<Field> from = ArrowSchemas.conditionalWrites(mapping.source().schema()).getFields();
     List<Field> to = ArrowSchemas.conditionalWrites(mapping.target().schema()).getFields();
     plain.add(ColumnMapping.renamed(from.get(0).getName(), to.get(0)));
@@ -66,6 +72,44 @@ public final class WriteMapping {
       columns.forEach(FieldVector::close);
       throw e;
     }
+  }
+
+  /** Maps a patch that fits the earlier schema. It is empty if all its columns were dropped. */
+  public RecordPatch apply(RecordPatch patch, BufferAllocator allocator) {
+    Map<String, Object> attributes = new HashMap<>();
+    for (ColumnMapping column : plain) {
+      column
+          .source()
+          .map(patch.attributes()::get)
+          .ifPresent(
+              value -> attributes.put(column.field().getName(), mapped(column, value, allocator)));
+    }
+    return new RecordPatch(
+        renamed(patch.vectors()),
+        renamed(patch.sparseVectors()),
+        attributes,
+        patch.removed().stream()
+            .filter(names::containsKey)
+            .map(names::get)
+            .collect(Collectors.toSet()));
+  }
+
+  private Object mapped(ColumnMapping column, Object value, BufferAllocator allocator) {
+    Attribute from = mapping.source().schema().attribute(column.source().orElseThrow());
+    Attribute to = mapping.target().schema().attribute(column.field().getName());
+    try (FieldVector earlier = ArrowSchemas.attribute(from).createVector(allocator)) {
+      ColumnValues.write(from.type(), earlier, 0, value);
+      earlier.setValueCount(1);
+      try (FieldVector later = column.apply(earlier, 1, allocator)) {
+        return ColumnValues.read(to.type(), later, 0);
+      }
+    }
+  }
+
+  private <T> Map<String, T> renamed(Map<String, T> values) {
+    return values.keySet().stream()
+        .filter(names::containsKey)
+        .collect(Collectors.toMap(names::get, values::get));
   }
 
   private FieldVector patchedFields(FieldVector earlier, Field field, BufferAllocator allocator) {

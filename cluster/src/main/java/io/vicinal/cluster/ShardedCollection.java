@@ -192,6 +192,11 @@ public final class ShardedCollection implements VectorCollection {
     }
   }
 
+  /** All schemas of the collection that this node knows. */
+  public SchemaHistory schemas() {
+    return first.newest().schemas();
+  }
+
   /** The ids of this handle's columns, as {@link ColumnIds#toList} has them. */
   public List<Integer> columnIds() {
     SchemaVersion version = first.newest().version(snapshot, schemaId);

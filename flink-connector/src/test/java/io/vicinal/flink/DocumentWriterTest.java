@@ -13,6 +13,7 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
@@ -409,6 +410,35 @@ final class DocumentWriterTest {
     setProperty("chunking.vector", "next");
     assertThatThrownBy(() -> write(later, document("a", "t", "text")))
         .hasMessageContaining("name other columns");
+    assertThat(deadLetters).isEmpty();
+  }
+
+  @Test
+  void goesOnThroughAChangeToAModelThatOnlyTheNodeHas() throws Exception {
+    VectorField former = Manuals.SCHEMA.vectorFields().get(0);
+    alter(new SchemaChange.MakeNullable(List.of(former.name())));
+    MutationWriter<Mutation> earlier = open(sink());
+    write(earlier, document("a", "t", "first"));
+    VectorField next = VectorField.of("next", 384, Metric.COSINE).asNullable();
+    node.database()
+        .alterCollection(
+            NAME,
+            schema ->
+                new EmbeddingSource("next", "body", EmbeddingSource.BUILT_IN_MODEL)
+                    .applyTo(schema.withColumns(List.of(next))));
+    setProperty("chunking.vector", "next");
+    write(earlier, document("a", "t", "second"));
+    write(earlier, patch("a", "title", "new"));
+    assertThat(node.records(NAME).values()).allMatch(chunk -> chunk.vectors().size() == 2);
+
+    alter(new SchemaChange.Drop(List.of(former.name())));
+    write(earlier, document("b", "new", "third"), patch("a", "title", "newer"));
+    write(open(sink()), document("c", "new", "fourth"));
+
+    assertThat(node.records(NAME).values())
+        .hasSize(3)
+        .allMatch(chunk -> chunk.vectors().containsKey("next"));
+    assertThat(endpoint.inputs()).containsExactly(List.of("first"), List.of("second"));
     assertThat(deadLetters).isEmpty();
   }
 }

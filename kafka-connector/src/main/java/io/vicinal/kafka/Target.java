@@ -147,6 +147,7 @@ final class Target<M> implements AutoCloseable {
     keys.refresh();
     if (decoding == null || !present.equals(decodedFor)) {
       past.follow(collection);
+      embedding.follow(past.columns());
       embedding.warnOfIdleThreads(collection.name(), present.columns());
       if (!namedByPattern) {
         embedding.requireUse(present.columns());

@@ -11,6 +11,7 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.search.QueryEmbedder;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
@@ -130,6 +131,11 @@ final class ShardedBatches implements BatchDatabase {
     @Override
     public void requireNamesOf(int schemaId, IntPredicate isRead) {
       sharded.requireNamesOf(schemaId, isRead);
+    }
+
+    @Override
+    public Optional<SchemaHistory> schemas() {
+      return Optional.of(sharded.schemas());
     }
 
     @Override

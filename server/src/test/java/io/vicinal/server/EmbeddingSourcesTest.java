@@ -3,19 +3,24 @@ package io.vicinal.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.DocumentKey;
 import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.RecordPatch;
+import io.vicinal.api.ScalarType;
 import io.vicinal.api.ScanRequest;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.filter.FilterParser;
+import io.vicinal.client.BatchWriter;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.embedding.SentenceEmbedder;
@@ -27,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
@@ -176,14 +182,7 @@ class EmbeddingSourcesTest {
 
   @Test
   void aSplitterMakesChunksThatEveryFieldEmbeds() {
-    String definition =
-        """
-        {'name': 'manuals', 'primaryKey': ['doc', 'n'], 'partitionKey': 'doc',
-         'vectors': {'v': {'metric': 'dot', %s, 'splitter': {'tokens': 16, 'overlap': 0}}},
-         'attributes': {'doc': 'string', 'n': 'int64', 'body': 'string', 'title': 'string'}}
-        """;
-    assertOk(node.post("/v1/collections", definition.formatted(source("body"))));
-    RemoteCollection earlier = database.collection("manuals");
+    RemoteCollection earlier = createManuals("manuals");
     assertOk(tryToAdd("manuals", "w", source("body")));
     assertOk(tryToAdd("manuals", "t", source("title")));
     String first = "Prime the pump with clean water before you start it.";
@@ -225,6 +224,115 @@ class EmbeddingSourcesTest {
     assertEmbedded("manuals", "title", "t", "Pumps and valves", "");
   }
 
+  @Test
+  void anOpenWriterFillsALaterFieldAndOutlivesItsOwn() {
+    RemoteCollection earlier = create("running").withModels(Map.of("v", model));
+    try (BatchWriter stream = earlier.openWriter()) {
+      stream
+          .append(List.of(new Mutation.Upsert(film(1, "Up")), new Mutation.Upsert(film(2, "Up"))))
+          .join();
+      assertOk(tryToAdd("running", "w", source("title")));
+      database.updateSchema(
+          "running",
+          List.of(
+              new SchemaChange.Rename(List.of("title"), "name"),
+              new SchemaChange.Widen(List.of("year"), ScalarType.INT64)));
+
+      stream.append(List.of(new Mutation.Upsert(film(3, "Alien")))).join();
+      earlier.write(List.of(new Mutation.Patch(film(1, "Heat"))));
+      earlier.patchWhere(
+          FilterParser.parse("title = 'Up'"),
+          RecordPatch.setting(Map.of("title", "Brazil", "year", 1985)));
+      Staging staging = earlier.staging();
+      StagedPart part =
+          staging.stage(List.of(new Mutation.Upsert(film(4, "M"))), Duration.ofMinutes(5));
+      staging.commit(staging.claim("staged"), 1, List.of(part), CommitMode.APPEND);
+      for (String field : List.of("v", "w")) {
+        assertEmbedded("running", "name", field, "Heat", "Brazil", "Alien", "M");
+      }
+      assertThat(records("running"))
+          .extracting(record -> record.attributes().get("year"))
+          .contains(1985L);
+
+      post("running/schema", "{'changes': [{'op': 'drop', 'path': ['v']}]}");
+      int before = endpoint.inputs().size();
+      stream.append(List.of(new Mutation.Upsert(film(3, "Ran")))).join();
+      earlier.delete(List.of(RecordId.of(4)));
+      earlier.write(List.of(new Mutation.Patch(withOwnVector(1, "").withAttributes(Map.of()))));
+      assertThat(endpoint.inputs().stream().skip(before)).containsExactly(List.of("Ran"));
+    }
+    assertEmbedded("running", "name", "w", "Heat", "Brazil", "Ran");
+  }
+
+  @Test
+  void aWriterGoesOnWhenItsFieldGetsASourceWithTheSameModel() {
+    assertOk(tryToCreate("declared", "'dimension': 3, 'nullable': true"));
+    setProperty("declared", "embedding.v.model", model);
+    RemoteCollection earlier = database.collection("declared");
+    database.updateSchema("declared", new EmbeddingSource("v", "title", model).changes());
+
+    earlier.upsert(List.of(withOwnVector(1, "Up")));
+    assertThat(records("declared")).containsExactly(withOwnVector(1, "Up"));
+    earlier.write(List.of(new Mutation.Patch(film(1, "Heat"))));
+    assertEmbedded("declared", "title", "v", "Heat");
+  }
+
+  @Test
+  void anEarlierWriterOfChunksPaysOnlyForNewTextsAndKeepsLaterColumns() {
+    RemoteCollection earlier = createManuals("rewritten");
+    assertOk(tryToAdd("rewritten", "w", source("body")));
+    database.addAttributes("rewritten", List.of(new Attribute("owner", ScalarType.STRING)));
+    earlier.write(List.of(document(earlier, Set.of(), "One.", "Two.")));
+    post(
+        "rewritten/records/patch",
+        "{'filter': 'n >= 0', 'patch': {'attributes': {'owner': 'me'}}}");
+
+    int before = endpoint.inputs().size();
+    earlier.write(List.of(document(earlier, Set.of("title"), "New.", "Two.")));
+    setProperty("rewritten", "chunking.vector", "w");
+    post("rewritten/schema", "{'changes': [{'op': 'drop', 'path': ['v']}]}");
+    earlier.write(List.of(document(earlier, Set.of("n", "body", "v"), "Ignored.")));
+
+    assertThat(endpoint.inputs().stream().skip(before))
+        .containsExactly(List.of("New."), List.of("New."));
+    assertEmbedded("rewritten", "body", "w", "New.", "Two.");
+    assertThat(records("rewritten")).allMatch(chunk -> chunk.attributes().containsKey("owner"));
+  }
+
+  @Test
+  void reusesNoVectorOfAFieldWhoseModelWasChangedInPlace() {
+    RemoteCollection manuals = createManuals("inplace");
+    assertOk(tryToAdd("inplace", "w", source("body")));
+    manuals.write(List.of(document(manuals, Set.of(), "One.")));
+    database.updateSchema("inplace", new EmbeddingSource("w", "body", other).changes());
+
+    int before = endpoint.inputs().size();
+    manuals.write(List.of(document(manuals, Set.of(), "One.")));
+
+    assertThat(endpoint.inputs().stream().skip(before)).containsExactly(List.of("other One."));
+  }
+
+  private static Mutation document(
+      RemoteCollection manuals, Set<String> inherited, String... texts) {
+    DocumentKey key = DocumentKey.of(manuals.schema());
+    List<VectorRecord> chunks = new ArrayList<>();
+    for (String text : texts) {
+      chunks.add(
+          new VectorRecord(
+              key.chunk(RecordId.of("a"), chunks.size()), Map.of(), Map.of("body", text)));
+    }
+    return new Mutation.Replace(chunks.get(0).id(), chunks, OptionalLong.empty(), inherited);
+  }
+
+  private static VectorRecord withOwnVector(long id, String title) {
+    return new VectorRecord(
+        RecordId.of(id), Map.of("v", DenseVector.of(7, 8, 9)), Map.of("title", title));
+  }
+
+  private static void setProperty(String name, String key, String value) {
+    database.updateSchema(name, List.of(new SchemaChange.SetProperty(key, Optional.of(value))));
+  }
+
   private static void assertEmbedded(String name, String column, String field, String... texts) {
     List<String> found = new ArrayList<>();
     for (VectorRecord record : records(name)) {
@@ -255,6 +363,17 @@ class EmbeddingSourcesTest {
 
   private static RemoteCollection create(String name) {
     assertOk(tryToCreate(name, source("title")));
+    return database.collection(name);
+  }
+
+  private static RemoteCollection createManuals(String name) {
+    String definition =
+        """
+        {'name': '%s', 'primaryKey': ['doc', 'n'], 'partitionKey': 'doc',
+         'vectors': {'v': {'metric': 'dot', %s, 'splitter': {'tokens': 16, 'overlap': 0}}},
+         'attributes': {'doc': 'string', 'n': 'int64', 'body': 'string', 'title': 'string'}}
+        """;
+    assertOk(node.post("/v1/collections", definition.formatted(name, source("body"))));
     return database.collection(name);
   }
 

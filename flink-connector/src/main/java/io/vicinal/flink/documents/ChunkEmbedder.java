@@ -2,6 +2,7 @@ package io.vicinal.flink.documents;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.Printable;
 import io.vicinal.api.internal.document.TokenCounter;
 import io.vicinal.embedding.FieldEmbedder;
@@ -26,11 +27,20 @@ final class ChunkEmbedder implements AutoCloseable {
     this.field = field;
   }
 
-  /** Loads the model, unless a function or another subtask of the process has. */
+  /**
+   * Loads the model, unless a function or another subtask of the process has. If the field has a
+   * source with another model, this one only measures chunks, and the node embeds them.
+   */
   static ChunkEmbedder open(String model, CollectionSchema schema, String field) {
     SharedEmbedder share = Models.open(model);
     try {
-      return new ChunkEmbedder(share, share.forField(schema, field));
+      boolean isOfNode =
+          EmbeddingSource.in(schema, field)
+              .filter(source -> !source.hasModel(share.model().name()))
+              .filter(source -> !source.hasModel(share.forNewField().model().name()))
+              .isPresent();
+      return new ChunkEmbedder(
+          share, isOfNode ? share.forNewField() : share.forField(schema, field));
     } catch (RuntimeException e) {
       share.close();
       throw e;

@@ -3,10 +3,12 @@ package io.vicinal.flink.documents;
 import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.Projection;
 import io.vicinal.api.ScanRequest;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.FieldReference;
@@ -23,9 +25,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Reads a collection's chunks and their settings in the schema of a writer. A node maps the names
@@ -63,19 +65,36 @@ public final class ChunkStore implements StoredChunks, AutoCloseable {
     Chunking now =
         Chunking.in(present.schema())
             .filter(found -> hasColumnsOf(own, names, found))
+            .filter(
+                found ->
+                    found.vector().equals(names.get(own.vector()))
+                        || hasSource(present, found.vector()))
             .orElseThrow(() -> outdated("the properties 'chunking.*' name other columns"));
-    model.check(present.schema(), now.vector());
-    if (EmbeddingModel.nameIn(present.schema(), now.vector()).isEmpty()) {
-      calls.attemptDatabase(database -> model.register(database, name(), now.vector()));
+    CollectionSchema sized =
+        new Chunking(own.text(), own.vector(), own.start(), own.end(), now.tokens(), now.overlap())
+            .applyTo(schema);
+    String vector = names.get(own.vector());
+    if (vector == null) {
+      // The field is dropped. A batch embeds nothing for a source with another model than its own.
+      String successor = EmbeddingModel.nameIn(present.schema(), now.vector()).orElseThrow();
+      return SchemaChange.applyAll(
+          sized, new EmbeddingSource(own.vector(), own.text(), successor).changes());
     }
-    return new Chunking(
-            own.text(), own.vector(), own.start(), own.end(), now.tokens(), now.overlap())
-        .applyTo(schema);
+    if (!hasSource(present, vector) || EmbeddingSource.in(schema, own.vector()).isEmpty()) {
+      model.check(present.schema(), vector);
+    }
+    if (EmbeddingModel.nameIn(present.schema(), vector).isEmpty()) {
+      calls.attemptDatabase(database -> model.register(database, name(), vector));
+    }
+    return sized;
+  }
+
+  private static boolean hasSource(RemoteCollection present, String field) {
+    return EmbeddingSource.in(present.schema(), field).isPresent();
   }
 
   private static boolean hasColumnsOf(Chunking own, Map<String, String> names, Chunking now) {
     return now.text().equals(names.get(own.text()))
-        && now.vector().equals(names.get(own.vector()))
         && now.start().equals(own.start().map(names::get))
         && now.end().equals(own.end().map(names::get));
   }
@@ -106,14 +125,18 @@ public final class ChunkStore implements StoredChunks, AutoCloseable {
     // A patch writes whole chunks back, so it would clear a column that the writer lacks.
     UnaryOperator<String> toOwn = name -> required(own, name, "is new, and a patch would clear it");
     boolean whole = request.projection().equals(Projection.ALL);
-    Set<String> fields = request.projection().allFields(schema);
+    // The node fills a new field with a source, and a dropped field has no vectors to reuse.
+    Stream<String> fields =
+        whole
+            ? Projection.ALL.allFields(present.schema()).stream()
+                .filter(name -> own.containsKey(name) || !hasSource(present, name))
+            : request.projection().allFields(schema).stream()
+                .filter(name -> names.containsKey(name) || schema.findVectorField(name).isEmpty())
+                .map(toPresent);
     ScanRequest renamed =
         ScanRequest.ALL
             .where(renamed(request.filter().orElseThrow(), toPresent))
-            .returning(
-                whole
-                    ? Projection.ALL
-                    : Projection.of(fields.stream().map(toPresent).toArray(String[]::new)));
+            .returning(Projection.of(fields.toArray(String[]::new)));
     StoredChunks.of(present)
         .scan(
             renamed,

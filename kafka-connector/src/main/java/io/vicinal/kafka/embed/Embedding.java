@@ -6,6 +6,7 @@ import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Printable;
+import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.TokenCounter;
 import io.vicinal.api.internal.model.TextVectors;
@@ -47,6 +48,7 @@ public final class Embedding implements ChunkModel, AutoCloseable {
   private final EmbedOptions options;
   private final Map<String, FieldEmbedder> byField = new HashMap<>();
   private final Runnable onTruncation;
+  private List<CollectionSchema> past = List.of();
   private boolean embedsSources;
   private boolean warnedOfThreads;
   private boolean warnedOfTruncation;
@@ -70,18 +72,50 @@ public final class Embedding implements ChunkModel, AutoCloseable {
 
   /** Whether a schema has all vector fields that are computed. */
   public boolean hasFieldsIn(CollectionSchema schema) {
-    return options.texts().keySet().stream()
+    return optionTexts(schema).keySet().stream()
         .allMatch(field -> schema.findVectorField(field).isPresent());
+  }
+
+  /** Notes the earlier schemas of the collection, which tell a dropped field from a misspelling. */
+  public void follow(List<CollectionSchema> past) {
+    this.past = List.copyOf(past);
+  }
+
+  /** The texts of the options, without those whose field has given way to one with that source. */
+  private Map<String, String> optionTexts(CollectionSchema schema) {
+    Map<String, String> texts = new TreeMap<>(options.texts());
+    for (EmbeddingSource source : EmbeddingSource.allIn(schema)) {
+      texts
+          .entrySet()
+          .removeIf(
+              each ->
+                  each.getValue().equalsIgnoreCase(source.column())
+                      && isSuperseded(each.getKey(), schema));
+    }
+    return texts;
+  }
+
+  /** Whether a former field is gone, and cannot be a present one that depends on the option. */
+  private boolean isSuperseded(String field, CollectionSchema schema) {
+    List<CollectionSchema> withField =
+        past.stream().filter(each -> each.findVectorField(field).isPresent()).toList();
+    if (withField.isEmpty() || schema.findVectorField(field).isPresent()) {
+      return false;
+    }
+    CollectionSchema last = withField.get(withField.size() - 1);
+    return schema.vectorFields().stream()
+        .map(VectorField::name)
+        .allMatch(
+            name ->
+                last.findVectorField(name).isPresent()
+                    || EmbeddingSource.in(schema, name).isPresent());
   }
 
   /** Refuses a schema whose fields do not suit the texts or the model. */
   public TextFields fields(CollectionSchema schema) {
     SourceProperties.checkOption(schema, options.texts());
-    options
-        .texts()
-        .keySet()
-        .forEach(field -> byField.put(field, embedder().forField(schema, field)));
-    Map<String, String> texts = new TreeMap<>(options.texts());
+    Map<String, String> texts = optionTexts(schema);
+    texts.keySet().forEach(field -> byField.put(field, embedder().forField(schema, field)));
     Set<String> declared = new HashSet<>();
     for (EmbeddingSource source : ownSources(schema)) {
       if (texts.putIfAbsent(source.field(), source.column()) == null) {
@@ -119,11 +153,25 @@ public final class Embedding implements ChunkModel, AutoCloseable {
    */
   public Map<String, String> textsBesideChunks(CollectionSchema schema) {
     SourceProperties.checkOption(schema, options.texts());
-    Map<String, String> others = new TreeMap<>(options.texts());
-    computedFields(schema).forEach(field -> byField.put(field, embedder().forField(schema, field)));
+    Map<String, String> others = optionTexts(schema);
+    for (String field : computedFields(schema)) {
+      byField.put(
+          field,
+          isOnlyChunked(schema, field)
+              ? embedder().forNewField()
+              : embedder().forField(schema, field));
+    }
     Optional<Chunking> chunking = Chunking.in(schema);
     if (chunking.isPresent()) {
       String text = others.remove(chunking.get().vector());
+      // The node embeds each chunk into any other field of that text, such as the former model's.
+      others
+          .keySet()
+          .removeIf(
+              field ->
+                  EmbeddingSource.in(schema, field)
+                      .filter(source -> source.column().equals(chunking.get().text()))
+                      .isPresent());
       if (text != null && !text.equalsIgnoreCase(chunking.get().text())) {
         throw EmbedOptions.refused(
             ("Cannot embed '%s' into '%s', which gets the chunks of '%s'; expected no such option,"
@@ -139,16 +187,24 @@ public final class Embedding implements ChunkModel, AutoCloseable {
     return others;
   }
 
+  /** Whether this process only measures the chunks of a field, which the node then embeds. */
+  private boolean isOnlyChunked(CollectionSchema schema, String field) {
+    return !options.texts().containsKey(field)
+        && EmbeddingSource.in(schema, field).filter(source -> !hasModelOf(source)).isPresent();
+  }
+
   private Set<String> computedFields(CollectionSchema schema) {
-    Set<String> fields = new TreeSet<>(options.texts().keySet());
+    Set<String> fields = new TreeSet<>(optionTexts(schema).keySet());
     Chunking.in(schema).ifPresent(chunking -> fields.add(chunking.vector()));
     ownSources(schema).forEach(source -> fields.add(source.field()));
     return fields;
   }
 
-  /** Refuses a model that was named, and that has nothing to embed. */
+  /** Refuses a model that was named, if neither it nor the node has anything to embed. */
   public void requireUse(CollectionSchema schema) {
-    if (isConfigured() && computedFields(schema).isEmpty()) {
+    if (isConfigured()
+        && computedFields(schema).isEmpty()
+        && EmbeddingSource.allIn(schema).isEmpty()) {
       throw EmbedOptions.refused(
           ("the model '%s' has no effect; expected it with --embed or vicinal.embed, or a"
                   + " collection with the property chunking.text")

@@ -190,6 +190,30 @@ class EmbedSettingsTest {
     platform.dropCollections();
   }
 
+  @Test
+  void goesOnThroughAChangeToAModelThatOnlyTheNodeHas(Platform platform, @TempDir Path folder)
+      throws IOException {
+    Books books = Texts.books(platform, VectorField.of("v", 3, Metric.COSINE));
+    try (MockEndpoint endpoint = MockEndpoint.start();
+        FakeWorker worker = worker(books, endpoint.folder(folder))) {
+      worker.puts();
+      books.alter(
+          schema ->
+              new EmbeddingSource("meaning", "title", EmbeddingSource.BUILT_IN_MODEL)
+                  .applyTo(schema.withColumns(List.of(Texts.MEANING.asNullable()))));
+      worker.reads("a", Map.of("title", MEAL)).puts();
+      assertThat(books.records().get("a").vectors()).containsOnlyKeys("v", "meaning");
+
+      platform.database().updateSchema(books.name(), List.of(new SchemaChange.Drop(List.of("v"))));
+      worker.reads("b", Map.of("title", STOCKS)).puts();
+      assertThat(endpoint.inputs()).containsExactly(List.of(MEAL));
+    }
+
+    assertEmbedded(books.records().get("a"), "meaning", MEAL);
+    assertEmbedded(books.records().get("b"), "meaning", STOCKS);
+    platform.dropCollections();
+  }
+
   private static FakeWorker worker(Books books, Path model) {
     return new FakeWorker(
         books, Map.of("vicinal.embed", "title=v", "vicinal.embed.model", model.toString()), 0);

@@ -3,13 +3,10 @@ package io.vicinal.protocol.records;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.RecordPatch;
-import io.vicinal.api.VectorCollection;
-import io.vicinal.api.WriteResult;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.api.filter.FilterText;
 import io.vicinal.protocol.json.Required;
-import java.util.function.UnaryOperator;
 
 /**
  * A patch by filter: {@code {"filter": "year < 1950", "patch": {"attributes": {"old": true}}}}.
@@ -29,10 +26,13 @@ public record PatchDocument(String filter, JsonNode patch) {
     return new PatchDocument(FilterText.toSql(filter), new RecordCodec(schema).encodePatch(patch));
   }
 
-  /** Patches the records with what a function makes of the patch, such as its embeddings. */
-  public WriteResult applyTo(VectorCollection collection, UnaryOperator<RecordPatch> completion) {
-    return collection.patchWhere(
-        FilterParser.parse(filter),
-        completion.apply(new RecordCodec(collection.schema()).decodePatch(patch)));
+  /** Parses the filter. */
+  public Filter toFilter() {
+    return FilterParser.parse(filter);
+  }
+
+  /** Decodes the patch. */
+  public RecordPatch toPatch(CollectionSchema schema) {
+    return new RecordCodec(schema).decodePatch(patch);
   }
 }

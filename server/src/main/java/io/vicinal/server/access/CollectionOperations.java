@@ -75,6 +75,7 @@ final class CollectionOperations {
           .add("atSchema", reader(), UNMEASURED)
           .add("requireNamesOf", reader(), UNMEASURED)
           .add("columnIds", reader(), UNMEASURED)
+          .add("schemas", reader(), UNMEASURED)
           .add("uuid", reader(), UNMEASURED)
           .derive("schemaKey")
           .add("shards", reader(), UNMEASURED)

@@ -7,12 +7,14 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.PartOwner;
+import io.vicinal.api.RecordPatch;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.WriterClaim;
+import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.cluster.admission.Remedy;
 import io.vicinal.protocol.Actions;
@@ -66,6 +68,7 @@ import io.vicinal.server.flight.collection.BatchDatabase;
 import io.vicinal.server.text.DocumentModels;
 import io.vicinal.server.text.TextInput;
 import io.vicinal.server.text.TextIntake;
+import io.vicinal.server.text.WriteUpgrade;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -162,7 +165,7 @@ final class FlightActions {
       case Actions.FILL_VECTORS -> fillVectors(CollectionCall.parse(body, FillDocument.class));
       case Actions.DELETE_WHERE ->
           call(body, Remedy.WRITE, DeleteDocument.class, DeleteDocument::applyTo);
-      case Actions.PATCH_WHERE -> call(body, Remedy.WRITE, PatchDocument.class, this::patch);
+      case Actions.PATCH_WHERE -> Json.write(patch(body));
       default ->
           batches
               .permit()
@@ -177,18 +180,39 @@ final class FlightActions {
     return Json.write(action.apply(call.document(), call.collectionIn(batches::records)));
   }
 
-  private WriteResult patch(PatchDocument patch, VectorCollection collection) {
+  private WriteResult patch(byte[] body) {
+    CallMemory.current().account().advise(Remedy.WRITE);
+    CollectionCall<PatchDocument> call = CollectionCall.parse(body, PatchDocument.class);
+    BatchCollection opened = batches.collection(call.collection());
+    VectorCollection known = call.collectionIn(name -> opened.collection());
+    Filter filter = call.document().toFilter();
+    RecordPatch patch = call.document().toPatch(known.schema());
+    Optional<WriteUpgrade> upgrade =
+        opened.schemas().flatMap(all -> WriteUpgrade.of(all, known.schemaId(), TextInput.NONE));
+    Optional<Filter> laterFilter = upgrade.flatMap(each -> each.apply(filter));
+    Optional<RecordPatch> laterPatch = upgrade.flatMap(each -> each.apply(patch, allocator));
+    return laterFilter.isPresent() && laterPatch.isPresent()
+        ? patch(
+            known.atSchema(upgrade.orElseThrow().schemaId()),
+            upgrade.orElseThrow().input(),
+            laterFilter.get(),
+            laterPatch.get())
+        : patch(known, TextInput.NONE, filter, patch);
+  }
+
+  private WriteResult patch(
+      VectorCollection collection, TextInput input, Filter filter, RecordPatch patch) {
     TextIntake intake =
         new TextIntake(
             collection,
-            TextInput.NONE,
+            input,
             field -> {
               // The write would refuse a reader too, but only after the model has run.
               batches.collection(collection.name()).requireWritable();
               return models.of(database, collection, field);
             },
             RequestMeter.current()::requireWanted);
-    return patch.applyTo(collection, intake::complete);
+    return collection.patchWhere(filter, intake.complete(patch));
   }
 
   private CollectionDescription create(byte[] body) {

@@ -175,7 +175,11 @@ final class RecordRoutes {
     exchange.allowParameters();
     VectorCollection collection = collection(exchange);
     TextIntake intake = intake(exchange, collection, TextInput.NONE);
-    exchange.answer(200, exchange.body(PatchDocument.class).applyTo(collection, intake::complete));
+    PatchDocument patch = exchange.body(PatchDocument.class);
+    exchange.answer(
+        200,
+        collection.patchWhere(
+            patch.toFilter(), intake.complete(patch.toPatch(collection.schema()))));
   }
 
   private void deleteByParameters(Exchange exchange) {

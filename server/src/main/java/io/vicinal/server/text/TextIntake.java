@@ -38,6 +38,7 @@ public final class TextIntake {
   private final Function<String, DocumentModel> models;
   private final List<EmbeddingSource> sources;
   private final Patience patience;
+  private final StoredVectors storedVectors;
   private final Map<String, EmbeddingCalls> calls = new HashMap<>();
 
   /** The number of vectors that the present call of {@link #complete} has got so far. */
@@ -60,6 +61,7 @@ public final class TextIntake {
     this.models = models;
     this.sources = EmbeddingSource.allIn(collection.schema());
     this.patience = patience;
+    this.storedVectors = new StoredVectors(collection);
     input.embed().forEach((vector, text) -> columns.add(new EmbeddedColumn(schema, text, vector)));
   }
 
@@ -77,7 +79,8 @@ public final class TextIntake {
   public void check(Mutation change) {
     checkColumns(change);
     if (input.documents()) {
-      new DocumentBatch(collection, ofChunks().counter()).add(stored(withStandIns(change)));
+      new DocumentBatch(collection, calls(chunkField()).counter())
+          .add(stored(withStandIns(change)));
     }
   }
 
@@ -175,7 +178,7 @@ public final class TextIntake {
     List<String> texts = changes.stream().flatMap(column::texts).toList();
     long vectorBytes = (long) Float.BYTES * schema.vectorField(column.vector()).dimension();
     RequestMeter.current().take(2 * vectorBytes * texts.size());
-    TextVectors result = texts.isEmpty() ? new TextVectors() : embed(calls(column.vector()), texts);
+    TextVectors result = embed(column.vector(), changes, texts);
     for (Mutation change : changes) {
       Optional<VicinalException> refusal =
           result.refusal("record " + change.id(), column.texts(change).toList());
@@ -186,15 +189,21 @@ public final class TextIntake {
     return changes.stream().map(change -> column.fill(change, result.vectors())).toList();
   }
 
-  private TextVectors embed(EmbeddingCalls model, List<String> texts) {
-    TextVectors result = model.embed(texts, embedded);
-    embedded += result.vectors().size();
+  private TextVectors embed(String field, List<? extends Mutation> changes, List<String> texts) {
+    TextVectors result = storedVectors.find(field, changes, texts);
+    List<String> missing =
+        texts.stream().filter(text -> !result.vectors().containsKey(text)).toList();
+    if (!missing.isEmpty()) {
+      TextVectors computed = calls(field).embed(missing, embedded);
+      embedded += computed.vectors().size();
+      result.addAll(computed);
+    }
     return result;
   }
 
   private List<Mutation> chunk(List<Mutation> documents, long mostBytes) {
-    EmbeddingCalls model = ofChunks();
-    DocumentBatch batch = new DocumentBatch(collection, model.counter());
+
+    DocumentBatch batch = new DocumentBatch(collection, calls(chunkField()).counter());
     RequestMeter meter = RequestMeter.current();
     // Holds the room of the write, which would else be refused after minutes of embedding.
     try (RequestMeter ofWrite = meter.part()) {
@@ -208,7 +217,7 @@ public final class TextIntake {
       }
       List<String> texts = batch.missingTexts();
       meter.take(CHUNK_OVERHEAD * texts.size());
-      batch.supply(embed(model, texts));
+      batch.supply(embed(chunkField(), batch.drafts(), texts));
       return List.copyOf(batch.replacements());
     }
   }
@@ -222,8 +231,8 @@ public final class TextIntake {
     }
   }
 
-  private EmbeddingCalls ofChunks() {
-    return calls(Chunking.in(collection.schema()).orElseThrow().vector());
+  private String chunkField() {
+    return Chunking.in(collection.schema()).orElseThrow().vector();
   }
 
   private EmbeddingCalls calls(String field) {

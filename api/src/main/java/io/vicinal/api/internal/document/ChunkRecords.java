@@ -5,6 +5,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Condition;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.DocumentKey;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
@@ -45,6 +46,9 @@ final class ChunkRecords {
   private final Optional<ChunkDigest> digests;
   private final long vectorBytes;
 
+  /** Whether the chunks go without vectors, because their source has another model. */
+  private final boolean leavesVectorsToNode;
+
   ChunkRecords(CollectionSchema schema, Chunking chunking, TokenCounter counter) {
     this.schema = schema;
     this.documents = chunking.documents(schema);
@@ -55,6 +59,11 @@ final class ChunkRecords {
         Optional.of(new ChunkDigest(schema.vectorField(chunking.vector()), counter.model()))
             .filter(any -> ChunkDigest.hasColumn(schema));
     this.vectorBytes = WireSize.ofVectors(schema);
+    this.leavesVectorsToNode =
+        !counter.model().isEmpty()
+            && EmbeddingSource.in(schema, chunking.vector())
+                .filter(source -> !source.hasModel(counter.model()))
+                .isPresent();
   }
 
   DocumentKey key() {
@@ -219,6 +228,7 @@ final class ChunkRecords {
   /** The text of a chunk that is still to get its vector. */
   Optional<String> unembeddedText(VectorRecord chunk) {
     return Optional.ofNullable((String) chunk.attributes().get(chunking.text()))
+        .filter(text -> !leavesVectorsToNode)
         .filter(text -> !text.isBlank() && !chunk.vectors().containsKey(chunking.vector()));
   }
 

@@ -105,7 +105,8 @@ public final class DocumentBatch {
   /**
    * A batch for a collection that has a {@link Chunking}.
    *
-   * @param counter of the model of the chunks' vectors
+   * @param counter of the writer's model. If the field of the chunks has a source with another
+   *     model, no text is missing, and the node embeds the chunks
    */
   public DocumentBatch(VectorCollection collection, TokenCounter counter) {
     this(collection.name(), collection.schema(), StoredChunks.of(collection), counter);

@@ -2,6 +2,7 @@ package io.vicinal.api.internal.rules;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DocumentKey;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Printable;
@@ -86,6 +87,31 @@ public final class ReplaceRules {
   public static boolean isPatch(CollectionSchema schema, Set<String> inherited) {
     return keepsNumbers(schema, inherited)
         && schema.vectorFields().stream().anyMatch(field -> inherited.contains(field.name()));
+  }
+
+  /** Those of the columns that its writer does not know which a replacement inherits as well. */
+  public static Set<String> inheritedAmong(
+      Set<String> unknown, CollectionSchema schema, Set<String> inherited) {
+    if (isPatch(schema, inherited)) {
+      return unknown;
+    }
+    if (inherited.isEmpty() || keepsNumbers(schema, inherited)) {
+      return Set.of();
+    }
+    Set<String> kept = new HashSet<>(unknown);
+    kept.removeIf(name -> isOfText(schema, name));
+    for (EmbeddingSource source : EmbeddingSource.allIn(schema)) {
+      if (unknown.contains(source.field())
+          && (inherited.contains(source.column()) || kept.contains(source.column()))) {
+        kept.add(source.field());
+      }
+    }
+    return kept;
+  }
+
+  /** Whether a column may be computed from a chunk's text, so that no new text can inherit it. */
+  private static boolean isOfText(CollectionSchema schema, String column) {
+    return column.equals(ChunkDigest.COLUMN) || schema.findAttribute(column).isEmpty();
   }
 
   /** Whether a replacement adds no chunk to those that are present. */

@@ -2,6 +2,7 @@ package io.vicinal.api.internal.schema;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Expiry;
@@ -24,8 +25,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Holds one schema of a collection with the ids of its columns. Data names the version that it was
@@ -124,6 +127,13 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
         .findFirst();
   }
 
+  /** The columns that were added after an earlier version. */
+  public Set<String> columnsAddedSince(SchemaVersion earlier) {
+    return schema.layout().order().stream()
+        .filter(column -> ids.of(List.of(column)) > earlier.ids.last())
+        .collect(Collectors.toSet());
+  }
+
   private TableLayout layoutWithoutProperties() {
     return schema.layout().withProperties(Map.of());
   }
@@ -155,7 +165,7 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
 
   /**
    * Refuses a writer who knows an earlier version, if one of its vector fields has got another
-   * source or model since. A field that the writer does not know gets no vectors from it.
+   * source or model since. A first source with the model that the writer knows is no such change.
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT}
    */
@@ -164,11 +174,10 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
       Optional<String> field = nameIn(earlier.schema, earlier.ids, source.field());
       Optional<String> column = nameIn(earlier.schema, earlier.ids, source.column());
       if (field.isPresent()
-          && EmbeddingSource.in(earlier.schema, field.get())
-              .filter(
-                  known ->
-                      source.hasModel(known.model()) && column.equals(Optional.of(known.column())))
-              .isEmpty()) {
+          && (EmbeddingModel.nameIn(earlier.schema, field.get()).filter(source::hasModel).isEmpty()
+              || EmbeddingSource.in(earlier.schema, field.get())
+                  .filter(known -> !column.equals(Optional.of(known.column())))
+                  .isPresent())) {
         throw new VicinalException(
             ErrorCode.INVALID_ARGUMENT,
             Printable.of(

@@ -2,7 +2,6 @@ package io.vicinal.core.engine.write;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DocumentKey;
-import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.internal.rules.ChunkDigest;
 import io.vicinal.api.internal.rules.ReplaceRules;
@@ -95,13 +94,8 @@ final class DocumentResolver {
     boolean isPatch = ReplaceRules.isPatch(schema, inherited);
     boolean isFilled =
         rules != DocumentRules.BASIC && (isPatch || !ReplaceRules.keepsNumbers(schema, inherited));
-    if (isFilled && !inherited.isEmpty()) {
-      laterColumns.stream().filter(name -> isPatch || !isOfText(name)).forEach(inherited::add);
-      for (String name : laterColumns) {
-        EmbeddingSource.in(schema, name)
-            .filter(source -> inherited.contains(source.column()))
-            .ifPresent(source -> inherited.add(name));
-      }
+    if (isFilled) {
+      inherited.addAll(ReplaceRules.inheritedAmong(laterColumns, schema, inherited));
     }
     boolean inheritsVersion =
         rules != DocumentRules.BASIC && ReplaceRules.inheritsVersion(schema, inherited);
@@ -137,11 +131,6 @@ final class DocumentResolver {
                       .forEach(id -> records.addTombstone(id, at)));
     }
     return former;
-  }
-
-  /** Whether a column may be computed from a chunk's text, so that no new text can inherit it. */
-  private boolean isOfText(String column) {
-    return column.equals(ChunkDigest.COLUMN) || schema.findAttribute(column).isEmpty();
   }
 
   /** Appends chunks whose inherited columns are null where no present chunk has a value. */

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
@@ -49,10 +48,7 @@ public final class MappedBatches implements AutoCloseable {
     if (batch.schemaId() == target.id()) {
       return Set.of();
     }
-    int lastKnown = schemas.version(batch.schemaId()).ids().last();
-    return target.schema().layout().order().stream()
-        .filter(column -> target.ids().of(List.of(column)) > lastKnown)
-        .collect(Collectors.toSet());
+    return target.columnsAddedSince(schemas.version(batch.schemaId()));
   }
 
   /** Why the guard of a batch cannot be tested any more, if it cannot. */

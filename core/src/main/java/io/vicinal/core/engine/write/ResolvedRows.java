@@ -18,19 +18,19 @@ import org.jspecify.annotations.Nullable;
 final class ResolvedRows implements AutoCloseable {
   private final RowGroupBuilder rows;
   private final NullRow nulls;
-  private final List<EmbeddingSource> unknownSources;
+  private final List<EmbeddingSource> sources;
 
   /**
    * Rows in the columns of plain writes, with room for those of a batch.
    *
-   * @param unknownSources those whose vector fields the writer of the batch does not know
+   * @param sources those of the collection, which the writer of the batch may not know
    */
   ResolvedRows(
       VectorSchemaRoot batch,
       Schema columns,
-      List<EmbeddingSource> unknownSources,
+      List<EmbeddingSource> sources,
       BufferAllocator allocator) {
-    this.unknownSources = unknownSources;
+    this.sources = sources;
     this.nulls = new NullRow(columns, allocator);
     this.rows = RowGroupBuilder.forRowsOf(batch, columns, batch.getRowCount(), allocator);
   }
@@ -54,19 +54,19 @@ final class ResolvedRows implements AutoCloseable {
     Set<String> stale = staleVectors(change, other, isOfOther);
     rows.appendRow(
         column -> {
-          // The batch has nulls in the columns that its writer does not know.
-          StoredRow source = isOfOther.test(column) && !stale.contains(column) ? other : change;
+          StoredRow given = isOfOther.test(column) ? other : change;
+          StoredRow source = stale.contains(column) ? nulls() : given;
           return new RowGroupBuilder.Cell(source.columns(), source.row());
         });
     return last();
   }
 
   private Set<String> staleVectors(StoredRow change, StoredRow other, Predicate<String> isOfOther) {
-    if (unknownSources.isEmpty()) {
+    if (sources.isEmpty()) {
       return Set.of();
     }
-    return unknownSources.stream()
-        .filter(source -> !isOfOther.test(source.column()))
+    return sources.stream()
+        .filter(source -> isOfOther.test(source.field()) && !isOfOther.test(source.column()))
         .filter(source -> !haveSameText(change, other, source))
         .map(EmbeddingSource::field)
         .collect(Collectors.toSet());

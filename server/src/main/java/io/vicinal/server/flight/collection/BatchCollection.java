@@ -10,6 +10,7 @@ import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.transaction.ShardedStaging;
 import io.vicinal.protocol.ShardList;
@@ -71,6 +72,11 @@ public interface BatchCollection {
   /** The ids of this handle's columns; none where there is no {@link #uuid}. */
   default List<Integer> columnIds() {
     return List.of();
+  }
+
+  /** All schemas of the collection, also later ones than this handle's; none without shards. */
+  default Optional<SchemaHistory> schemas() {
+    return Optional.empty();
   }
 
   /** The identity of this handle's schema; none where there is no {@link #uuid}. */

@@ -1,18 +1,26 @@
 package io.vicinal.server.flight.write;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.VectorCollection;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.request.RequestMeter;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.admission.OffsetValidator;
 import io.vicinal.server.flight.call.ClientBatches;
 import io.vicinal.server.flight.call.FlightLimits;
 import io.vicinal.server.flight.call.Limits;
 import io.vicinal.server.flight.collection.BatchCollection;
+import io.vicinal.server.text.TextInput;
 import io.vicinal.server.text.TextIntake;
+import io.vicinal.server.text.WriteUpgrade;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.apache.arrow.vector.VectorSchemaRoot;
+import org.jspecify.annotations.Nullable;
 
 /** Makes the batches that a collection takes of those that a client sends. For one thread. */
 final class BatchIntake {
@@ -21,17 +29,40 @@ final class BatchIntake {
 
   private final ClientBatches batches;
   private final FlightLimits limits;
-  private final TextIntake text;
+  private final BatchCollection opened;
+  private final TextInput input;
+  private final BiFunction<VectorCollection, TextInput, TextIntake> intakes;
+  private final CollectionSchema sentSchema;
   private final WriteBatches sent;
-  private final WriteBatches stored;
 
-  /** The intake of a stream, whose changes are those that {@code text} takes. */
-  BatchIntake(BatchCollection target, TextIntake text, ClientBatches batches, FlightLimits limits) {
+  /** The schemas of the collection from which the fields below were made. */
+  private @Nullable SchemaHistory followed;
+
+  private Optional<WriteUpgrade> upgrade = Optional.empty();
+  private BatchCollection target;
+  private TextIntake text;
+
+  /** The intake of a stream that writes in the schema of {@code opened}. */
+  BatchIntake(
+      BatchCollection opened,
+      TextInput input,
+      BiFunction<VectorCollection, TextInput, TextIntake> intakes,
+      ClientBatches batches,
+      FlightLimits limits) {
     this.batches = batches;
     this.limits = limits;
-    this.text = text;
-    this.stored = WriteBatches.of(target.collection().schema());
-    this.sent = text.isIdle() ? stored : WriteBatches.of(text.schema());
+    this.opened = opened;
+    this.input = input;
+    this.intakes = intakes;
+    this.target = opened;
+    this.text = intakes.apply(opened.collection(), input);
+    this.sentSchema = text.schema();
+    this.sent = WriteBatches.of(sentSchema);
+  }
+
+  /** The collection in the schema of the batch that was taken last. */
+  BatchCollection target() {
+    return target;
   }
 
   /** Whether a batch may be taken while earlier ones are unwritten; text builds on those. */
@@ -39,7 +70,7 @@ final class BatchIntake {
     return text.isIdle();
   }
 
-  /** The present batch, with the collection's columns. The caller closes it. */
+  /** The present batch, with the columns of {@link #target}. The caller closes it. */
   VectorSchemaRoot take() {
     return take(change -> {});
   }
@@ -49,9 +80,10 @@ final class BatchIntake {
    */
   VectorSchemaRoot take(Consumer<Mutation> rule) {
     Limits.checkRows(batches.root().getRowCount(), limits.maxBatchRows());
+    opened.schemas().ifPresent(this::follow);
     VectorSchemaRoot rows =
         sent.conform(batches.root(), batches.dictionaries(), limits.allocator());
-    if (text.isIdle()) {
+    if (upgrade.isEmpty() && text.isIdle()) {
       return rows;
     }
     List<Mutation> changes;
@@ -60,9 +92,26 @@ final class BatchIntake {
       // As objects, and a text in UTF-16.
       RequestMeter.current().take(2 * batches.bytes() + ROW_BYTES * rows.getRowCount());
       changes = sent.decode(rows);
+      if (upgrade.isPresent()) {
+        // So that errors have the names that the writer knows.
+        changes.forEach(change -> change.check(sentSchema));
+        RequestMeter.current().take(2 * batches.bytes() + ROW_BYTES * rows.getRowCount());
+        changes = upgrade.get().apply(rows, changes, limits.allocator());
+      }
     }
     changes.forEach(rule);
-    return stored.encodeCompact(
-        text.complete(changes, DocumentBatch.MAX_DOCUMENT_BYTES), limits.allocator());
+    return WriteBatches.of(target.collection().schema())
+        .encodeCompact(
+            text.complete(changes, DocumentBatch.MAX_DOCUMENT_BYTES), limits.allocator());
+  }
+
+  @SuppressWarnings("ReferenceEquality") // An equal copy only costs a new intake.
+  private void follow(SchemaHistory schemas) {
+    if (schemas != followed) {
+      upgrade = WriteUpgrade.of(schemas, opened.collection().schemaId(), input);
+      target = upgrade.map(each -> opened.atSchema(each.schemaId())).orElse(opened);
+      text = intakes.apply(target.collection(), upgrade.map(WriteUpgrade::input).orElse(input));
+      followed = schemas;
+    }
   }
 }

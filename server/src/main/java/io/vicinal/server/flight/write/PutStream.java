@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * has succeeded. So no batch overtakes another, whatever is retried and whoever leads.
  */
 final class PutStream implements Runnable {
-  private final BatchCollection target;
+
   private final WriterFences.Fence fence;
   private final ClientBatches batches;
   private final StreamListener<PutResult> acknowledgements;
@@ -47,13 +47,12 @@ final class PutStream implements Runnable {
   private @Nullable RuntimeException unreadable;
 
   PutStream(
-      BatchCollection target,
       WriterFences.Fence fence,
       ClientBatches batches,
       BatchIntake intake,
       StreamListener<PutResult> acknowledgements,
       FlightLimits limits) {
-    this.target = target;
+
     this.fence = fence;
     this.batches = batches;
     this.acknowledgements = acknowledgements;
@@ -109,12 +108,13 @@ final class PutStream implements Runnable {
   private Batch conformed() {
     Optional<TransactionId> transaction = batches.metadata().map(PutStream::transaction);
     VectorSchemaRoot rows = intake.take();
-    return new Batch(received, rows, transaction, batches.bytes());
+    return new Batch(received, intake.target(), rows, transaction, batches.bytes());
   }
 
   /** Writes the first, and perhaps more. */
   private List<WriteResult> write(WaitingBatches waiting) {
     Batch first = waiting.first();
+    BatchCollection target = first.target();
     Supplier<List<WriteResult>> write =
         () ->
             first.transaction().isPresent()

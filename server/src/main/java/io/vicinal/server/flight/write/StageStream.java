@@ -70,7 +70,7 @@ final class StageStream {
       awaitTurn();
       try (VectorSchemaRoot rows =
           ofDocuments ? intake.take(StageStream::requireWhole) : intake.take()) {
-        acknowledge(staging().stageBatch(rows, keepFor).id());
+        acknowledge(staging(intake.target()).stageBatch(rows, keepFor).id());
       }
     }
   }
@@ -92,7 +92,7 @@ final class StageStream {
             this::beat, HEARTBEAT_SECONDS, HEARTBEAT_SECONDS, TimeUnit.SECONDS);
     StagedPart part;
     try {
-      part = staging().stageUpload(this::receive, keepFor);
+      part = staging(target).stageUpload(this::receive, keepFor);
     } finally {
       setWorking(false);
       heartbeats.cancel(false);
@@ -140,8 +140,8 @@ final class StageStream {
     batches.awaitWriteTurn(() -> send(StageAcknowledgement.HEARTBEAT));
   }
 
-  private ShardedStaging staging() {
-    return owner == null ? target.staging() : target.staging().ownedBy(owner);
+  private ShardedStaging staging(BatchCollection collection) {
+    return owner == null ? collection.staging() : collection.staging().ownedBy(owner);
   }
 
   private boolean next() {

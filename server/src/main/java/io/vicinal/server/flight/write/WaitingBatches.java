@@ -2,6 +2,7 @@ package io.vicinal.server.flight.write;
 
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.internal.request.RequestMeter;
+import io.vicinal.server.flight.collection.BatchCollection;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -20,11 +21,16 @@ final class WaitingBatches implements AutoCloseable {
    * A batch.
    *
    * @param number its place in the stream
+   * @param target the collection in the schema of the rows
    * @param rows as the collection has them
    * @param bytes what they keep in memory, which may be all of their message
    */
   record Batch(
-      long number, VectorSchemaRoot rows, Optional<TransactionId> transaction, long bytes) {}
+      long number,
+      BatchCollection target,
+      VectorSchemaRoot rows,
+      Optional<TransactionId> transaction,
+      long bytes) {}
 
   private final Queue<Batch> batches = new ArrayDeque<>();
   private final RequestMeter meter = RequestMeter.current().part();
@@ -53,10 +59,11 @@ final class WaitingBatches implements AutoCloseable {
     return batches.element();
   }
 
-  /** The rows of those before the first transaction. */
+  /** The rows of those before the first transaction or change of the schema. */
   List<VectorSchemaRoot> beforeTransaction() {
     return batches.stream()
-        .takeWhile(batch -> batch.transaction().isEmpty())
+        .takeWhile(
+            batch -> batch.transaction().isEmpty() && batch.target().equals(first().target()))
         .map(Batch::rows)
         .toList();
   }

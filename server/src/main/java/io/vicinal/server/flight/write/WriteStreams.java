@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.Function;
 import org.apache.arrow.flight.FlightDescriptor;
 import org.apache.arrow.flight.FlightProducer.StreamListener;
 import org.apache.arrow.flight.PutResult;
@@ -71,7 +70,7 @@ public final class WriteStreams {
     String writer = command.writer();
     try (WriterFences.Fence fence =
         writer == null ? fences.unnamed() : fences.enter(command.collection(), writer)) {
-      new PutStream(target, fence, sent, intake, results, limits).run();
+      new PutStream(fence, sent, intake, results, limits).run();
     }
   }
 
@@ -87,18 +86,24 @@ public final class WriteStreams {
       TextInput input,
       ClientBatches sent,
       StreamListener<PutResult> results) {
-    VectorCollection collection = target.collection();
-    // To name the model of a field is administration.
-    Function<String, DocumentModel> audited =
-        field ->
-            database
-                .permit()
-                .audited(
-                    () -> Json.writeTree(Map.of("collection", collection.name())),
-                    () -> models.of(database.database(), collection, field));
     EmbeddingHeartbeats heartbeats = new EmbeddingHeartbeats(sent, results, limits.allocator());
     return new BatchIntake(
-        target, new TextIntake(collection, input, audited, heartbeats), sent, limits);
+        target,
+        input,
+        (collection, taken) ->
+            new TextIntake(
+                collection, taken, field -> model(database, collection, field), heartbeats),
+        sent,
+        limits);
+  }
+
+  /** To name the model of a field is administration. */
+  private DocumentModel model(BatchDatabase database, VectorCollection collection, String field) {
+    return database
+        .permit()
+        .audited(
+            () -> Json.writeTree(Map.of("collection", collection.name())),
+            () -> models.of(database.database(), collection, field));
   }
 
   private static PutCommand ofPath(FlightDescriptor descriptor) {
