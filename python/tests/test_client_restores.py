@@ -80,7 +80,7 @@ def test_a_search_by_text_uses_the_model_that_a_rollback_brings_back(node, db, n
 
 def test_a_backup_and_a_rollback_bring_back_the_source_of_a_vector(node, db, name):
     films = db.create_collection(name, {"id": [1], "title": ["Stocks fell"]}, embed="title")
-    set_properties(node, name, {"vicinal.embedding.embedding.source": "title"})
+    set_properties(node, name, {"vicinal.embedding.embedding.mode": "strict"})
     films.create_snapshot("before")
     films.drop_columns("title")
     post(node, "backups", {"snapshot": f"{name}@before"})

@@ -84,10 +84,18 @@ def test_a_round_trip_through_pandas_changes_any_column_of_a_chunk_but_its_text(
     assert_vectors_are_of(manuals, "body")
 
 
-def test_chunks_with_a_text_and_no_vector_are_warned_of(db, name, recwarn):
+def set_property(node: Node, name: str, key: str, value: str | None) -> None:
+    change = json.dumps({"changes": [{"op": "set-property", "name": key, "value": value}]})
+    urllib.request.urlopen(f"{node.rest}/v1/collections/{name}/schema", change.encode()).close()
+
+
+def test_chunks_without_a_vector_are_embedded_or_else_warned_of(node, db, name, recwarn):
     documents = [{"id": 1, "Body": "Cats purr."}]
     manuals = db.create_collection(name, documents, chunk="body", text={"body": "english"})
     chunks = [{"id": 2, "chunk": 0, "Body": "Penguins live on ice."}]
+    manuals.upsert(chunks)
+    assert manuals.search("penguin", k=1)[0]["id"] == 2
+    set_property(node, name, "vicinal.embedding.embedding.source", None)
 
     for write in (manuals.upsert, manuals.replace_documents):
         with pytest.warns(UserWarning, match="pass embed={'embedding': 'Body'}"):
@@ -190,9 +198,10 @@ def test_a_column_is_embedded_and_the_first_write_names_the_model(db, name):
             films.upsert(data, embed=embed)
 
 
-def test_a_text_without_its_vector_warns_also_in_a_later_process(node, db, name):
+def test_a_text_without_its_vector_warns_once_the_model_is_unset(node, db, name):
     db.create_collection(name, {"id": [1], "Title": ["Alien"], "year": [1979]}, embed="title")
     db.collection(name).rename_columns({"Title": "name"})
+    set_property(node, name, "embedding.embedding.model", None)
     pump = {"id": 2, "name": "A pump"}
     remedy = re.escape("pass embed={'embedding': 'name'}")
 
@@ -206,6 +215,7 @@ def test_a_text_without_its_vector_warns_also_in_a_later_process(node, db, name)
         with pytest.warns(UserWarning, match=remedy), films.transaction() as transaction:
             transaction.upsert(pump)
 
+        set_property(node, name, "embedding.embedding.model", "all-MiniLM-L6-v2")
         with warnings.catch_warnings(action="error"):
             films.upsert(pump, embed={"embedding": "name"})
             films.upsert({"id": [3, 4], "name": [" ", None]})
@@ -219,14 +229,26 @@ def test_a_text_without_its_vector_warns_also_in_a_later_process(node, db, name)
     quiet = name + "_quiet"
     db.create_collection(quiet, {"id": [1], "name": ["Alien"]}, embed="name")
     source = re.findall(f"'{name}': record 2 .* unset the property '(.*?)'", logged)[0]
-    unset = json.dumps({"changes": [{"op": "set-property", "name": source, "value": None}]})
-    urllib.request.urlopen(f"{node.rest}/v1/collections/{quiet}/schema", unset.encode()).close()
+    set_property(node, quiet, source, None)
     with warnings.catch_warnings(action="error"):
         db[quiet].upsert(pump)
     assert rows(db[quiet], "id", "name") == [(1, "Alien"), (2, "A pump")]
     assert [hit["id"] for hit in db[quiet].search("pump")] == [1]
     assert f"'{quiet}': record 2" not in (node.folder / "log").read_text()
     db.drop_collection(quiet)
+
+
+def test_embed_declares_a_source_that_keeps_sent_vectors(db: vicinal.Database, name: str) -> None:
+    films = db.create_collection(name, {"id": [1], "title": ["Alien"]}, embed="title")
+    with warnings.catch_warnings(action="error"):
+        films.patch({"id": 1, "title": "A pump"})
+        films.upsert({"id": 2, "title": "A valve"})
+    assert len(films.search("pump").to_list()) == 2
+    assert_vectors_are_of(films, "title")
+
+    films.upsert([{"id": 1, "title": "Own", "embedding": [1.0] * 384}])
+    films.patch([{"id": 2, "embedding": [1.0] * 384}])
+    assert rows(films, "embedding") == [([1.0] * 384,)] * 2
 
 
 def test_a_collection_embeds_its_source_in_every_later_write(db, name):

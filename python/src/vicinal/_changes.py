@@ -168,9 +168,9 @@ def warn_of_unembedded(definition: Definition, table: pa.Table) -> None:
 
 
 def _warn_of_sources(definition: Definition, table: pa.Table) -> None:
-    """Of rows that bring no vector beside the text from which ``embed=`` has created its column."""
+    """Of rows that bring no vector beside the text of a lenient source that has lapsed."""
     for vector in definition.vectors:
-        text = definition.properties.get(f"embedding.{vector}.text")
+        text = definition.properties.get(f"vicinal.embedding.{vector}.source")
         is_embedded = vector in definition.text_keys.get("embed", ()) or (
             "chunking.text" in definition.properties and vector == definition.chunk_vector()
         )

@@ -43,6 +43,8 @@ class Definition:
             name: text
             for name in self.vectors
             if (text := self.properties.get(f"vicinal.embedding.{name}.source"))
+            and f"embedding.{name}.model" in self.properties
+            and text not in self.key
         }
         # What a write tells the node of the text that it brings in place of vectors.
         self.text_keys: dict[str, Any] = {}
@@ -97,6 +99,10 @@ class Definition:
         rows.required.append(self.properties["chunking.text"])
         rows.text_keys = {**self.text_keys, "documents": True}
         return rows
+
+    def keeps_sent(self, vector: str) -> bool:
+        """Whether the node stores the vectors that rows bring for a column with a source."""
+        return self.properties.get(f"vicinal.embedding.{vector}.mode") == "lenient"
 
     def chunk_vector(self) -> str:
         return self.properties.get("chunking.vector", next(iter(self.vectors)))

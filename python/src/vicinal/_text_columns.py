@@ -41,9 +41,12 @@ class TextColumns:
     def complete(self, document: dict[str, Any], *, has_data: bool) -> dict[str, Any]:
         """A definition of documents or plain rows becomes that of the collection."""
         properties = dict(self._properties)
-        for vector, text in self.embed.items():
+        chunked = {} if self._chunk is None else {self._vector: self._chunk}
+        for vector, text in {**self.embed, **chunked}.items():
             column = _text_column(document, text, has_data=has_data)
-            properties[f"embedding.{spelled(vector, document['vectors'])}.text"] = column
+            prefix = f"vicinal.embedding.{spelled(vector, document['vectors'])}"
+            if f"{prefix}.source" not in document.get("properties", {}):
+                properties |= {f"{prefix}.source": column, f"{prefix}.mode": "lenient"}
         if self._chunk is not None:
             properties |= {
                 "chunking.text": _text_column(document, self._chunk, has_data=has_data),

@@ -203,7 +203,10 @@ class Upload:
 def _is_embedded(rows: Definition, table: pa.Table) -> bool:
     """Whether the node runs a model for the rows, because the write or the schema says so."""
     names = table.column_names
-    return bool(rows.text_keys) or any(text in names for text in rows.sources.values())
+    complete = [name for name in names if rows.keeps_sent(name) and not table[name].null_count]
+    return bool(rows.text_keys) or any(
+        text in names and vector not in complete for vector, text in rows.sources.items()
+    )
 
 
 def fenced(collection: str) -> Target:

@@ -11,7 +11,9 @@ import java.util.Optional;
  * models refuses a text without its vector.
  *
  * <p>A collection keeps the declaration in the properties {@code vicinal.embedding.FIELD.source}
- * and {@code embedding.FIELD.model}. A change of either makes a new version of the schema.
+ * and {@code embedding.FIELD.model}. A change of either makes a new version of the schema. With the
+ * property {@code vicinal.embedding.FIELD.mode} set to {@code lenient}, a node only fills missing
+ * vectors. Such a field guarantees nothing, so {@link #in} and {@link #allIn} leave it out.
  *
  * @param field a vector field. It must be nullable, because a blank text has no vector
  * @param column a string column outside the primary key. Under a {@link Chunking} of that column,
@@ -61,6 +63,7 @@ public record EmbeddingSource(String field, String column, String model) {
   public List<SchemaChange> changes() {
     return List.of(
         new SchemaChange.SetProperty(ColumnProperties.source(field), Optional.of(column)),
+        new SchemaChange.SetProperty(ColumnProperties.mode(field), Optional.empty()),
         new SchemaChange.SetProperty(EmbeddingModel.property(field), Optional.of(model)));
   }
 

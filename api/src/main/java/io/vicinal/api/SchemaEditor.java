@@ -139,7 +139,11 @@ final class SchemaEditor {
         .filter(each -> each.former().equals(name))
         .forEach(each -> each.dropFormer(before, properties));
     ChunkingProperties.OF_OFFSETS.forEach(property -> properties.remove(property, name));
-    sourceProperties().forEach(property -> properties.remove(property, name));
+    for (String field : order) {
+      if (properties.remove(ColumnProperties.source(field), name)) {
+        properties.remove(ColumnProperties.mode(field));
+      }
+    }
     columns.remove(column);
     order.remove(name);
     comments.remove(name);
@@ -147,9 +151,7 @@ final class SchemaEditor {
   }
 
   private List<String> sourceProperties() {
-    return order.stream()
-        .flatMap(name -> Stream.of(ColumnProperties.source(name), ColumnProperties.text(name)))
-        .toList();
+    return order.stream().map(ColumnProperties::source).toList();
   }
 
   private Optional<String> role(TableColumn column) {

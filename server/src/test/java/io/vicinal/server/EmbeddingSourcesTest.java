@@ -312,6 +312,29 @@ class EmbeddingSourcesTest {
     assertThat(endpoint.inputs().stream().skip(before)).containsExactly(List.of("other One."));
   }
 
+  @Test
+  void aLenientSourceFillsWhatIsMissingAndStopsNoWriter() {
+    create("lenient");
+    setProperty("lenient", "vicinal.embedding.v.mode", "lenient");
+    RemoteCollection films = database.collection("lenient");
+    films.upsert(List.of(withOwnVector(1, "Own"), film(2, "Up")));
+    assertThat(records("lenient")).contains(withOwnVector(1, "Own"));
+    post("lenient/records/patch", "{'filter': 'id = 1', 'patch': {'attributes': {'title': 'M'}}}");
+    assertEmbedded("lenient", "title", "v", "M", "Up");
+
+    try (BatchWriter stream = films.openWriter()) {
+      stream.append(List.of(new Mutation.Upsert(film(1, "Heat")))).join();
+      setProperty("lenient", "embedding.v.model", "absent");
+      stream.append(List.of(new Mutation.Upsert(film(1, "Ran")))).join();
+    }
+    films.write(List.of(new Mutation.Patch(withOwnVector(2, "").withAttributes(Map.of()))));
+
+    assertThat(records("lenient"))
+        .containsExactlyInAnyOrder(film(1, "Ran"), withOwnVector(2, "Up"));
+    assertThatThrownBy(() -> setProperty("lenient", "vicinal.embedding.v.mode", "lax"))
+        .hasMessageContaining("expected 'strict' or 'lenient'");
+  }
+
   private static Mutation document(
       RemoteCollection manuals, Set<String> inherited, String... texts) {
     DocumentKey key = DocumentKey.of(manuals.schema());

@@ -13,7 +13,6 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.api.internal.rules.PlaceholderProperty;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.protocol.DigestDocument;
@@ -81,10 +80,13 @@ public record ComparedColumns(List<String> fields, SortedMap<String, String> tex
   }
 
   private static Optional<String> declaredText(CollectionSchema schema, String field) {
-    String noted = schema.layout().properties().get(ColumnProperties.text(field));
+
     return EmbeddingSource.in(schema, field)
         .map(EmbeddingSource::column)
-        .or(() -> Optional.ofNullable(noted).filter(stringColumns(schema)::contains));
+        .or(
+            () ->
+                SourceProperties.lenientColumn(schema, field)
+                    .filter(stringColumns(schema)::contains));
   }
 
   private static List<String> stringColumns(CollectionSchema schema) {

@@ -18,7 +18,7 @@ final class IdleOptions {
   private static final Logger LOG = LoggerFactory.getLogger(IdleOptions.class);
   private static final String VERSION_FIELD = VicinalTableOptions.VERSION_FIELD.key();
   private static final Pattern MEANINGFUL =
-      Pattern.compile("comment|embedding\\..+\\.(model|text)|vicinal\\.embedding\\..+\\.source");
+      Pattern.compile("comment|embedding\\..+\\.model|vicinal\\.embedding\\..+\\.(source|mode)");
 
   private IdleOptions() {}
 

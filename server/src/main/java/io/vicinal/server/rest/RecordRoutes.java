@@ -2,7 +2,6 @@ package io.vicinal.server.rest;
 
 import static io.vicinal.server.rest.CollectionRoutes.COLLECTION;
 
-import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.PageRequest;
@@ -14,6 +13,7 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.request.RequestMeter;
+import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.cluster.admission.Remedy;
 import io.vicinal.core.access.Role;
 import io.vicinal.protocol.CountDocument;
@@ -104,7 +104,7 @@ final class RecordRoutes {
   }
 
   private TextIntake intake(Exchange exchange, VectorCollection collection, TextInput input) {
-    if (!input.equals(TextInput.NONE) || !EmbeddingSource.allIn(collection.schema()).isEmpty()) {
+    if (!input.equals(TextInput.NONE) || SourceProperties.hasAny(collection.schema())) {
       // The write would refuse a reader too, but only after the model has run.
       exchange.caller().require(Role.WRITE, collection.name());
     }

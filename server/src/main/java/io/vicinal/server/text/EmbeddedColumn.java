@@ -61,9 +61,9 @@ record EmbeddedColumn(CollectionSchema schema, String text, String vector) {
   Mutation fill(Mutation change, Map<String, float[]> vectors) {
     if (change instanceof Mutation.Partial patch && lacksVector(patch.changes())) {
       Set<String> removed = new HashSet<>(patch.removed());
-      if (textOf(patch.changes()).isPresent()) {
+      if (textOf(patch.changes()).filter(vectors::containsKey).isPresent()) {
         removed.remove(vector);
-      } else if (patch.fields().contains(text)) {
+      } else if (patch.fields().contains(text) && schema.vectorField(vector).nullable()) {
         removed.add(vector);
       }
       return patch.with(fill(patch.changes(), vectors), removed);

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -43,25 +44,34 @@ final class SentVectors {
 
   /** A replacement of chunks that writes the text does not inherit the vector. */
   Mutation withoutInherited(Mutation change) {
+    return tryWithoutInherited(change)
+        .orElseThrow(
+            () ->
+                new VicinalException(
+                    ErrorCode.INVALID_RECORD,
+                    "Cannot patch '%s' in the document of %s and inherit '%s'; replace the whole document"
+                        .formatted(source.column(), change.id(), source.field())));
+  }
+
+  /** As {@link #withoutInherited}; empty if the change would stop being a patch. */
+  Optional<Mutation> tryWithoutInherited(Mutation change) {
     if (!(change instanceof Mutation.Replace replace)
         || replace.inherited().contains(source.column())
         || !replace.inherited().contains(source.field())) {
-      return change;
+      return Optional.of(change);
     }
     Set<String> inherited = new HashSet<>(replace.inherited());
     inherited.remove(source.field());
     if (ReplaceRules.isPatch(collection.schema(), replace.inherited())
         && !ReplaceRules.isPatch(collection.schema(), inherited)) {
-      throw new VicinalException(
-          ErrorCode.INVALID_RECORD,
-          "Cannot patch '%s' in the document of %s and inherit '%s'; replace the whole document"
-              .formatted(source.column(), replace.id(), source.field()));
+      return Optional.empty();
     }
-    return new Mutation.Replace(
-        replace.id(),
-        replace.chunks().stream().map(this::withoutVector).toList(),
-        replace.version(),
-        inherited);
+    return Optional.of(
+        new Mutation.Replace(
+            replace.id(),
+            replace.chunks().stream().map(this::withoutVector).toList(),
+            replace.version(),
+            inherited));
   }
 
   /**

@@ -12,12 +12,17 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.model.TextVectors;
 import io.vicinal.api.internal.request.RequestMeter;
+import io.vicinal.api.internal.rules.SourceProperties;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Turns changes that bring text into those that a collection takes: it embeds the columns that the
@@ -37,6 +42,8 @@ public final class TextIntake {
   private final List<EmbeddedColumn> columns = new ArrayList<>();
   private final Function<String, DocumentModel> models;
   private final List<EmbeddingSource> sources;
+  private final List<EmbeddingSource> lenient;
+  private final Map<String, String> lapsed = new TreeMap<>();
   private final Patience patience;
   private final StoredVectors storedVectors;
   private final Map<String, EmbeddingCalls> calls = new HashMap<>();
@@ -60,6 +67,10 @@ public final class TextIntake {
     this.schema = input.schema(collection.schema());
     this.models = models;
     this.sources = EmbeddingSource.allIn(collection.schema());
+    this.lenient =
+        SourceProperties.lenient(collection.schema()).stream()
+            .filter(source -> !input.embed().containsKey(source.field()))
+            .toList();
     this.patience = patience;
     this.storedVectors = new StoredVectors(collection);
     input.embed().forEach((vector, text) -> columns.add(new EmbeddedColumn(schema, text, vector)));
@@ -72,7 +83,22 @@ public final class TextIntake {
 
   /** Whether it returns changes as they are. */
   public boolean isIdle() {
-    return !input.documents() && columns.isEmpty() && sources.isEmpty();
+    return !input.documents() && columns.isEmpty() && sources.isEmpty() && lenient.isEmpty();
+  }
+
+  /** Whether it returns upserts as they are, if all of them have the vectors of these fields. */
+  public boolean isIdleWith(Predicate<String> sentFields) {
+    return !input.documents()
+        && columns.isEmpty()
+        && sources.stream().allMatch(this::isVouchedFor)
+        && Stream.concat(sources.stream(), lenient.stream())
+            .map(EmbeddingSource::field)
+            .allMatch(sentFields);
+  }
+
+  /** For each field with a lenient source that it could not fill, why the model is unavailable. */
+  public Map<String, String> lapsed() {
+    return Collections.unmodifiableMap(lapsed);
   }
 
   /** Throws what {@link #complete} would for the faults of a change, and embeds nothing. */
@@ -150,7 +176,44 @@ public final class TextIntake {
       }
       filled = embed(new EmbeddedColumn(schema, source.column(), source.field()), filled);
     }
+    for (EmbeddingSource source : lenient) {
+      filled = fillMissing(source, filled);
+    }
     return filled;
+  }
+
+  /** Keeps the vectors that were sent. A text that an endpoint refuses gets no vector. */
+  private List<Mutation> fillMissing(EmbeddingSource source, List<Mutation> changes) {
+    SentVectors sent = new SentVectors(collection, source);
+    EmbeddedColumn column =
+        new EmbeddedColumn(collection.schema(), source.column(), source.field());
+    List<Mutation> own =
+        changes.stream().map(each -> sent.tryWithoutInherited(each).orElse(each)).toList();
+    List<String> missing = new ArrayList<>(chargedTexts(column, own));
+    if (!missing.isEmpty() && !hasModel(source.field())) {
+      return changes;
+    }
+    TextVectors result = new TextVectors();
+    while (!missing.isEmpty()) {
+      result.addAll(embed(source.field(), own, missing));
+      missing.removeIf(
+          text -> result.vectors().containsKey(text) || result.refusals().containsKey(text));
+    }
+    return own.stream().map(change -> column.fill(change, result.vectors())).toList();
+  }
+
+  private boolean hasModel(String field) {
+    if (!lapsed.containsKey(field)) {
+      try {
+        EmbeddingCalls unused = calls(field);
+      } catch (VicinalException e) {
+        if (e.code() != ErrorCode.INVALID_CONFIGURATION && e.code() != ErrorCode.INVALID_ARGUMENT) {
+          throw e;
+        }
+        lapsed.put(field, String.valueOf(e.getMessage()));
+      }
+    }
+    return !lapsed.containsKey(field);
   }
 
   /** Whether the vectors of a field were just made of their texts, or the writer says so. */
@@ -174,11 +237,16 @@ public final class TextIntake {
     return new Mutation.Upsert(upsert.record().withAttributes(attributes), upsert.condition());
   }
 
-  private List<Mutation> embed(EmbeddedColumn column, List<Mutation> changes) {
+  /** The texts that need a vector, whose room is charged to the request. */
+  private List<String> chargedTexts(EmbeddedColumn column, List<Mutation> changes) {
     List<String> texts = changes.stream().flatMap(column::texts).toList();
     long vectorBytes = (long) Float.BYTES * schema.vectorField(column.vector()).dimension();
     RequestMeter.current().take(2 * vectorBytes * texts.size());
-    TextVectors result = embed(column.vector(), changes, texts);
+    return texts;
+  }
+
+  private List<Mutation> embed(EmbeddedColumn column, List<Mutation> changes) {
+    TextVectors result = embed(column.vector(), changes, chargedTexts(column, changes));
     for (Mutation change : changes) {
       Optional<VicinalException> refusal =
           result.refusal("record " + change.id(), column.texts(change).toList());

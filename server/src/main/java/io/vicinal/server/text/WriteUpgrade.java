@@ -1,7 +1,6 @@
 package io.vicinal.server.text;
 
 import io.vicinal.api.Chunking;
-import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordPatch;
 import io.vicinal.api.VectorField;
@@ -23,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
@@ -65,8 +63,8 @@ public final class WriteUpgrade {
     SchemaVersion current = schemas.current();
     boolean isNeeded =
         schemaId < current.id()
-            && Stream.of(known, current)
-                .anyMatch(each -> !EmbeddingSource.allIn(each.schema()).isEmpty());
+            && (SourceProperties.hasAny(known.schema())
+                || SourceProperties.hasAny(current.schema()));
     return isNeeded
             && schemas.writable(schemaId).id() == schemaId
             && stillApplies(sent, new SchemaMapping(current, known))

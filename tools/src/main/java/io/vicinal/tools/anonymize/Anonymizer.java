@@ -173,9 +173,10 @@ public final class Anonymizer {
                 .flatMap(column -> ColumnProperties.names(column).stream())
                 .toList());
     // An anonymized text is not the one that a vector was made of.
-    schema
-        .vectorFields()
-        .forEach(field -> properties.remove(ColumnProperties.source(field.name())));
+    for (VectorField field : schema.vectorFields()) {
+      properties.remove(ColumnProperties.source(field.name()));
+      properties.remove(ColumnProperties.mode(field.name()));
+    }
     return properties;
   }
 

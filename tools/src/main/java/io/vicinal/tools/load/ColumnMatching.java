@@ -10,7 +10,7 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.TypeText;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.rules.ColumnProperties;
+import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.arrow.ColumnNames;
 import io.vicinal.arrow.Faults;
 import io.vicinal.tools.files.DataSet;
@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Which column of the files feeds which of a collection: that of the same name, in any letter case,
@@ -161,7 +162,7 @@ final class ColumnMatching {
         .map(ColumnMatching::unembedded)
         .ifPresent(notes);
     for (String field : nulls) {
-      String text = collection.schema().layout().properties().get(ColumnProperties.text(field));
+      String text = SourceProperties.lenientColumn(collection.schema(), field).orElse(null);
       if (text != null && sources.containsKey(text)) {
         notes.accept(
             "no search by '%s' will find these records; pass --embed %s=%s and import them again"
@@ -171,9 +172,13 @@ final class ColumnMatching {
   }
 
   private boolean hasSourceOf(TableColumn column) {
-    return EmbeddingSource.in(collection.schema(), column.name())
-        .filter(source -> sources.containsKey(source.column()))
-        .isPresent();
+    CollectionSchema schema = collection.schema();
+    return column.nullable()
+        && Stream.concat(
+                EmbeddingSource.allIn(schema).stream(), SourceProperties.lenient(schema).stream())
+            .anyMatch(
+                source ->
+                    source.field().equals(column.name()) && sources.containsKey(source.column()));
   }
 
   private static String unembedded(Chunking chunking) {

@@ -10,6 +10,7 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.ColumnProperties;
+import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.arrow.ColumnNames;
 import io.vicinal.embedding.FieldEmbedder;
 import io.vicinal.embedding.SentenceEmbedder;
@@ -82,12 +83,16 @@ public final class ImportEmbedding implements AutoCloseable {
     for (String field : newFieldNames()) {
       properties.put(EmbeddingModel.property(field), model().forNewField().model().name());
     }
-    options
-        .embed()
-        .forEach(
-            (field, text) ->
-                ColumnNames.match(text, table.layout().order())
-                    .ifPresent(column -> properties.put(ColumnProperties.text(field), column)));
+    Map<String, String> texts = new HashMap<>(options.embed());
+    options.chunk().ifPresent(text -> texts.put(fieldOfChunks(text), text));
+    texts.forEach(
+        (field, text) ->
+            ColumnNames.match(text, table.layout().order())
+                .ifPresent(
+                    column -> {
+                      properties.put(ColumnProperties.source(field), column);
+                      properties.put(ColumnProperties.mode(field), SourceProperties.LENIENT);
+                    }));
     CollectionSchema named = table.withLayout(table.layout().withProperties(properties));
     if (options.chunk().isEmpty()) {
       return named;

@@ -274,6 +274,13 @@ public final class TableImport {
               },
               notes);
       batches.flush();
+      intake
+          .lapsed()
+          .forEach(
+              (field, why) ->
+                  notes.accept(
+                      "no search by '%s' will find these records, unless the node embeds them: %s"
+                          .formatted(field, why)));
       target.commit();
     } finally {
       abort(target, notes);

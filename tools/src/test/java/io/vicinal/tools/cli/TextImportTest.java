@@ -185,7 +185,7 @@ class TextImportTest {
         .contains("dimension 3", "--embed-model");
     Outcome plain = run("import", file.toString());
     assertThat(plain.out() + plain.err())
-        .contains("no search by 't' will find these records; pass --embed title=t");
+        .contains("no search by 't' will find these records", "--embed-model");
     assertThat(records("films")).allMatch(film -> film.vectors().isEmpty());
 
     assertThat(embed("films", file, "--embed", "title=t").err()).doesNotContain("no search by");
@@ -199,6 +199,8 @@ class TextImportTest {
     Path file = Files.writeString(folder.resolve("declared.csv"), "id,title\n1,Up\n");
     assertThat(run("import", file.toString(), "--embed=title=t").err()).isEmpty();
     assertThat(EmbeddingSource.allIn(database.collection("declared").schema())).isEmpty();
+    assertThat(run("import", file.toString()).err()).isEmpty();
+    assertThat(records("declared")).allMatch(film -> film.vectors().containsKey("t"));
     database.updateSchema(
         "declared", new EmbeddingSource("t", "title", EmbeddingSource.BUILT_IN_MODEL).changes());
 

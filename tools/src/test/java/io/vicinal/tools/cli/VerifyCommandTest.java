@@ -156,7 +156,12 @@ class VerifyCommandTest {
   @Test
   void ignoresATextPropertyThatNamesNoStringColumn() throws IOException {
     CollectionSchema schema =
-        NOTES.withLayout(NOTES.layout().withProperties(Map.of("embedding.v.text", "n")));
+        NOTES.withLayout(
+            NOTES
+                .layout()
+                .withProperties(
+                    Map.of(
+                        "vicinal.embedding.v.source", "n", "vicinal.embedding.v.mode", "lenient")));
     try (RemoteDatabase database = RemoteDatabase.connect(node.flightUri())) {
       database
           .createCollection(CollectionSpec.of("noted", schema))

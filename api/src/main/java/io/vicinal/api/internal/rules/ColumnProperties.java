@@ -53,9 +53,9 @@ public final class ColumnProperties {
     return backfill(vectorField) + "-rate";
   }
 
-  /** The property that names the text column from which a field was created, only for warnings. */
-  public static String text(String vectorField) {
-    return "embedding." + vectorField + ".text";
+  /** The property that makes a source {@linkplain SourceProperties#lenient lenient}. */
+  public static String mode(String vectorField) {
+    return "vicinal.embedding." + vectorField + ".mode";
   }
 
   /** Those of its embedding model and its text index, in the same order for every column. */
@@ -65,8 +65,8 @@ public final class ColumnProperties {
     names.add(switched(column));
     names.add(EmbeddingModel.property(column));
     names.add(source(column));
-    names.add(text(column));
     names.addAll(List.of(incomplete(column), backfill(column), backfillRate(column)));
+    names.add(mode(column));
     return names;
   }
 }

@@ -12,6 +12,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.FieldReference;
 import io.vicinal.api.filter.Filter;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,11 @@ import java.util.stream.Collectors;
  * property, so a stored one that is invalid declares nothing, and may stay.
  */
 public final class SourceProperties {
+  /** The value of {@link ColumnProperties#mode} for a lenient source. */
+  public static final String LENIENT = "lenient";
+
+  private static final String STRICT = "strict";
+
   private SourceProperties() {}
 
   /** See {@link EmbeddingSource#in}. */
@@ -38,6 +44,36 @@ public final class SourceProperties {
             column ->
                 new EmbeddingSource(
                     field, column, EmbeddingModel.nameIn(schema, field).orElseThrow()));
+  }
+
+  /**
+   * The sources that only fill missing vectors, as {@code embed=} declares them. They are not part
+   * of a schema's version, so shards must not act on them. An invalid one lapses without an error.
+   */
+  public static List<EmbeddingSource> lenient(CollectionSchema schema) {
+    List<EmbeddingSource> sources = new ArrayList<>();
+    for (VectorField each : schema.vectorFields()) {
+      String field = each.name();
+      lenientColumn(schema, field)
+          .filter(column -> textColumns(schema).contains(column))
+          .filter(column -> ChunkingProperties.textOf(schema, field).orElse(column).equals(column))
+          .flatMap(
+              column ->
+                  EmbeddingModel.nameIn(schema, field)
+                      .map(model -> new EmbeddingSource(field, column, model)))
+          .ifPresent(sources::add);
+    }
+    return sources;
+  }
+
+  /** The column that a field's lenient source names, even if the source has lapsed. */
+  public static Optional<String> lenientColumn(CollectionSchema schema, String field) {
+    return namedColumn(schema, field).filter(any -> mode(schema, field).equals(LENIENT));
+  }
+
+  /** Whether any field has a source, in either mode. */
+  public static boolean hasAny(CollectionSchema schema) {
+    return !EmbeddingSource.allIn(schema).isEmpty() || !lenient(schema).isEmpty();
   }
 
   /** The model of each field that has a source. */
@@ -145,6 +181,15 @@ public final class SourceProperties {
     if (column.isEmpty()) {
       return Optional.empty();
     }
+    if (!mode(schema, field.name()).equals(STRICT)) {
+      return Optional.of(
+          "the property '%s' is '%s'; expected '%s' or '%s'"
+              .formatted(
+                  ColumnProperties.mode(field.name()),
+                  mode(schema, field.name()),
+                  STRICT,
+                  LENIENT));
+    }
     List<String> texts = textColumns(schema);
     if (!texts.contains(column.get())) {
       return Optional.of("expected a string column outside the primary key, which are " + texts);
@@ -171,7 +216,15 @@ public final class SourceProperties {
         .toList();
   }
 
+  private static String mode(CollectionSchema schema, String field) {
+    return schema.layout().properties().getOrDefault(ColumnProperties.mode(field), STRICT);
+  }
+
   private static Optional<String> column(CollectionSchema schema, String field) {
+    return namedColumn(schema, field).filter(any -> !mode(schema, field).equals(LENIENT));
+  }
+
+  private static Optional<String> namedColumn(CollectionSchema schema, String field) {
     return Optional.ofNullable(schema.layout().properties().get(ColumnProperties.source(field)));
   }
 }

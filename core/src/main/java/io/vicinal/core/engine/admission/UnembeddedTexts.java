@@ -4,6 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.internal.rules.ColumnProperties;
+import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.write.ChangeColumn;
 import io.vicinal.core.key.Keys;
@@ -18,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of the first write that brings the source text of a vector field, and no vector. Such a
- * write is valid, since its writer may add the vector later. Thread safe.
+ * Warns of the first write that brings the text of a lenient source and no vector, because no model
+ * has run on its way. Such a write is valid. Thread safe.
  */
 final class UnembeddedTexts {
   private static final Logger logger = LoggerFactory.getLogger(UnembeddedTexts.class);
@@ -37,7 +38,7 @@ final class UnembeddedTexts {
   /** Looks at a valid batch. */
   void check(VectorSchemaRoot batch, CollectionSchema schema) {
     for (VectorField field : schema.vectorFields()) {
-      String text = schema.layout().properties().get(ColumnProperties.text(field.name()));
+      String text = SourceProperties.lenientColumn(schema, field.name()).orElse(null);
       if (text != null
           && batch.getVector(text) != null
           && !REPORTED.contains(List.of(owner, field.name()))) {
@@ -59,13 +60,14 @@ final class UnembeddedTexts {
     if (first.isPresent() && REPORTED.add(List.of(owner, vector))) {
       logger.warn(
           "{}: record {} is the first that brings a '{}' and no '{}', so no search by vector finds"
-              + " it by that text. Have the writer embed the text, and write such records again."
+              + " it by that text. Give the nodes the field's model, or have the writer embed"
+              + " the text, and write such records again."
               + " If they need no vector, unset the property '{}'",
           owner,
           Printable.of(Keys.id(WriteBatches.ids(batch), first.getAsInt()).toString()),
           Printable.of(text),
           Printable.of(vector),
-          Printable.of(ColumnProperties.text(vector)));
+          Printable.of(ColumnProperties.source(vector)));
     }
   }
 }

@@ -83,7 +83,7 @@ final class BatchIntake {
     opened.schemas().ifPresent(this::follow);
     VectorSchemaRoot rows =
         sent.conform(batches.root(), batches.dictionaries(), limits.allocator());
-    if (upgrade.isEmpty() && text.isIdle()) {
+    if (upgrade.isEmpty() && (text.isIdle() || hasAllVectors(rows))) {
       return rows;
     }
     List<Mutation> changes;
@@ -103,6 +103,11 @@ final class BatchIntake {
     return WriteBatches.of(target.collection().schema())
         .encodeCompact(
             text.complete(changes, DocumentBatch.MAX_DOCUMENT_BYTES), limits.allocator());
+  }
+
+  private boolean hasAllVectors(VectorSchemaRoot rows) {
+    return !WriteBatches.isConditional(rows)
+        && text.isIdleWith(field -> rows.getVector(field).getNullCount() == 0);
   }
 
   @SuppressWarnings("ReferenceEquality") // An equal copy only costs a new intake.
