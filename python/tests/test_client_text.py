@@ -272,6 +272,13 @@ def test_a_collection_embeds_its_source_in_every_later_write(db, name):
     assert len(films.search("pump").to_list()) == 6
     assert_vectors_are_of(films, "name")
 
+    own = [{"id": 1, "name": "Own", "embedding": [1.0] * 384}]
+    with films.with_models({"embedding": "all-MiniLM-L6-v2"}).transaction() as transaction:
+        transaction.upsert(own)
+    assert ("Own", [1.0] * 384) in rows(films, "name", "embedding")
+    with pytest.raises(vicinal.VicinalError, match="not of 'other'"):
+        films.with_models({"embedding": "other"}).upsert(own)
+
 
 def test_the_placeholder_of_debezium_is_logged_or_refused_as_the_collection_says(node, db, name):
     unchanged = "__debezium_unavailable_value"

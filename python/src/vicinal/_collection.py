@@ -104,9 +104,26 @@ class Collection:
     def __init__(self, connection: Connection, name: str) -> None:
         self._connection = connection
         self.name = name
+        self._models: dict[str, str] = {}
 
     def __repr__(self) -> str:
         return f"<Collection {self.name!r} at {self._connection.address}>"
+
+    def with_models(self, models: Mapping[str, str]) -> "Collection":
+        """A handle whose writes name the model that has made their vectors, by vector column.
+
+        A column with a source then stores these vectors in place of embedding the texts, and a
+        column of another model refuses them. It does not apply to `update`.
+        """
+        if not isinstance(models, Mapping) or not all(
+            isinstance(each, str) for pair in models.items() for each in pair
+        ):
+            raise InvalidInputError(
+                f"the models are {models!r:.60}; expected a dict such as {{'vector': 'MODEL'}}"
+            )
+        handle = Collection(self._connection, self.name)
+        handle._models = dict(models)
+        return handle
 
     def upsert(self, data: Data, *, ids: Ids = None, embed: Embed = None) -> WriteResult:
         """Inserts records, or replaces those with the same keys. Absent columns become null.
@@ -213,7 +230,7 @@ class Collection:
         if writer is not None and number is not None:
             identity = (writer, number, dict(properties or {}))
         mode = "replace" if replace else "append"
-        return Transaction(self._connection, self.name, identity, mode, keep_for)
+        return Transaction(self._connection, self.name, identity, mode, keep_for, self._models)
 
     def last_committed(self, writer: str) -> int:
         """The number of a writer's last transaction, or 0."""
@@ -599,7 +616,7 @@ class Collection:
         total: int | None,
         embed: Embed = None,
     ) -> WriteResult:
-        definition = self._definition().embedding(embed)
+        definition = self._definition().with_models(self._models).embedding(embed)
         upload = Upload(self._connection, definition, fenced(self.name), Effect.IDEMPOTENT)
         try:
             result = WriteResult._of(*upload.send(changes(definition), total))

@@ -64,6 +64,15 @@ class Definition:
             prefix += "_"
         return prefix + name
 
+    def with_models(self, models: Mapping[str, str]) -> Self:
+        """For rows whose vectors these models have made."""
+        if not models:
+            return self
+        rows = copy.copy(self)
+        named = {spelled(vector, self.types): model for vector, model in models.items()}
+        rows.text_keys = {**self.text_keys, "models": named}
+        return rows
+
     def embedding(self, embed: Embed) -> Self:
         """For rows whose vectors the node makes of string columns."""
         if embed is None:
@@ -82,7 +91,7 @@ class Definition:
                 )
         rows = copy.copy(self)
         rows.required = [*(name for name in self.required if name not in pairs), *pairs.values()]
-        rows.text_keys = {"embed": pairs} if pairs else {}
+        rows.text_keys = {**self.text_keys, "embed": pairs} if pairs else self.text_keys
         return rows
 
     def of_rows(self, columns: Collection[str]) -> Self:
@@ -102,7 +111,8 @@ class Definition:
 
     def keeps_sent(self, vector: str) -> bool:
         """Whether the node stores the vectors that rows bring for a column with a source."""
-        return self.properties.get(f"vicinal.embedding.{vector}.mode") == "lenient"
+        is_lenient = self.properties.get(f"vicinal.embedding.{vector}.mode") == "lenient"
+        return is_lenient or vector in self.text_keys.get("models", ())
 
     def chunk_vector(self) -> str:
         return self.properties.get("chunking.vector", next(iter(self.vectors)))

@@ -204,7 +204,7 @@ def _is_embedded(rows: Definition, table: pa.Table) -> bool:
     """Whether the node runs a model for the rows, because the write or the schema says so."""
     names = table.column_names
     complete = [name for name in names if rows.keeps_sent(name) and not table[name].null_count]
-    return bool(rows.text_keys) or any(
+    return bool(rows.text_keys.keys() - {"models"}) or any(
         text in names and vector not in complete for vector, text in rows.sources.items()
     )
 

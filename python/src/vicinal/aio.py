@@ -164,6 +164,7 @@ class AsyncCollection(_Facade[Collection]):
     last_committed = _awaited(read, Collection.last_committed)
     list_snapshots = _awaited(read, Collection.list_snapshots)
     at = _wrapped(read, Collection.at, _collection)
+    with_models = _wrapped(read, Collection.with_models, _collection)
 
     @property
     def name(self) -> str:

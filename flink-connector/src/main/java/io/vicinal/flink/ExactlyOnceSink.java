@@ -39,12 +39,12 @@ final class ExactlyOnceSink<IN> extends VicinalSink<IN>
 
   ExactlyOnceSink(
       SinkOptions options,
-      String model,
+      DocumentOptions documents,
       Resumption resumption,
       TransactionOptions transactions,
       MutationConverter<IN> converter,
       InvalidRecordHandler<IN> invalidRecords) {
-    super(options, new DocumentOptions(model, true), resumption, converter, invalidRecords);
+    super(options, documents, resumption, converter, invalidRecords);
     this.options = options;
     this.transactions = transactions;
   }

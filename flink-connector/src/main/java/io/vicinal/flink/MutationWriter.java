@@ -11,6 +11,7 @@ import io.vicinal.client.Retries;
 import io.vicinal.flink.batch.Batching;
 import io.vicinal.flink.batch.DirectConverter;
 import io.vicinal.flink.documents.DocumentBuffer;
+import io.vicinal.flink.documents.SourceEmbedder;
 import io.vicinal.flink.transaction.StagedBatch;
 import io.vicinal.formats.TruncatedTable;
 import io.vicinal.formats.UndecidedTombstone;
@@ -52,6 +53,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
 
   private final Conversion<IN> conversion;
   private final DocumentBuffer documents;
+  private final SourceEmbedder sources;
   private final BufferedElements<IN> buffered;
   private final Stall stall;
   private final InvalidRecordHandler<IN> invalidRecords;
@@ -84,6 +86,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
       throws InterruptedException {
     this.invalidRecords = parts.invalidRecords();
     this.options = parts.options();
+    this.sources = parts.sources();
     this.allocator = parts.allocator();
     this.mailbox = task.mailbox();
     this.timers = task.timers();
@@ -134,6 +137,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     try {
       writer = new MutationWriter<>(parts, task, transport);
     } catch (RuntimeException | Error | InterruptedException e) {
+      parts.sources().close();
       closeAllocator(parts.allocator());
       throw e;
     }
@@ -159,7 +163,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
       directSize = conversion.directSize(element);
       mutation =
           directSize == DirectConverter.NOT_DIRECT
-              ? stall.call(() -> conversion.convert(element))
+              ? stall.call(() -> conversion.convert(element)).map(sources::prepare)
               : Optional.empty();
     } catch (UndecidedTombstone e) {
       hold(e);
@@ -267,13 +271,17 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
   private void embedChunks() throws InterruptedException {
     int embedded;
     do {
-      // Flink cancels a task by an interrupt, of which a local model takes no notice.
-      if (Thread.interrupted()) {
-        throw new InterruptedException("interrupted while embedding chunks");
-      }
+      requireRunning();
       embedded = stall.call(documents::embedSome);
       metrics.embedded(embedded);
     } while (embedded > 0);
+  }
+
+  /** Flink cancels a task by an interrupt, of which a local model takes no notice. */
+  private static void requireRunning() throws InterruptedException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException("interrupted while embedding texts");
+    }
   }
 
   /** Treats the elements whose texts an endpoint has refused as invalid; false if there is none. */
@@ -430,6 +438,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     closed = true;
     keys.close();
     documents.close();
+    sources.close();
     delivery.close();
     all.forEach(batch -> batch.staged().ifPresent(staged::add));
     all.forEach(MutationBatch::close);
@@ -508,8 +517,12 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     MutationBatch batch = current;
     if (batch != null) {
       stall.run(keys.evidence()::beforeBatch);
-      current = null;
       batch.seal();
+      for (Runnable step : stall.call(() -> sources.steps(batch.root()))) {
+        requireRunning();
+        stall.run(step);
+      }
+      current = null;
       delivery.submit(batch);
       keys.evidence().refresh();
     }

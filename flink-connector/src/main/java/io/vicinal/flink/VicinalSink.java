@@ -12,6 +12,7 @@ import io.vicinal.flink.connection.Target;
 import io.vicinal.flink.documents.ChunkStore;
 import io.vicinal.flink.documents.DocumentBuffer;
 import io.vicinal.flink.documents.DocumentOptions;
+import io.vicinal.flink.documents.SourceEmbedder;
 import io.vicinal.flink.functions.RetractionCheck;
 import java.io.IOException;
 import java.util.Collection;
@@ -160,9 +161,16 @@ public sealed class VicinalSink<IN>
       TaskServices task, CollectionWatch watch, Function<BufferAllocator, Transport> transport)
       throws IOException {
     RootAllocator allocator = ConnectorClassLoader.call(ArrowMemory::newRoot);
+    SourceEmbedder sources = new SourceEmbedder(documents, schema -> store(schema, watch));
+    watch.nameModelsWith(sources::naming);
     WriterParts<IN> parts =
         new WriterParts<>(
-            options, converter, invalidRecords, schema -> buffer(schema, watch), allocator);
+            options,
+            converter,
+            invalidRecords,
+            schema -> buffer(schema, watch),
+            sources,
+            allocator);
     try {
       return MutationWriter.open(parts, task, transport.apply(allocator));
     } catch (InterruptedException e) {
@@ -172,9 +180,10 @@ public sealed class VicinalSink<IN>
   }
 
   private DocumentBuffer buffer(CollectionSchema schema, CollectionWatch watch) {
-    return new DocumentBuffer(
-        documents,
-        schema,
-        () -> new ChunkStore(target(), options.patience(), schema, watch.writerColumns()));
+    return new DocumentBuffer(documents, schema, () -> store(schema, watch));
+  }
+
+  private ChunkStore store(CollectionSchema schema, CollectionWatch watch) {
+    return new ChunkStore(target(), options.patience(), schema, watch.writerColumns());
   }
 }

@@ -12,6 +12,7 @@ import io.vicinal.flink.transaction.TransactionOptions;
 import io.vicinal.formats.mapping.UnavailableValue;
 import io.vicinal.protocol.collection.SchemaKey;
 import java.time.Duration;
+import java.util.Map;
 import java.util.UUID;
 import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ public final class VicinalSinkBuilder<IN> {
   private @Nullable String collection;
   private @Nullable MutationConverter<IN> converter;
   private InvalidRecordHandler<IN> invalidRecords = InvalidRecordHandler.fail();
+  private Map<String, String> vectorModels = Map.of();
   private String model = DocumentOptions.BUILT_IN_MODEL;
   private String unavailableValue = UnavailableValue.DEFAULT;
   private int batchRows = Batching.DEFAULT.rows();
@@ -80,11 +82,21 @@ public final class VicinalSinkBuilder<IN> {
   }
 
   /**
-   * The model that embeds the chunks of {@linkplain MutationConverter#writesDocuments documents}:
-   * the folder of a model or of an endpoint, on each TaskManager. The built-in one unless set.
+   * The model that embeds declared sources and the chunks of {@linkplain
+   * MutationConverter#writesDocuments documents}: the folder of a model or of an endpoint, on each
+   * TaskManager. The built-in one unless set.
    */
   public VicinalSinkBuilder<IN> setEmbeddingModel(String value) {
     model = value;
+    return this;
+  }
+
+  /**
+   * Names the model that has made the job's own vectors, by field. A field with a {@linkplain
+   * io.vicinal.api.EmbeddingSource source} then stores them, and does not embed the texts again.
+   */
+  public VicinalSinkBuilder<IN> setVectorModels(Map<String, String> value) {
+    vectorModels = Map.copyOf(value);
     return this;
   }
 
@@ -244,12 +256,16 @@ public final class VicinalSinkBuilder<IN> {
     Resumption resumption = new Resumption(onReplaced, schemaTag, schemaKey);
     if (guarantee != DeliveryGuarantee.EXACTLY_ONCE) {
       return new VicinalSink<>(
-          options, new DocumentOptions(model, false), resumption, changes, invalidRecords);
+          options,
+          new DocumentOptions(model, false, vectorModels),
+          resumption,
+          changes,
+          invalidRecords);
     }
     String id = required(transactionalId, "setTransactionalId");
     return new ExactlyOnceSink<>(
         options,
-        model,
+        new DocumentOptions(model, true, vectorModels),
         resumption,
         new TransactionOptions(id, transactionTimeout, transactionBytes),
         changes,

@@ -7,23 +7,29 @@ import static io.vicinal.flink.Manuals.paragraph;
 import static io.vicinal.flink.Manuals.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.Attribute;
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.SchemaChange;
+import io.vicinal.api.TextQuery;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.DocumentBatch;
+import io.vicinal.client.RemoteCollection;
 import io.vicinal.embedding.SentenceEmbedder;
 import io.vicinal.flink.connection.CollectionWatch;
 import io.vicinal.flink.connection.KnownCollection;
@@ -40,6 +46,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -411,6 +418,40 @@ final class DocumentWriterTest {
     assertThatThrownBy(() -> write(later, document("a", "t", "text")))
         .hasMessageContaining("name other columns");
     assertThat(deadLetters).isEmpty();
+  }
+
+  @Test
+  void embedsTheSourceOfPlainRecordsUnlessTheJobNamesTheModelOfItsVectors() throws Exception {
+    String builtIn = EmbeddingSource.BUILT_IN_MODEL;
+    CollectionSchema plain =
+        new CollectionSchema(
+            IdType.STRING,
+            List.of(VectorField.of("v", 384, Metric.COSINE).asNullable()),
+            List.of(new Attribute("title", ScalarType.STRING)));
+    RemoteCollection films =
+        node.create(
+            CollectionSpec.of("films", new EmbeddingSource("v", "title", builtIn).applyTo(plain)));
+    DenseVector pump = films.embed("v", List.of(new TextQuery("A pump"))).get(0);
+    VectorRecord own =
+        new VectorRecord(RecordId.of("a"), Map.of("v", pump), Map.of("title", "Stocks fell"));
+    VicinalSinkBuilder<Mutation> sink = sink().setCollection("films").setEmbeddingModel(builtIn);
+    Supplier<Float> stored =
+        () -> films.get(List.of(own.id()), Projection.ALL).get(0).vectors().get("v").toArray()[0];
+    String before = node.embeddedTexts();
+
+    MutationWriter<Mutation> embedding = open(sink);
+    write(embedding, new Mutation.Delete(RecordId.of("b")), new Mutation.Upsert(own));
+    assertThat(stored.get()).isNotCloseTo(pump.toArray()[0], within(1e-5f));
+    write(
+        embedding, patch("a", "title", "A pump"), new Mutation.Patch(own.withAttributes(Map.of())));
+    assertThat(stored.get()).isCloseTo(pump.toArray()[0], within(1e-5f));
+    assertThat(deadLetters).singleElement().asString().contains("without its source 'title'");
+    write(open(sink.setVectorModels(Map.of("v", builtIn))), new Mutation.Upsert(own));
+
+    assertThat(node.records("films").values()).containsExactly(own);
+    assertThat(node.embeddedTexts()).isEqualTo(before);
+    assertThatThrownBy(() -> open(sink.setVectorModels(Map.of("v", "other"))))
+        .hasMessageContaining("not of 'other'");
   }
 
   @Test

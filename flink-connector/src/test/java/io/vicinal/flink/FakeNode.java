@@ -7,9 +7,11 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.flink.documents.DocumentBuffer;
 import io.vicinal.flink.documents.DocumentOptions;
+import io.vicinal.flink.documents.SourceEmbedder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.jspecify.annotations.Nullable;
@@ -183,10 +185,19 @@ final class FakeNode implements Transport {
     }
   }
 
+  /** The embedder of a writer to a fake node, which declares no source. */
+  static SourceEmbedder noSources() {
+    return new SourceEmbedder(
+        new DocumentOptions(DocumentOptions.BUILT_IN_MODEL, false, Map.of()),
+        schema -> {
+          throw new AssertionError("a writer without sources reads the schema");
+        });
+  }
+
   /** The buffer of a writer to a fake node, which has no chunks to read. */
   static DocumentBuffer noDocuments(CollectionSchema schema) {
     return new DocumentBuffer(
-        new DocumentOptions(DocumentOptions.BUILT_IN_MODEL, false),
+        new DocumentOptions(DocumentOptions.BUILT_IN_MODEL, false, Map.of()),
         schema,
         () -> {
           throw new AssertionError("a writer of plain records reads chunks");

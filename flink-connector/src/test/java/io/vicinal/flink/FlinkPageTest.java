@@ -45,6 +45,7 @@ final class FlinkPageTest {
           Map.entry("sink.create-collection", "setCreateCollection"),
           Map.entry("sink.on-replaced-collection", "setOnReplacedCollection"),
           Map.entry("sink.embedding-model", "setEmbeddingModel"),
+          Map.entry("sink.vector-models", "setVectorModels"),
           Map.entry("sink.unavailable-value", "setUnavailableValue"),
           Map.entry("sink.schema-tag", "setSchemaTag"),
           Map.entry("sink.delivery-guarantee", "setDeliveryGuarantee"),

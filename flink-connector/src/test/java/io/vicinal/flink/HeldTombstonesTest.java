@@ -181,6 +181,7 @@ final class HeldTombstonesTest {
               new BySku(),
               InvalidRecordHandler.fail(),
               FakeNode::noDocuments,
+              FakeNode.noSources(),
               new RootAllocator());
       this.task = task;
       this.writer = MutationWriter.open(parts, task.services(), written);

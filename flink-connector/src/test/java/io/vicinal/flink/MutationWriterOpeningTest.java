@@ -39,7 +39,13 @@ final class MutationWriterOpeningTest {
             new Target("grpc://node:1", null, "docs", null), Batching.DEFAULT, Patience.DEFAULT);
     MutationWriter<Long> unused =
         MutationWriter.open(
-            new WriterParts<>(options, converter, invalidRecords, FakeNode::noDocuments, allocator),
+            new WriterParts<>(
+                options,
+                converter,
+                invalidRecords,
+                FakeNode::noDocuments,
+                FakeNode.noSources(),
+                allocator),
             task.services(),
             node);
   }

@@ -84,7 +84,13 @@ final class MutationWriterTest {
         new SinkOptions(new Target("grpc://node:1", null, "docs", null), batching, patience);
     MutationWriter<Long> writer =
         MutationWriter.open(
-            new WriterParts<>(options, converter, invalidRecords, FakeNode::noDocuments, allocator),
+            new WriterParts<>(
+                options,
+                converter,
+                invalidRecords,
+                FakeNode::noDocuments,
+                FakeNode.noSources(),
+                allocator),
             task.services(),
             transport);
     writers.add(writer);

@@ -100,7 +100,16 @@ public final class TestNode implements AutoCloseable {
     call("DELETE", "/v1/collections/" + collection + "/writers?writer=" + writer, "");
   }
 
-  private void call(String method, String path, String body)
+  /** The line of the node's metrics that counts the texts which it has embedded for writes. */
+  public String embeddedTexts() throws IOException, InterruptedException {
+    return call("GET", "/metrics", "")
+        .lines()
+        .filter(line -> line.startsWith("vicinal_embedded_texts_total"))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private String call(String method, String path, String body)
       throws IOException, InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(node.restUri() + path))
@@ -111,6 +120,7 @@ public final class TestNode implements AutoCloseable {
     if (response.statusCode() >= 300) {
       throw new IOException("Cannot " + method + " " + path + ": " + response.body());
     }
+    return response.body();
   }
 
   /** Every record of a collection by the text of its id. */

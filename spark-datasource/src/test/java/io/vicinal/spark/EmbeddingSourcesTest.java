@@ -7,6 +7,8 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.TextQuery;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.core.directory.DirectoryManifest;
+import io.vicinal.spark.functions.FolderModel;
+import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -29,7 +31,7 @@ final class EmbeddingSourcesTest {
   }
 
   @Test
-  void theNodeEmbedsAFewRows() {
+  void embedsAFewRows() {
     create("few_texts");
 
     spark.sql("INSERT INTO vec.few_texts VALUES (1, 'A pump', NULL), (2, 'A pump', NULL)");
@@ -54,7 +56,60 @@ final class EmbeddingSourcesTest {
             + " title = IF(id = 5, 'Stocks fell', title)");
 
     assertEmbedded("many_texts", Map.of("A pump", 799L, "Stocks fell", 1L));
-    assertThat(textsOfTheNode() - before).as("of the rows after the segments").isEqualTo(2);
+    assertThat(textsOfTheNode()).isEqualTo(before);
+  }
+
+  @Test
+  void keepsTheVectorsOfRowsOnlyIfAnOptionNamesTheirModel() throws Exception {
+    create("own_vectors");
+    var rows =
+        spark
+            .sql("VALUES (1L, 'Own', array_repeat(1F, 384)), (2L, 'A pump', NULL)")
+            .toDF("id", "title", "v")
+            .coalesce(1);
+    double before = textsOfTheNode();
+
+    for (String mode : List.of("atomic", "direct")) {
+      rows.writeTo("vec.own_vectors")
+          .option("write-mode", mode)
+          .option("vector-models", "v=all-MiniLM-L6-v2")
+          .append();
+      assertThat(spark.sql("SELECT id FROM vec.own_vectors WHERE v[0] = 1").count()).isOne();
+    }
+
+    assertEmbedded("own_vectors", Map.of("A pump", 1L));
+    assertThat(textsOfTheNode()).isEqualTo(before);
+    assertThatThrownBy(
+            () -> rows.writeTo("vec.own_vectors").option("vector-models", "v=other").append())
+        .hasStackTraceContaining("not of 'other'");
+    assertThatThrownBy(() -> rows.writeTo("vec.own_vectors").option("vector-models", "v").append())
+        .hasStackTraceContaining("expected FIELD=MODEL");
+  }
+
+  @Test
+  void tasksFillALenientSourceWithTheModelOfTheOption(@TempDir Path folder) throws Exception {
+    try (MockEndpoint endpoint = MockEndpoint.start()) {
+      String model = endpoint.folder(folder).toString();
+      spark.sql(
+          """
+          CREATE TABLE vec.hosted_texts (id BIGINT NOT NULL, title STRING, v ARRAY<FLOAT>, pad STRING)
+          TBLPROPERTIES ('vector.v.dimension' = '3', 'vector.v.nullable' = 'true',
+            'vicinal.embedding.v.source' = 'title', 'vicinal.embedding.v.mode' = 'lenient',
+            'embedding.v.model' = '%s')"""
+              .formatted(new FolderModel(model).model().name()));
+
+      spark
+          .sql(
+              "SELECT id, 'A pump' AS title, CAST(NULL AS ARRAY<FLOAT>) AS v,"
+                  + " repeat('x', 4000) AS pad FROM range(0, 300, 1, 1)")
+          .writeTo("vec.hosted_texts")
+          .option("embed-model", model)
+          .option("write-buffer-megabytes", "1")
+          .append();
+
+      assertThat(spark.sql("SELECT id FROM vec.hosted_texts WHERE v IS NOT NULL").count())
+          .isEqualTo(300);
+    }
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.apache.flink.api.common.operators.MailboxExecutor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,6 +38,7 @@ public final class CollectionWatch implements AutoCloseable {
   private final Optional<RenameWatch> renames;
   private volatile @Nullable UUID known;
   private volatile @Nullable WriterColumns columns;
+  private volatile UnaryOperator<RemoteCollection> naming = UnaryOperator.identity();
   private volatile @Nullable CollectionSchema lastSchema;
   private final CountDownLatch closed = new CountDownLatch(1);
   private @Nullable Thread poller;
@@ -151,6 +153,11 @@ public final class CollectionWatch implements AutoCloseable {
     return found;
   }
 
+  /** Sets what names the models of the job's vectors, before the writer connects. */
+  public void nameModelsWith(UnaryOperator<RemoteCollection> models) {
+    naming = models;
+  }
+
   /** The collection in the schema that this job writes; see {@link WriterSchema}. */
   public RemoteCollection inWriterSchema(RemoteCollection current) {
     RemoteCollection selected = schema.select(current);
@@ -159,7 +166,7 @@ public final class CollectionWatch implements AutoCloseable {
       columns = new WriterColumns(selected);
       lastSchema = current.schema();
     }
-    return selected;
+    return naming.apply(selected);
   }
 
   /** The columns that the writer, which has connected, began with. */

@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -87,6 +88,11 @@ public final class ChunkStore implements StoredChunks, AutoCloseable {
       calls.attemptDatabase(database -> model.register(database, name(), vector));
     }
     return sized;
+  }
+
+  /** The writer's columns that are not dropped. */
+  Set<String> remainingColumns() {
+    return columns.namesIn(calls.attempt(RemoteCollection::reopen)).keySet();
   }
 
   private static boolean hasSource(RemoteCollection present, String field) {

@@ -4,14 +4,17 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import java.io.Serializable;
+import java.util.Map;
 
 /**
- * Says how a sink writes documents.
+ * Says how a sink writes documents and embeds texts.
  *
  * @param model the built-in one's name, or the folder of a model or an endpoint
  * @param staged whether the collection shows the sink's writes only after a checkpoint
+ * @param sentModels the model of each field whose vectors the job computes, as the user says
  */
-public record DocumentOptions(String model, boolean staged) implements Serializable {
+public record DocumentOptions(String model, boolean staged, Map<String, String> sentModels)
+    implements Serializable {
   /** The name of the built-in model, whose own class may be absent. */
   public static final String BUILT_IN_MODEL = "all-MiniLM-L6-v2";
 

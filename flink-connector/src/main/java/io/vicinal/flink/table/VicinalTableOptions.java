@@ -1,6 +1,7 @@
 package io.vicinal.flink.table;
 
 import io.vicinal.api.PrimaryKey;
+import io.vicinal.api.internal.model.VectorModels;
 import io.vicinal.flink.OnReplacedCollection;
 import io.vicinal.flink.VicinalSink;
 import io.vicinal.flink.VicinalSinkBuilder;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
@@ -215,7 +217,16 @@ public final class VicinalTableOptions {
           .defaultValue(DocumentOptions.BUILT_IN_MODEL)
           .withDescription(
               "Folder that holds the model, or the settings of the endpoint, that embeds the chunks"
-                  + " of documents.");
+                  + " of documents and declared sources.");
+
+  /** See {@link VicinalSinkBuilder#setVectorModels}. */
+  public static final ConfigOption<String> VECTOR_MODELS =
+      ConfigOptions.key("sink.vector-models")
+          .stringType()
+          .noDefaultValue()
+          .withDescription(
+              "Pairs FIELD=MODEL, separated by commas, that name the models of the vectors"
+                  + " in the rows.");
 
   /** See {@link VicinalSinkBuilder#setUnavailableValue}. */
   public static final ConfigOption<String> UNAVAILABLE_VALUE =
@@ -273,6 +284,7 @@ public final class VicinalTableOptions {
           INVALID_RECORDS,
           ON_REPLACED_COLLECTION,
           EMBEDDING_MODEL,
+          VECTOR_MODELS,
           UNAVAILABLE_VALUE);
 
   static final Set<ConfigOption<?>> OPTIONAL =
@@ -312,6 +324,11 @@ public final class VicinalTableOptions {
             .setUri(options.get(URI))
             .setOnReplacedCollection(options.get(ON_REPLACED_COLLECTION))
             .setEmbeddingModel(options.get(EMBEDDING_MODEL))
+            .setVectorModels(
+                options
+                    .getOptional(VECTOR_MODELS)
+                    .map(pairs -> VectorModels.parse(VECTOR_MODELS.key(), pairs))
+                    .orElse(Map.of()))
             .setUnavailableValue(options.get(UNAVAILABLE_VALUE))
             .setBatchRows(options.get(MAX_ROWS))
             .setBatchBytes(options.get(MAX_BYTES).getBytes())

@@ -8,10 +8,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.EmbeddingSource;
+import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.SchemaChange;
+import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.embedding.SharedEmbedder;
 import io.vicinal.kafka.Books;
@@ -81,6 +84,27 @@ class DocumentsTest {
 
   private void alter(SchemaChange... changes) {
     platform.database().updateSchema(books.name(), List.of(changes));
+  }
+
+  @Test
+  void goesOnWhenTheChunksMoveToAModelThatOnlyTheNodeHas() {
+    VectorField next = VectorField.of("next", 384, Metric.COSINE).asNullable();
+    try (FakeWorker worker = worker()) {
+      books.alter(
+          schema ->
+              new EmbeddingSource("next", "body", EmbeddingSource.BUILT_IN_MODEL)
+                  .applyTo(schema.withColumns(List.of(next))));
+      worker.reads("a", Map.of("body", "Both.")).puts();
+      alter(
+          new SchemaChange.SetProperty("chunking.vector", Optional.of("next")),
+          new SchemaChange.Drop("v"));
+      worker.reads("b", Map.of("body", "One.")).puts();
+    }
+
+    assertThat(books.records().values())
+        .hasSize(2)
+        .allMatch(chunk -> chunk.vectors().containsKey("next"));
+    assertThat(embedded()).containsExactly("Both.");
   }
 
   @Test

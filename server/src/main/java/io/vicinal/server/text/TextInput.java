@@ -3,13 +3,13 @@ package io.vicinal.server.text;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.model.VectorModels;
 import io.vicinal.api.internal.rules.ChunkingProperties;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.protocol.json.Required;
@@ -70,10 +70,7 @@ public record TextInput(
    */
   public CollectionSchema schema(CollectionSchema collection) {
     SourceProperties.checkOption(collection, embed);
-    models.forEach(
-        (field, name) ->
-            new EmbeddingModel(name, collection.vectorField(field).dimension())
-                .check(collection, field));
+    VectorModels.check(models, collection);
     CollectionSchema stored = documents ? chunking(collection).documents(collection) : collection;
     if (embed.isEmpty()) {
       return stored;

@@ -41,6 +41,10 @@ public enum TableOption {
   WRITE_BUFFER("write-buffer-megabytes", "128"),
   /** How many hours what a task has staged waits for the commit of its job. */
   WRITE_KEEP("write-keep-hours", "24"),
+  /** The folder of the model with which tasks embed declared sources. */
+  EMBED_MODEL("embed-model", null),
+  /** Names the models that have made the vectors of the rows. */
+  VECTOR_MODELS("vector-models", null),
   /** The most rows in a batch that is written. */
   WRITE_BATCH_ROWS("write-batch-rows", "2048"),
   /** The most batches that are written ahead of their acknowledgement, for each task. */

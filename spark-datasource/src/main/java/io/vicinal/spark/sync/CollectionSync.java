@@ -3,6 +3,7 @@ package io.vicinal.spark.sync;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CommitMode;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.SchemaChange;
@@ -16,6 +17,7 @@ import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.connection.Connections;
 import io.vicinal.spark.table.definition.SchemaPlan;
 import io.vicinal.spark.table.definition.WantedTable;
+import io.vicinal.spark.write.WriteSettings;
 import io.vicinal.spark.write.job.NumberedJob;
 import io.vicinal.spark.write.row.OnError;
 import java.util.List;
@@ -259,7 +261,19 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
   }
 
   private NumberedJob claim(SyncedCollection target, CollectionSchema schema) {
-    return target.claim(followed(target).continuedAs(schema), source.stored(), options.write());
+    return target.claim(followed(target).continuedAs(schema), source.stored(), writing(schema));
+  }
+
+  /** Names the model of a declared field that this sync embeds, so that its vectors are kept. */
+  private WriteSettings writing(CollectionSchema schema) {
+    ColumnMapping mapping = source.mapping();
+    return EmbeddingSource.in(schema, mapping.vector())
+        .filter(
+            declared ->
+                declared.column().equalsIgnoreCase(mapping.text())
+                    && declared.hasModel(mapping.model()))
+        .map(options.write()::withVectorsOf)
+        .orElse(options.write());
   }
 
   /** Whether the collection, once it is altered, has the vectors of the texts that it has. */
@@ -287,7 +301,7 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
     String staged = database.stageCollection(described, options.write().keepFor()).name();
     try {
       CollectionHandle handle = CollectionHandle.find(connection, staged);
-      NumberedJob job = NumberedJob.claim(handle, options.write(), source.stored(), writer);
+      NumberedJob job = NumberedJob.claim(handle, writing(spec.schema()), source.stored(), writer);
       SyncPosition first = SyncPosition.NONE.next(1, table.commitId(), handle.open());
       WriteResult result = load(job, replaced, first, new Earlier.InRows(), kept);
       // Fails if another sync has committed meanwhile, and fences those that have not.

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.connector.metric.CustomTaskMetric;
 import org.apache.spark.sql.connector.write.DataWriter;
@@ -96,7 +97,9 @@ final class RecordWriter implements DataWriter<InternalRow> {
   }
 
   private void send() {
-    sent.add(new Sent(current, open().append(current.finish())));
+    VectorSchemaRoot batch = current.finish();
+    settings.sources().fill(batch, collection.schema());
+    sent.add(new Sent(current, open().append(batch)));
   }
 
   private BatchWriter open() {

@@ -27,7 +27,7 @@ record RecordWriters(
 
   @Override
   public DataWriter<InternalRow> createWriter(int partition, long task) {
-    RemoteCollection target = collection.openToWrite();
+    RemoteCollection target = settings.sources().naming(collection.openToWrite());
     return new RecordWriter(target, () -> open(target, partition), settings, columns, tasks);
   }
 

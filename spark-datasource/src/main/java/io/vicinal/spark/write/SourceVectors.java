@@ -1,62 +1,103 @@
 package io.vicinal.spark.write;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingSource;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Printable;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.model.VectorModels;
+import io.vicinal.api.internal.rules.SourceProperties;
+import io.vicinal.arrow.SourceColumns;
+import io.vicinal.client.RemoteCollection;
+import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.functions.FolderModel;
-import java.util.List;
+import java.io.Serializable;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.apache.arrow.vector.FieldVector;
-import org.apache.arrow.vector.Float4Vector;
 import org.apache.arrow.vector.VectorSchemaRoot;
-import org.apache.arrow.vector.complex.FixedSizeListVector;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Gives a task's batches of upserts the vectors of each {@link EmbeddingSource}, in place. A task
- * runs only the built-in model: a collection must not choose which folder an executor opens.
+ * Gives a task's batches of upserts the vectors of each {@link EmbeddingSource} whose model the
+ * task has. The node embeds the others. Only an option names the model's folder: a collection must
+ * not choose which folder an executor opens.
+ *
+ * @param sentModels the model of each field whose vectors the rows bring, as the user says
  */
-record SourceVectors(List<EmbeddingSource> sources) {
+public record SourceVectors(FolderModel model, Map<String, String> sentModels)
+    implements Serializable {
+  private static final long serialVersionUID = 1L;
+  private static final Logger LOG = LoggerFactory.getLogger(SourceVectors.class);
 
-  /** Whether this process can embed all sources. */
-  boolean hasModels() {
-    return sources.stream()
+  static SourceVectors of(CaseInsensitiveStringMap options) {
+    return new SourceVectors(
+        TableOption.EMBED_MODEL.find(options).map(FolderModel::new).orElse(FolderModel.BUILT_IN),
+        TableOption.VECTOR_MODELS
+            .find(options)
+            .map(pairs -> VectorModels.parse(TableOption.VECTOR_MODELS.key(), pairs))
+            .orElse(Map.of()));
+  }
+
+  /** The handle that names the models of the batches which have passed {@link #fill}. */
+  RemoteCollection naming(RemoteCollection collection) {
+    VectorModels.check(sentModels, collection.schema());
+    return collection.withModels(
+        EmbeddingSource.allIn(collection.schema()).stream()
+            .filter(this::isNamed)
+            .collect(Collectors.toMap(EmbeddingSource::field, EmbeddingSource::model)));
+  }
+
+  /** Also replaces the vectors of an unnamed model, as a node does. */
+  void fill(VectorSchemaRoot batch, CollectionSchema schema) {
+    for (EmbeddingSource source : EmbeddingSource.allIn(schema)) {
+      if (hasModel(source)) {
+        SourceColumns columns = new SourceColumns(batch, source);
+        if (!sentModels.containsKey(source.field())) {
+          columns.clearUnproven(schema);
+        }
+        embed(columns);
+      }
+    }
+    fillLenient(batch, schema);
+  }
+
+  /** Whether a filled batch may go into a segment, for which no node runs a model. */
+  boolean isComplete(VectorSchemaRoot batch, CollectionSchema schema) {
+    return EmbeddingSource.allIn(schema).stream()
         .allMatch(
-            source -> source.hasModel(EmbeddingSource.BUILT_IN_MODEL) && FolderModel.isAvailable());
+            source -> isNamed(source) && new SourceColumns(batch, source).missingTexts().isEmpty());
   }
 
-  /** Also replaces the vectors that rows bring, as a node does: they may be of a former text. */
-  void fill(VectorSchemaRoot batch) {
-    sources.forEach(source -> fill(batch, source));
-  }
-
-  private static void fill(VectorSchemaRoot batch, EmbeddingSource source) {
-    FieldVector texts = batch.getVector(source.column());
-    FixedSizeListVector vectors = (FixedSizeListVector) batch.getVector(source.field());
-    IntStream.range(0, batch.getRowCount()).forEach(vectors::setNull);
-    Map<String, List<Integer>> rowsByText =
-        IntStream.range(0, batch.getRowCount())
-            .filter(row -> !texts.isNull(row))
-            .boxed()
-            .collect(Collectors.groupingBy(row -> texts.getObject(row).toString()));
-    List<String> missing = rowsByText.keySet().stream().filter(text -> !text.isBlank()).toList();
-    if (missing.isEmpty()) {
-      return;
+  private void fillLenient(VectorSchemaRoot batch, CollectionSchema schema) {
+    for (EmbeddingSource source : SourceProperties.lenient(schema)) {
+      SourceColumns columns = new SourceColumns(batch, source);
+      try {
+        if (!columns.missingTexts().isEmpty() && hasModel(source)) {
+          model.model().check(schema, source.field());
+          embed(columns);
+        }
+      } catch (VicinalException e) {
+        if (e.code() != ErrorCode.INVALID_CONFIGURATION) {
+          throw e;
+        }
+        LOG.warn("rows get no vector in '{}': {}", Printable.of(source.field()), e.getMessage());
+      }
     }
-    FolderModel.BUILT_IN
-        .embedDocuments(missing)
-        .vectors()
-        .forEach(
-            (text, vector) ->
-                Objects.requireNonNull(rowsByText.get(text))
-                    .forEach(row -> set(vectors, row, vector)));
   }
 
-  private static void set(FixedSizeListVector vectors, int row, float[] vector) {
-    Float4Vector components = (Float4Vector) vectors.getDataVector();
-    for (int i = 0; i < vector.length; i++) {
-      components.setSafe(row * vector.length + i, vector[i]);
-    }
-    vectors.setNotNull(row);
+  private void embed(SourceColumns columns) {
+    columns.fill(model.embedDocuments(columns.missingTexts()).vectors());
+  }
+
+  private boolean isNamed(EmbeddingSource source) {
+    return sentModels.containsKey(source.field()) || hasModel(source);
+  }
+
+  private boolean hasModel(EmbeddingSource source) {
+    return model.equals(FolderModel.BUILT_IN)
+        ? source.hasModel(EmbeddingSource.BUILT_IN_MODEL) && FolderModel.isAvailable()
+        : source.hasModel(model.model().name());
   }
 }

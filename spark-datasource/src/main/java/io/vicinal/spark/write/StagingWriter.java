@@ -1,7 +1,6 @@
 package io.vicinal.spark.write;
 
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
@@ -154,6 +153,7 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
       stageDeletions();
     }
     if (rows.count() <= MOST_PLAIN_ROWS / tasks && rows.bytes() <= MOST_PLAIN_BYTES / tasks) {
+      embed();
       stagePlain();
     } else {
       stageMany();
@@ -174,6 +174,10 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
     deletions.clear();
   }
 
+  private void embed() {
+    rows.batches().forEach(batch -> settings.sources().fill(batch, collection.schema()));
+  }
+
   private void stagePlain() {
     rows.batches()
         .forEach(batch -> stage(upsertParts, () -> staging.stageBatch(batch, settings.keepFor())));
@@ -181,9 +185,9 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
 
   /** A node takes a segment as it is, so rows that this task cannot embed go as they are. */
   private void stageMany() {
-    SourceVectors vectors = new SourceVectors(EmbeddingSource.allIn(collection.schema()));
-    if (vectors.hasModels()) {
-      rows.batches().forEach(vectors::fill);
+    embed();
+    SourceVectors vectors = settings.sources();
+    if (rows.batches().stream().allMatch(batch -> vectors.isComplete(batch, collection.schema()))) {
       stageSegments();
     } else {
       stagePlain();

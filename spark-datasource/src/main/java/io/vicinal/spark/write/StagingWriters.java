@@ -49,7 +49,7 @@ public record StagingWriters(
   }
 
   private StagingWriter open() {
-    RemoteCollection collection = parts.collection().openToWrite();
+    RemoteCollection collection = settings.sources().naming(parts.collection().openToWrite());
     return new StagingWriter(
         collection,
         parts.staging(collection),

@@ -1,11 +1,14 @@
 package io.vicinal.spark.write;
 
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.Staging;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.write.row.OnError;
 import java.io.Serializable;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /**
@@ -18,6 +21,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * @param keepFor how long what a task has staged waits for the commit of its job
  * @param onError what becomes of rows that are refused
  * @param bulk how the work of building segments is spread
+ * @param sources which vectors the tasks compute, and which the rows bring
  */
 public record WriteSettings(
     boolean isDirect,
@@ -26,7 +30,8 @@ public record WriteSettings(
     long bufferBytes,
     Duration keepFor,
     OnError onError,
-    BulkSettings bulk)
+    BulkSettings bulk,
+    SourceVectors sources)
     implements Serializable {
   private static final long serialVersionUID = 1L;
 
@@ -47,6 +52,22 @@ public record WriteSettings(
         megabytes << 20,
         Duration.ofHours(TableOption.WRITE_KEEP.findPositive(options, mostHours).orElseThrow()),
         OnError.of(options),
-        BulkSettings.of(options));
+        BulkSettings.of(options),
+        SourceVectors.of(options));
+  }
+
+  /** The same for rows that bring the embeddings of a source. */
+  public WriteSettings withVectorsOf(EmbeddingSource source) {
+    Map<String, String> models = new HashMap<>(sources.sentModels());
+    models.put(source.field(), source.model());
+    return new WriteSettings(
+        isDirect,
+        batchRows,
+        inFlight,
+        bufferBytes,
+        keepFor,
+        onError,
+        bulk,
+        new SourceVectors(sources.model(), models));
   }
 }

@@ -161,7 +161,7 @@ public final class TableProperties {
                     + " 'attribute.COLUMN.type', 'vector.COLUMN.sparse', or"
                     + " 'vector.COLUMN.SETTING' with one of %s")
                 .formatted(key, List.of(columns.fieldNames()), VectorProperties.SETTINGS));
-      } else if (TableOption.isOption(key) || CREDENTIAL.matcher(key).matches()) {
+      } else if (isReserved(key) || CREDENTIAL.matcher(key).matches()) {
         settings.fault(
             ("property '%s' is an option or a credential, which a table does not store; set it in"
                     + " the catalog's configuration, or on the read or write")
@@ -169,6 +169,13 @@ public final class TableProperties {
       }
     }
     return foreign;
+  }
+
+  /** Tables of release 0.3.0 could store the names of the later options. */
+  private static boolean isReserved(String key) {
+    return TableOption.isOption(key)
+        && !TableOption.EMBED_MODEL.isNamed(key)
+        && !TableOption.VECTOR_MODELS.isNamed(key);
   }
 
   /** Kept as a foreign property, it would leave a default in force that cannot be changed later. */
