@@ -8,15 +8,14 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.model.ReportedFields;
 import io.vicinal.api.internal.rules.ChunkDigest;
 import io.vicinal.api.internal.rules.ReplaceRules;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +29,7 @@ final class SentVectors {
   /**
    * Collections with their fields. An intake may last for one request, so the process remembers.
    */
-  private static final Set<List<String>> REPORTED = ConcurrentHashMap.newKeySet();
+  private static final ReportedFields REPORTED = new ReportedFields();
 
   private final VectorCollection collection;
   private final EmbeddingSource source;
@@ -103,7 +102,7 @@ final class SentVectors {
           "Cannot write '%s' of record %s without its source '%s'; write that text instead"
               .formatted(source.field(), record.id(), source.column()));
     }
-    if (REPORTED.add(List.of(collection.name(), source.field()))) {
+    if (REPORTED.add(collection.name(), source.field())) {
       logger.warn(
           "collection '{}': a write brings vectors for '{}' and names no model, so '{}' is"
               + " embedded in their place. Leave the vectors out, or name their model",

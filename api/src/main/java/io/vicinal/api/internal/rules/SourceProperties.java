@@ -55,7 +55,7 @@ public final class SourceProperties {
     for (VectorField each : schema.vectorFields()) {
       String field = each.name();
       lenientColumn(schema, field)
-          .filter(column -> textColumns(schema).contains(column))
+          .filter(column -> isText(schema, column))
           .filter(column -> ChunkingProperties.textOf(schema, field).orElse(column).equals(column))
           .flatMap(
               column ->
@@ -190,9 +190,9 @@ public final class SourceProperties {
                   STRICT,
                   LENIENT));
     }
-    List<String> texts = textColumns(schema);
-    if (!texts.contains(column.get())) {
-      return Optional.of("expected a string column outside the primary key, which are " + texts);
+    if (!isText(schema, column.get())) {
+      return Optional.of(
+          "expected a string column outside the primary key, which are " + textColumns(schema));
     }
     if (!field.nullable()) {
       return Optional.of("a blank text has no vector; make the field nullable");
@@ -209,11 +209,19 @@ public final class SourceProperties {
 
   private static List<String> textColumns(CollectionSchema schema) {
     return schema.attributes().stream()
-        .filter(
-            each -> each.type() == ScalarType.STRING || each.type() instanceof AttributeType.Text)
         .map(Attribute::name)
-        .filter(name -> !schema.key().names().contains(name))
+        .filter(name -> isText(schema, name))
         .toList();
+  }
+
+  private static boolean isText(CollectionSchema schema, String column) {
+    return schema
+            .findAttribute(column)
+            .filter(
+                each ->
+                    each.type() == ScalarType.STRING || each.type() instanceof AttributeType.Text)
+            .isPresent()
+        && !schema.key().names().contains(column);
   }
 
   private static String mode(CollectionSchema schema, String field) {

@@ -3,15 +3,13 @@ package io.vicinal.core.engine.admission;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.internal.model.ReportedFields;
 import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.write.ChangeColumn;
 import io.vicinal.core.key.Keys;
-import java.util.List;
 import java.util.OptionalInt;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -26,7 +24,7 @@ final class UnembeddedTexts {
   private static final Logger logger = LoggerFactory.getLogger(UnembeddedTexts.class);
 
   /** Owners with their fields. Some validators last for one batch, so the process remembers. */
-  private static final Set<List<String>> REPORTED = ConcurrentHashMap.newKeySet();
+  private static final ReportedFields REPORTED = new ReportedFields();
 
   private final String owner;
 
@@ -41,7 +39,7 @@ final class UnembeddedTexts {
       String text = SourceProperties.lenientColumn(schema, field.name()).orElse(null);
       if (text != null
           && batch.getVector(text) != null
-          && !REPORTED.contains(List.of(owner, field.name()))) {
+          && !REPORTED.contains(owner, field.name())) {
         check(batch, text, field.name());
       }
     }
@@ -57,7 +55,7 @@ final class UnembeddedTexts {
             .filter(row -> !changes.writes(row, vector) || vectors.isNull(row))
             .filter(row -> !texts.getObject(row).toString().isBlank())
             .findFirst();
-    if (first.isPresent() && REPORTED.add(List.of(owner, vector))) {
+    if (first.isPresent() && REPORTED.add(owner, vector)) {
       logger.warn(
           "{}: record {} is the first that brings a '{}' and no '{}', so no search by vector finds"
               + " it by that text. Give the nodes the field's model, or have the writer embed"

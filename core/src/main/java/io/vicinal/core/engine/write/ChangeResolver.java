@@ -88,7 +88,6 @@ final class ChangeResolver {
             schema, entry.rules(), records, DocumentChunks.of(entry, schema, records, budget));
     Set<RecordId> removed = new HashSet<>();
     ChangeColumn changes = ChangeColumn.of(batch);
-    List<EmbeddingSource> sources = EmbeddingSource.allIn(schema);
     try (ResolvedRows rows = new ResolvedRows(batch, columns, sources, allocator)) {
       for (int row = 0, next; row < batch.getRowCount(); row = next) {
         StoredRow change = new StoredRow(batch, row);
