@@ -1,5 +1,6 @@
 package io.vicinal.kafka.batch;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
 import io.vicinal.kafka.consumer.Turn;
@@ -8,7 +9,9 @@ import io.vicinal.kafka.documents.Documents;
 import io.vicinal.kafka.documents.EmbeddedDocuments;
 import io.vicinal.kafka.embed.Embedding;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.IntPredicate;
 
@@ -31,6 +34,14 @@ record DocumentChanges(Documents documents, Embedding embedding) implements Chan
   @Override
   public boolean complete(Turn turn) {
     return documents.complete(turn::hasTime);
+  }
+
+  @Override
+  public Map<String, String> models(CollectionSchema schema) {
+    // The vectors of chunks are proven by their digests.
+    Map<String, String> models = new HashMap<>(embedding.models(schema));
+    models.keySet().retainAll(embedding.textsBesideChunks(schema).keySet());
+    return models;
   }
 
   @Override
