@@ -42,6 +42,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -436,7 +437,10 @@ final class DocumentWriterTest {
         new VectorRecord(RecordId.of("a"), Map.of("v", pump), Map.of("title", "Stocks fell"));
     VicinalSinkBuilder<Mutation> sink = sink().setCollection("films").setEmbeddingModel(builtIn);
     Supplier<Float> stored =
-        () -> films.get(List.of(own.id()), Projection.ALL).get(0).vectors().get("v").toArray()[0];
+        () ->
+            Objects.requireNonNull(
+                    films.get(List.of(own.id()), Projection.ALL).get(0).vectors().get("v"))
+                .toArray()[0];
     String before = node.embeddedTexts();
 
     MutationWriter<Mutation> embedding = open(sink);

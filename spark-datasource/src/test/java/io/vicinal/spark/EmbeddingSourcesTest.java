@@ -92,7 +92,8 @@ final class EmbeddingSourcesTest {
       String model = endpoint.folder(folder).toString();
       spark.sql(
           """
-          CREATE TABLE vec.hosted_texts (id BIGINT NOT NULL, title STRING, v ARRAY<FLOAT>, pad STRING)
+          CREATE TABLE vec.hosted_texts
+            (id BIGINT NOT NULL, title STRING, v ARRAY<FLOAT>, pad STRING)
           TBLPROPERTIES ('vector.v.dimension' = '3', 'vector.v.nullable' = 'true',
             'vicinal.embedding.v.source' = 'title', 'vicinal.embedding.v.mode' = 'lenient',
             'embedding.v.model' = '%s')"""

@@ -67,6 +67,7 @@ public final class TableDescription {
       roles.append(", model ").append(model);
     }
     Optional.ofNullable(properties.get(ColumnProperties.source(column)))
+        .filter(any -> !column.equals(properties.get(ChunkingProperties.VECTOR)))
         .ifPresent(source -> roles.append(", embeds ").append(source));
     if (Boolean.parseBoolean(properties.get(ColumnProperties.incomplete(column)))) {
       roles.append(", incomplete until its backfill ends");

@@ -48,7 +48,8 @@ final class SentVectors {
             () ->
                 new VicinalException(
                     ErrorCode.INVALID_RECORD,
-                    "Cannot patch '%s' in the document of %s and inherit '%s'; replace the whole document"
+                    ("Cannot patch '%s' in the document of %s and inherit '%s'; replace the"
+                            + " whole document")
                         .formatted(source.column(), change.id(), source.field())));
   }
 
