@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Objects;
 import org.apache.kafka.common.config.ConfigException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -202,7 +203,8 @@ class EmbedSettingsTest {
               new EmbeddingSource("meaning", "title", EmbeddingSource.BUILT_IN_MODEL)
                   .applyTo(schema.withColumns(List.of(Texts.MEANING.asNullable()))));
       worker.reads("a", Map.of("title", MEAL)).puts();
-      assertThat(books.records().get("a").vectors()).containsOnlyKeys("v", "meaning");
+      assertThat(Objects.requireNonNull(books.records().get("a")).vectors())
+          .containsOnlyKeys("v", "meaning");
 
       platform.database().updateSchema(books.name(), List.of(new SchemaChange.Drop(List.of("v"))));
       worker.reads("b", Map.of("title", STOCKS)).puts();
