@@ -11,7 +11,7 @@ import io.vicinal.client.NamedWriter;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.flink.connection.CollectionWatch;
 import io.vicinal.flink.connection.ConnectorClassLoader;
-import io.vicinal.flink.connection.Link;
+import io.vicinal.flink.connection.RetryingClient;
 import io.vicinal.protocol.WriterName;
 import java.util.Optional;
 import java.util.UUID;
@@ -49,7 +49,8 @@ final class FlightTransport implements Transport {
 
   @Override
   public Channel connect() {
-    return options.connect(allocator, link -> previous = new FlightChannel(link, previous));
+    return options.connect(
+        allocator, (current, client) -> previous = new FlightChannel(current, client, previous));
   }
 
   /** A function that embeds checks its field's model only when the job starts. */
@@ -68,16 +69,16 @@ final class FlightTransport implements Transport {
   }
 
   private final class FlightChannel implements Channel {
-    private final Link link;
+    private final RetryingClient client;
     private final RemoteCollection collection;
     private final Optional<UUID> uuid;
     private volatile BatchWriter stream;
     private long appendedNanos = System.nanoTime();
 
-    FlightChannel(Link link, @Nullable FlightChannel former) {
-      this.link = link;
-      this.uuid = watch.check(link.collection());
-      this.collection = watch.inWriterSchema(link.collection());
+    FlightChannel(RemoteCollection current, RetryingClient client, @Nullable FlightChannel former) {
+      this.client = client;
+      this.uuid = watch.check(current);
+      this.collection = watch.inWriterSchema(current);
       if (former != null && former.uuid.isPresent() && !former.uuid.equals(uuid)) {
         requireSameModels(former.collection.schema(), collection.schema());
       }
@@ -107,7 +108,7 @@ final class FlightTransport implements Transport {
         return;
       }
       boolean paused = System.nanoTime() - appendedNanos > PAUSE_NANOS;
-      Optional<UUID> now = paused ? watch.check(link.collection()) : watch.uuid();
+      Optional<UUID> now = paused ? watch.check(collection) : watch.uuid();
       appendedNanos = System.nanoTime();
       if (!now.equals(uuid)) {
         throw new VicinalException(
@@ -123,7 +124,7 @@ final class FlightTransport implements Transport {
 
     @Override
     public void close() {
-      link.close();
+      client.close();
     }
   }
 }

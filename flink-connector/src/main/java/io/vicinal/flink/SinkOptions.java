@@ -1,15 +1,15 @@
 package io.vicinal.flink;
 
 import io.vicinal.client.ConnectionOptions;
+import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.flink.batch.Batching;
-import io.vicinal.flink.connection.ConnectorClassLoader;
-import io.vicinal.flink.connection.Link;
 import io.vicinal.flink.connection.Patience;
+import io.vicinal.flink.connection.RetryingClient;
 import io.vicinal.flink.connection.Target;
 import io.vicinal.formats.mapping.UnavailableValue;
 import java.io.Serializable;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.apache.arrow.memory.BufferAllocator;
 
 /**
@@ -27,14 +27,16 @@ record SinkOptions(Target target, Batching batching, Patience patience, String u
   }
 
   /** A channel over a new connection, which is closed if the channel cannot be made. */
-  Channel connect(BufferAllocator allocator, Function<Link, Channel> channel) {
+  Channel connect(
+      BufferAllocator allocator, BiFunction<RemoteCollection, RetryingClient, Channel> channel) {
     ConnectionOptions connection =
         target.connection(patience.requestTimeout(), batching.maxInFlight());
-    Link link = Link.open(target, () -> RemoteDatabase.connect(connection, allocator));
+    var client =
+        new RetryingClient(target, patience, () -> RemoteDatabase.connect(connection, allocator));
     try {
-      return ConnectorClassLoader.call(() -> channel.apply(link));
+      return client.attempt(collection -> channel.apply(collection, client));
     } catch (RuntimeException | Error e) {
-      link.close();
+      client.close();
       throw e;
     }
   }

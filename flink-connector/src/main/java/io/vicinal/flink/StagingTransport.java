@@ -4,7 +4,7 @@ import io.vicinal.api.PartOwner;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteStaging;
 import io.vicinal.flink.connection.CollectionWatch;
-import io.vicinal.flink.connection.Link;
+import io.vicinal.flink.connection.RetryingClient;
 import io.vicinal.flink.transaction.Ownership;
 import java.time.Duration;
 import org.apache.arrow.memory.BufferAllocator;
@@ -42,11 +42,11 @@ final class StagingTransport implements Transport {
     return options.connect(allocator, this::channel);
   }
 
-  private Channel channel(Link link) {
-    watch.check(link.collection());
-    RemoteCollection collection = watch.inWriterSchema(link.collection());
+  private Channel channel(RemoteCollection current, RetryingClient client) {
+    watch.check(current);
+    RemoteCollection collection = watch.inWriterSchema(current);
     RemoteStaging staging = Ownership.staging(collection, owner);
     return new StagingChannel(
-        collection.schema(), batch -> staging.stageBatch(batch.root(), keepFor), link::close);
+        collection.schema(), batch -> staging.stageBatch(batch.root(), keepFor), client::close);
   }
 }

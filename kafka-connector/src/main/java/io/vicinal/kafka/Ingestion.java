@@ -4,10 +4,10 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.Retries;
 import io.vicinal.client.deadletter.RefusalLog;
+import io.vicinal.client.internal.NodeConnection;
 import io.vicinal.kafka.batch.ChunkReader;
 import io.vicinal.kafka.batch.SchemaChoice;
 import io.vicinal.kafka.connection.Destination;
-import io.vicinal.kafka.connection.NodeConnection;
 import io.vicinal.kafka.consumer.Arrival;
 import io.vicinal.kafka.consumer.Brokers;
 import io.vicinal.kafka.consumer.Feed;
@@ -257,18 +257,22 @@ public final class Ingestion<M> implements AutoCloseable {
     return byTopic.values();
   }
 
-  /** Claims the partitions of a replaced collection anew, unless it lacks what they have stored. */
   private void followReplacement(String topic) {
+    Target<M> target = target(topic);
+    target.session().check(target.destination().collection(), () -> reclaim(topic));
+  }
+
+  /** Claims the partitions of a replaced collection anew, unless it lacks what they have stored. */
+  private void reclaim(String topic) {
     String name = options.collectionOf(topic);
-    while (target(topic).isReplaced()) {
-      Map<TopicPartition, PartitionPipeline<M>> affected = new HashMap<>(pipelines);
-      affected.keySet().removeIf(each -> !options.collectionOf(each.topic()).equals(name));
-      affected.values().forEach(PartitionPipeline::verify);
-      LOG.warn("collection {} was replaced; continuing at the offsets of the new one", name);
-      target(topic).close();
-      targets.remove(name);
-      assign(affected.keySet());
-    }
+    Map<TopicPartition, PartitionPipeline<M>> affected = new HashMap<>(pipelines);
+    affected.keySet().removeIf(each -> !options.collectionOf(each.topic()).equals(name));
+    affected.values().forEach(PartitionPipeline::verify);
+    LOG.warn("collection {} was replaced; continuing at the offsets of the new one", name);
+    target(topic).close();
+    targets.remove(name);
+    assign(affected.keySet());
+    followReplacement(topic);
   }
 
   /** Runs a step, unless it is too early to try again. */
@@ -301,7 +305,7 @@ public final class Ingestion<M> implements AutoCloseable {
     followReplacement(partition.topic());
     Target<M> target = target(partition.topic());
     target.noteTopic(partition.topic());
-    PartitionWriter writer = offsets.claim(partition);
+    PartitionWriter writer = offsets.claim(partition, target.session());
     feed.seek(partition, writer.stored());
     pipelines.put(
         partition,

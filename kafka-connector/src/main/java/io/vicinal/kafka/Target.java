@@ -6,6 +6,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.internal.NameHistory;
+import io.vicinal.client.internal.WriterSession;
 import io.vicinal.formats.ColumnAliases;
 import io.vicinal.formats.KeyEvidence;
 import io.vicinal.formats.TruncatedTable;
@@ -32,7 +33,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -56,7 +56,7 @@ final class Target<M> implements AutoCloseable {
   private final KeyEvidence keys;
   private final boolean namedByPattern;
   private final Set<String> topics = new TreeSet<>();
-  private Optional<UUID> uuid = Optional.empty();
+  private final WriterSession session = new WriterSession();
   private final PastSchemas past = new PastSchemas();
   private @Nullable KnownSchema decodedFor;
   private @Nullable SchemaChoice<M> decoding;
@@ -81,13 +81,8 @@ final class Target<M> implements AutoCloseable {
     return destination;
   }
 
-  /**
-   * Whether the name stands for another collection than at the first call. Older nodes do not tell.
-   */
-  boolean isReplaced() {
-    Optional<UUID> present = destination.collection().uuid();
-    uuid = uuid.or(() -> present);
-    return present.isPresent() && !present.equals(uuid);
+  WriterSession session() {
+    return session;
   }
 
   /** Warns if a pattern gives this collection to several topics, such as two schemas' tables. */

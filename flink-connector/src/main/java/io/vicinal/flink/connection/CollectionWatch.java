@@ -6,8 +6,10 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.model.ModelChange;
 import io.vicinal.client.RemoteCollection;
+import io.vicinal.client.internal.WriterSession;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -36,7 +38,7 @@ public final class CollectionWatch implements AutoCloseable {
   private final Reaction onReplaced;
   private final WriterSchema schema;
   private final Optional<RenameWatch> renames;
-  private volatile @Nullable UUID known;
+  private final WriterSession session;
   private volatile @Nullable WriterColumns columns;
   private volatile UnaryOperator<RemoteCollection> naming = UnaryOperator.identity();
   private volatile @Nullable CollectionSchema lastSchema;
@@ -69,7 +71,8 @@ public final class CollectionWatch implements AutoCloseable {
     this.onReplaced = onReplaced;
     List<KnownCollection> own =
         restored.stream().filter(entry -> entry.name().equals(target.collection())).toList();
-    own.forEach(entry -> known = entry.uuid());
+    Optional<UUID> known = own.stream().map(KnownCollection::uuid).reduce((first, last) -> last);
+    this.session = new WriterSession(known, Map.of());
     this.schema = new WriterSchema(this.target, own, tag, initial);
     this.renames = renames;
   }
@@ -105,7 +108,7 @@ public final class CollectionWatch implements AutoCloseable {
   }
 
   private void pollOnce(RetryingClient calls) {
-    UUID before = known;
+    Optional<UUID> before = session.uuid();
     try {
       calls.attempt(
           collection -> {
@@ -117,7 +120,8 @@ public final class CollectionWatch implements AutoCloseable {
     } catch (VicinalException e) {
       switch (e.code()) {
         case WRITER_REPLACED, CONDITION_FAILED -> throw e;
-        case UNKNOWN_COLLECTION -> advance(before, null);
+        case UNKNOWN_COLLECTION ->
+            session.adopt(before, Optional.empty(), () -> report("dropped or renamed"));
         default -> LOG.debug("Cannot check {}; a write would report the same", target, e);
       }
     }
@@ -147,10 +151,7 @@ public final class CollectionWatch implements AutoCloseable {
    * @return none if the node is too old to tell
    */
   public Optional<UUID> check(RemoteCollection collection) {
-    UUID before = known;
-    Optional<UUID> found = collection.uuid();
-    found.ifPresent(uuid -> advance(before, uuid));
-    return found;
+    return session.check(collection, () -> report("replaced, rolled back or switched by alias"));
   }
 
   /** Sets what names the models of the job's vectors, before the writer connects. */
@@ -181,17 +182,6 @@ public final class CollectionWatch implements AutoCloseable {
     }
   }
 
-  /** Ignores an answer that another thread's has overtaken. */
-  private synchronized void advance(@Nullable UUID before, @Nullable UUID found) {
-    if (!Objects.equals(before, known)) {
-      return;
-    }
-    if (before != null && !before.equals(found)) {
-      report(found == null ? "dropped or renamed" : "replaced, rolled back or switched by alias");
-    }
-    known = found;
-  }
-
   /** After a failure the state keeps the old UUID, so a restart fails too. */
   private void report(String event) {
     String loss =
@@ -207,7 +197,7 @@ public final class CollectionWatch implements AutoCloseable {
 
   /** The UUID at the last check. */
   public Optional<UUID> uuid() {
-    return Optional.ofNullable(known);
+    return session.uuid();
   }
 
   /** What a checkpoint keeps. */

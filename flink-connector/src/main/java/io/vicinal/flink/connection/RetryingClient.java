@@ -1,27 +1,33 @@
 package io.vicinal.flink.connection;
 
 import io.vicinal.api.VicinalException;
-import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.client.Retries;
+import io.vicinal.client.internal.NodeConnection;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
-/**
- * Calls a collection, and retries while its node is unavailable. The client connects at the first
- * call, and anew after each failure, since gRPC would pause for up to two minutes. For one thread.
- */
+/** Calls a collection under the {@link ConnectorClassLoader}, with retries. For one thread. */
 public final class RetryingClient implements AutoCloseable {
   private final Target target;
   private final Patience patience;
-  private @Nullable Link link;
+  private final NodeConnection node;
 
   /** Creates a client of the target, and does not connect yet. */
   public RetryingClient(Target target, Patience patience) {
+    this(
+        target,
+        patience,
+        () -> RemoteDatabase.connect(target.connection(patience.requestTimeout(), 1)));
+  }
+
+  /** Creates a client that connects in the caller's way. */
+  public RetryingClient(Target target, Patience patience, Supplier<RemoteDatabase> connect) {
     this.target = target;
     this.patience = patience;
+    this.node = new NodeConnection(connect, (database, name) -> target.openIn(database));
   }
 
   /**
@@ -47,13 +53,13 @@ public final class RetryingClient implements AutoCloseable {
 
   /** As {@link #call}, of a step that needs the collection's database. */
   public <T> T callDatabase(Function<RemoteDatabase, T> step) throws InterruptedException {
-    return call(collection -> step.apply(link().database()));
+    return call(collection -> step.apply(node.database()));
   }
 
   /** Runs a step once, for a caller that tries again by itself. */
   public <T> T attempt(Function<RemoteCollection, T> step) {
+    RemoteCollection collection = collection();
     try {
-      RemoteCollection collection = link().collection();
       return ConnectorClassLoader.call(() -> step.apply(collection));
     } catch (VicinalException e) {
       if (Retries.isRetryable(e)) {
@@ -65,23 +71,21 @@ public final class RetryingClient implements AutoCloseable {
 
   /** As {@link #attempt}, of a step that needs the collection's database. */
   public <T> T attemptDatabase(Function<RemoteDatabase, T> step) {
-    return attempt(collection -> step.apply(link().database()));
+    return attempt(collection -> step.apply(node.database()));
   }
 
-  private Link link() {
-    if (link == null) {
-      ConnectionOptions options = target.connection(patience.requestTimeout(), 1);
-      link = Link.open(target, () -> RemoteDatabase.connect(options));
+  private RemoteCollection collection() {
+    try {
+      return ConnectorClassLoader.call(() -> node.collection(target.collection()));
+    } catch (RuntimeException | Error e) {
+      close();
+      throw e;
     }
-    return link;
   }
 
   /** Ends the connection; another call would open a new one. */
   @Override
   public void close() {
-    if (link != null) {
-      link.close();
-      link = null;
-    }
+    ConnectorClassLoader.run(node::close);
   }
 }

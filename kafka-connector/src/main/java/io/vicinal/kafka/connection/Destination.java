@@ -3,6 +3,7 @@ package io.vicinal.kafka.connection;
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.client.RemoteCollection;
+import io.vicinal.client.internal.NodeConnection;
 import java.util.function.Function;
 
 /** Gives access to one collection over a shared connection. */

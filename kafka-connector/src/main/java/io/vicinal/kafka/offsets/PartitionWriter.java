@@ -8,11 +8,14 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriterClaim;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.Retries;
+import io.vicinal.client.internal.WriterSession;
 import io.vicinal.formats.deadletter.DeadLetters;
 import io.vicinal.kafka.batch.Batch;
 import io.vicinal.kafka.consumer.Arrival;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -37,21 +40,40 @@ public final class PartitionWriter {
   private final Continuity continuity;
   private final TopicPartition partition;
   private final WriterClaim claim;
-  private Position stored;
+  private final WriterSession session;
 
   /** Of the batch whose commit failed, so that attempts do not pile up parts. */
   private @Nullable StagedPart staged;
 
-  PartitionWriter(Continuity continuity, WriterClaim claim, Position stored) {
+  private PartitionWriter(Continuity continuity, WriterClaim claim, WriterSession session) {
     this.continuity = continuity;
     this.partition = continuity.partition();
     this.claim = claim;
-    this.stored = stored;
+    this.session = session;
+  }
+
+  /** Fences the partition's former owner, and moves the stored position to the reader's start. */
+  static PartitionWriter claim(
+      Continuity continuity,
+      RemoteCollection collection,
+      WriterSession session,
+      UnaryOperator<Position> move) {
+    String id = WriterIds.ofPartition(continuity.group(), continuity.partition());
+    var writer = new PartitionWriter(continuity, session.claim(collection, id), session);
+    Position start = move.apply(writer.position());
+    if (!start.equals(writer.position())) {
+      writer.commit(collection, start, List.of(), CommitMode.APPEND);
+    }
+    return writer;
+  }
+
+  private Position position() {
+    return Position.of(session.lastCommit(claim.writer()));
   }
 
   /** The offset of the first message that the collection lacks. */
   public long stored() {
-    return stored.offset();
+    return position().offset();
   }
 
   /** The first offset that retention has left. */
@@ -81,10 +103,19 @@ public final class PartitionWriter {
       }
       throw e;
     }
-    Position next = stored.advancedTo(batch.next());
-    commit(collection.staging(), next.number(), List.of(staged), batch.mode());
+    try {
+      commit(collection, position().advancedTo(batch.next()), List.of(staged), batch.mode());
+    } catch (VicinalException e) {
+      if (e.code() == ErrorCode.CONDITION_FAILED) {
+        staged = null;
+        throw new VicinalException(ErrorCode.UNAVAILABLE, "a staged batch is gone", e);
+      }
+      if (e.code() == ErrorCode.WRITER_REPLACED) {
+        collection.staging().discard(List.of(staged));
+      }
+      throw e;
+    }
     staged = null;
-    stored = next;
   }
 
   /** Discards the part of a reader that stops; it would take up room until it expires. */
@@ -105,19 +136,10 @@ public final class PartitionWriter {
     }
   }
 
-  private void commit(Staging staging, long number, List<StagedPart> parts, CommitMode mode) {
-    try {
-      staging.commit(claim, number, parts, mode);
-    } catch (VicinalException e) {
-      if (e.code() == ErrorCode.CONDITION_FAILED) {
-        staged = null;
-        throw new VicinalException(ErrorCode.UNAVAILABLE, "a staged batch is gone", e);
-      }
-      if (e.code() == ErrorCode.WRITER_REPLACED) {
-        staging.discard(parts);
-      }
-      throw e;
-    }
+  private void commit(
+      RemoteCollection collection, Position next, List<StagedPart> parts, CommitMode mode) {
+    collection.staging().commit(claim, next.number(), parts, mode);
+    session.committed(claim.writer(), next.number());
   }
 
   /** Fails as a commit would, if the collection or the topic is not the one that was claimed. */
@@ -128,15 +150,15 @@ public final class PartitionWriter {
 
   /** A larger offset is that of an attempt that counted, or of another owner: the commit tells. */
   private void requireNotRestored(RemoteCollection collection) {
-    Position present = Position.read(collection, claim.writer());
-    if (present.number() < stored.number()) {
+    OptionalLong number = session.rolledBackTo(collection, claim.writer());
+    if (number.isPresent()) {
+      long present = Position.of(number.getAsLong()).offsetOrZero();
       throw new VicinalException(
           ErrorCode.CONDITION_FAILED,
           ("Cannot continue %s: collection %s went back from offset %d to %d, so it was"
                   + " recreated, restored or switched by its alias. Start the command or all failed"
                   + " tasks again to read from there; if it was bulk loaded, set a start position")
-              .formatted(
-                  Arrival.place(partition), collection.name(), stored(), present.offsetOrZero()));
+              .formatted(Arrival.place(partition), collection.name(), stored(), present));
     }
   }
 }

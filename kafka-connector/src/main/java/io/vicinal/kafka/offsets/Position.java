@@ -1,7 +1,6 @@
 package io.vicinal.kafka.offsets;
 
 import io.vicinal.api.ErrorCode;
-import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 
 /**
@@ -31,8 +30,7 @@ public record Position(long generation, long offset) {
     }
   }
 
-  static Position read(VectorCollection collection, String writer) {
-    long number = collection.lastCommitted(writer);
+  static Position of(long number) {
     return new Position(number >>> OFFSET_BITS, number & OFFSET_MASK);
   }
 

@@ -1,15 +1,13 @@
 package io.vicinal.kafka.offsets;
 
-import io.vicinal.api.CommitMode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
-import io.vicinal.api.Staging;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.WriterClaim;
 import io.vicinal.client.RemoteCollection;
-import io.vicinal.kafka.connection.NodeConnection;
+import io.vicinal.client.internal.NodeConnection;
+import io.vicinal.client.internal.WriterSession;
 import io.vicinal.kafka.consumer.Arrival;
 import io.vicinal.kafka.consumer.Brokers;
 import io.vicinal.kafka.options.IngestOptions;
@@ -76,9 +74,8 @@ public final class StoredOffsets {
   }
 
   private void change(TopicPartition partition, UnaryOperator<Position> change) {
-    Staging staging = collection(partition).staging();
-    WriterClaim claim = staging.claim(writer(partition));
-    staging.commit(claim, change.apply(read(partition)).number(), List.of(), CommitMode.APPEND);
+    PartitionWriter.claim(
+        continuity(partition), collection(partition), new WriterSession(), change);
   }
 
   /** Whether release 0.1.0 began to read the topic for the group. */
@@ -89,7 +86,7 @@ public final class StoredOffsets {
 
   /** Returns the stored position of a partition. */
   public Position read(TopicPartition partition) {
-    return Position.read(collection(partition), writer(partition));
+    return Position.of(collection(partition).lastCommitted(writer(partition)));
   }
 
   /**
@@ -97,7 +94,7 @@ public final class StoredOffsets {
    *
    * @throws VicinalException {@link ErrorCode#CONDITION_FAILED} if the topic cannot go on there
    */
-  public PartitionWriter claim(TopicPartition partition) {
+  public PartitionWriter claim(TopicPartition partition, WriterSession session) {
     registerInitialTopics();
     Continuity continuity = continuity(partition);
     boolean first = startedTopics.add(partition.topic());
@@ -112,14 +109,8 @@ public final class StoredOffsets {
           partition.topic(),
           Printable.of(options.group()));
     }
-    Staging staging = collection(partition).staging();
-    WriterClaim claim = staging.claim(writer(partition));
-    Position stored = read(partition);
-    Position start = resume(continuity, stored);
-    if (!start.equals(stored)) {
-      staging.commit(claim, start.number(), List.of(), CommitMode.APPEND);
-    }
-    return new PartitionWriter(continuity, claim, start);
+    return PartitionWriter.claim(
+        continuity, collection(partition), session, stored -> resume(continuity, stored));
   }
 
   /** The offset at which {@link #claim} would start, with its errors. Writes nothing. */

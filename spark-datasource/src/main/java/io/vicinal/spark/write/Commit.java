@@ -8,6 +8,7 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.api.WriterClaim;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.SharedWriters;
+import io.vicinal.client.internal.WriterSession;
 import io.vicinal.protocol.transaction.CommitDocument;
 import java.util.List;
 import org.slf4j.Logger;
@@ -27,7 +28,6 @@ public record Commit(RemoteCollection collection, List<StagedPart> parts, Commit
 
   private static final SharedWriters JOBS = new SharedWriters("spark-");
   private static final SharedWriters DELETES = new SharedWriters(CommitDocument.DELETING_WRITER);
-  private static final String STREAM = "spark-stream-";
 
   /**
    * Commits the parts of a batch job.
@@ -62,8 +62,9 @@ public record Commit(RemoteCollection collection, List<StagedPart> parts, Commit
     if (changesNothing()) {
       return;
     }
-    WriterClaim claim = collection.staging().claim(STREAM + queryId);
-    long lastEpoch = lastEpoch(queryId);
+    WriterSession session = new WriterSession();
+    WriterClaim claim = session.claim(collection, writerOf(queryId));
+    long lastEpoch = session.lastCommit(claim.writer()) - 1;
     if (epoch < lastEpoch) {
       throw new VicinalException(
           ErrorCode.CONDITION_FAILED,
@@ -73,9 +74,9 @@ public record Commit(RemoteCollection collection, List<StagedPart> parts, Commit
     commit(claim, epoch + 1);
   }
 
-  /** The last epoch of a query that the collection has, or −1. Transactions count from 1. */
-  long lastEpoch(String queryId) {
-    return collection.lastCommitted(STREAM + queryId) - 1;
+  /** Returns the id of a stream's writer, whose transaction 1 is epoch 0. */
+  static String writerOf(String queryId) {
+    return "spark-stream-" + queryId;
   }
 
   boolean changesNothing() {

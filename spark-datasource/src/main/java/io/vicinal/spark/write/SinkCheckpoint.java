@@ -4,6 +4,7 @@ import io.vicinal.api.CommitMode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteCollection;
+import io.vicinal.client.internal.WriterSession;
 import io.vicinal.spark.connection.TableOption;
 import java.io.IOException;
 import java.util.Arrays;
@@ -94,13 +95,11 @@ record SinkCheckpoint(String queryId, Optional<String> location, String policy) 
   private void commitAfter(long noted, Commit commit, long epoch) {
     // Spark may repeat an epoch, and a commit that replaces all records needs no earlier one.
     long expected = Math.min(noted, epoch - 1);
-    if (commit.mode() == CommitMode.APPEND && commit.lastEpoch(queryId) < expected) {
-      // This node of a cluster may only be behind.
-      commit.collection().awaitLatest();
-      long found = commit.lastEpoch(queryId);
-      if (found < expected) {
-        reportLoss(commit.collection(), found, expected);
-      }
+    if (commit.mode() == CommitMode.APPEND) {
+      String writer = Commit.writerOf(queryId);
+      new WriterSession(Optional.empty(), Map.of(writer, expected + 1))
+          .rolledBackTo(commit.collection(), writer)
+          .ifPresent(number -> reportLoss(commit.collection(), number - 1, expected));
     }
     commit.ofEpoch(queryId, epoch);
   }

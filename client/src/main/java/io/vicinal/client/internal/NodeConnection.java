@@ -1,4 +1,4 @@
-package io.vicinal.kafka.connection;
+package io.vicinal.client.internal;
 
 import io.vicinal.api.ReadOptions;
 import io.vicinal.client.ConnectionOptions;
@@ -7,39 +7,53 @@ import io.vicinal.client.RemoteDatabase;
 import io.vicinal.client.RetryPolicy;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects to a node when a call needs it. Calls are tried once. */
+/**
+ * Connects at the first call, and again after {@link #close}. Connectors close it after a failure,
+ * because gRPC would wait for up to two minutes to reconnect. For one thread at a time.
+ */
 public final class NodeConnection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeConnection.class);
 
-  private final ConnectionOptions node;
+  private final Supplier<RemoteDatabase> connect;
+  private final BiFunction<RemoteDatabase, String, RemoteCollection> open;
   private final Map<String, RemoteCollection> collections = new HashMap<>();
   private @Nullable RemoteDatabase database;
 
-  /** Keeps the options, and does not connect yet. */
+  /** Tries each call once, and opens collections without asking their shards for statistics. */
   public NodeConnection(ConnectionOptions node) {
-    this.node = node.withRetry(RetryPolicy.NONE);
+    this(
+        () -> RemoteDatabase.connect(node.withRetry(RetryPolicy.NONE)),
+        (database, name) -> database.collection(name, ReadOptions.DEFAULT));
   }
 
-  RemoteDatabase database() {
+  /** Connects and opens collections in the caller's way. */
+  public NodeConnection(
+      Supplier<RemoteDatabase> connect, BiFunction<RemoteDatabase, String, RemoteCollection> open) {
+    this.connect = connect;
+    this.open = open;
+  }
+
+  /** Returns the database, and connects if necessary. */
+  public RemoteDatabase database() {
     if (database == null) {
-      database = RemoteDatabase.connect(node);
+      database = connect.get();
     }
     return database;
   }
 
   /** Returns the cached handle of a collection, and connects if necessary. */
   public RemoteCollection collection(String name) {
-    // In this form it spares the shards their statistics.
-    return collections.computeIfAbsent(
-        name, same -> database().collection(name, ReadOptions.DEFAULT));
+    return collections.computeIfAbsent(name, same -> open.apply(database(), name));
   }
 
   /** Asks the node for the collection's present schema. */
-  RemoteCollection reopen(String name) {
+  public RemoteCollection reopen(String name) {
     collections.remove(name);
     return collection(name);
   }
