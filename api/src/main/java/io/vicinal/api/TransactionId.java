@@ -18,7 +18,10 @@ public record TransactionId(String writer, long number, Map<String, String> prop
   /** The most characters in the keys and values of a transaction's properties. */
   public static final int MAX_PROPERTY_CHARACTERS = 16_384;
 
-  /** The same of all writers of a collection. Part of the format. */
+  /**
+   * The same of all writers of a collection. It doubles when a node raises the limit of writers.
+   * Part of the format.
+   */
   public static final int MAX_COLLECTION_PROPERTY_CHARACTERS = 1 << 20;
 
   /** The characters of the longest id of a writer. */

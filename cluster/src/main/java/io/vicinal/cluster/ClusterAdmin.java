@@ -74,7 +74,14 @@ public final class ClusterAdmin {
           first.isEmpty() || number == 0
               ? null
               : first.get().sinceCommit(name, number, now).toMillis();
-      listed.add(new WritersDocument.Writer(name, number, writers.epoch(name), idleMillis));
+      Map<String, String> properties = writers.properties(name);
+      listed.add(
+          new WritersDocument.Writer(
+              name,
+              number,
+              writers.epoch(name),
+              idleMillis,
+              properties.isEmpty() ? null : properties));
     }
     if (first.isEmpty()) {
       return new WritersDocument(listed, null);

@@ -88,6 +88,8 @@ class ConnectWorkerTest {
       eventually().until(() -> !connector.failures().isEmpty());
       connector.changeOffsets("PATCH", offset(3));
       awaitTitles(connector, books, Map.of("b", "first", "c", "behind"));
+      String writer = books.writer("connect-" + books.name(), 0);
+      assertThat(books.collection().lastCommit(writer).properties()).containsEntry("offset", "4");
 
       assertThatThrownBy(() -> connector.changeOffsets("PATCH", offset(9)))
           .hasMessageContaining("from offset 9: expected an offset from 0 to 4");

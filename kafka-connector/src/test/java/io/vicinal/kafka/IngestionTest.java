@@ -13,6 +13,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.Staging;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.WriterClaim;
 import io.vicinal.kafka.options.BatchLimits;
 import io.vicinal.kafka.options.StartPosition;
@@ -84,6 +85,37 @@ class IngestionTest {
             place() + ", offset 0: a record of 1010 bytes; expected at most the 1000 of a batch");
     assertThat(books.titles()).isEmpty();
     assertThat(books.stored(GROUP, 0)).isEqualTo(1);
+  }
+
+  @Test
+  void takesTurnsWithAReaderThatKnowsOnlyTransactionNumbers() {
+    String writer = books.writer(GROUP, 0);
+    owner().reads(book("a", "first")).flushes();
+    assertThat(books.collection().lastCommitted(writer)).isEqualTo(1);
+    Staging released = books.collection().staging();
+    released.commit(released.claim(writer), 3, List.of(), CommitMode.APPEND);
+
+    ScriptedConsumer next = owner();
+    assertThat(next.position).isEqualTo(3);
+    next.reads(book("b", "first")).flushes();
+
+    assertThat(books.collection().lastCommit(writer).properties()).isEqualTo(Map.of("offset", "4"));
+    assertThat(books.collection().lastCommit(writer.replace("/0", "/id")).properties())
+        .containsOnlyKeys("topic-id");
+  }
+
+  @Test
+  void commitsWhenOtherWritersHaveUsedAllRoomForProperties() {
+    Map<String, String> most = Map.of("k", "v".repeat(TransactionId.MAX_PROPERTY_CHARACTERS - 1));
+    for (int other = 0; other < 64; other++) {
+      books.collection().commit(new TransactionId("w" + other, 1, most), List.of());
+    }
+
+    owner().reads(book("a", "first")).flushes();
+
+    assertThat(books.titles()).containsOnlyKeys("a");
+    assertThat(books.collection().lastCommit(books.writer(GROUP, 0)).properties()).isEmpty();
+    assertThat(owner().position).isEqualTo(1);
   }
 
   @Test

@@ -1,5 +1,8 @@
 package io.vicinal.client.internal;
 
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.TransactionId;
+import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriterClaim;
 import io.vicinal.client.RemoteCollection;
 import java.util.Map;
@@ -7,6 +10,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the UUID of a stream's collection and the last commits of its writers, and so detects a
@@ -15,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class WriterSession {
   private final Map<String, Long> lastCommits;
   private volatile Optional<UUID> uuid;
+  private volatile @Nullable Boolean keepsProperties;
 
   /** Begins a session that knows nothing of its collection. */
   public WriterSession() {
@@ -78,8 +84,23 @@ public final class WriterSession {
     return found < lastCommit(writer) ? OptionalLong.of(found) : OptionalLong.empty();
   }
 
-  /** Notes a commit that the collection has acknowledged. */
-  public void committed(String writer, long number) {
-    lastCommits.put(writer, number);
+  /**
+   * Sends a commit and remembers its number. The properties only describe that number, so they are
+   * left out if the node is too old for them, or the collection has no room.
+   */
+  public void commit(RemoteCollection collection, TransactionId id, Consumer<TransactionId> send) {
+    if (keepsProperties == null) {
+      keepsProperties = collection.keepsCommitProperties();
+    }
+    TransactionId bare = new TransactionId(id.writer(), id.number());
+    try {
+      send.accept(keepsProperties ? id : bare);
+    } catch (VicinalException e) {
+      if (e.code() != ErrorCode.TOO_LARGE) {
+        throw e;
+      }
+      send.accept(bare);
+    }
+    lastCommits.put(id.writer(), id.number());
   }
 }

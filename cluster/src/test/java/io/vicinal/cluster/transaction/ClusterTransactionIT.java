@@ -89,7 +89,7 @@ class ClusterTransactionIT {
             "deleted");
         assertThat(repeated(() -> cluster.node(node).admin().writers("points")).writers())
             .usingRecursiveFieldByFieldElementComparatorIgnoringFields("idleMillis")
-            .contains(new WritersDocument.Writer("bulk", 1, claim.epoch(), null));
+            .contains(new WritersDocument.Writer("bulk", 1, claim.epoch(), null, null));
         assertThat(Points.census(each)).as(node).isEqualTo(Map.of(-1L, 100L));
       }
     }

@@ -2,6 +2,7 @@ package io.vicinal.core.transaction;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Collections;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -38,6 +39,12 @@ public record WriterListing(
   /** The last number of a writer; 0 if it has committed nothing. */
   public long number(String writer) {
     return numbers.getOrDefault(writer, 0L);
+  }
+
+  /** The properties of a writer's last transaction. */
+  public Map<String, String> properties(String writer) {
+    Writers.Summary summary = summaries.get(writer);
+    return summary == null ? Map.of() : summary.properties();
   }
 
   /** The latest claim of a writer, or {@link Writers#UNCLAIMED}. */

@@ -165,17 +165,20 @@ public final class Writers {
         table.propertyCharacters()
             - table.get(transaction.writer()).propertyCharacters()
             + TransactionId.characters(transaction.properties());
-    return characters <= TransactionId.MAX_COLLECTION_PROPERTY_CHARACTERS
+    return characters <= propertyLimit()
         ? Optional.empty()
         : Conflict.of(
             ErrorCode.TOO_LARGE,
             ("Cannot commit the properties of writer '%s': those of all writers would have %d"
                     + " characters; expected at most %d."
                     + " A commit without properties frees a writer's, and so does its deletion")
-                .formatted(
-                    transaction.writer(),
-                    characters,
-                    TransactionId.MAX_COLLECTION_PROPERTY_CHARACTERS));
+                .formatted(transaction.writer(), characters, propertyLimit()));
+  }
+
+  /** Doubles with a raised limit of writers, so that many Kafka offsets leave room for others. */
+  private int propertyLimit() {
+    return TransactionId.MAX_COLLECTION_PROPERTY_CHARACTERS
+        * (limit > TransactionId.MAX_WRITERS ? 2 : 1);
   }
 
   /** The latest claim of a writer, or {@link #UNCLAIMED}. */

@@ -45,6 +45,16 @@ class WritersTest {
   }
 
   @Test
+  void aRaisedLimitOfWritersDoublesTheRoomForProperties() {
+    Map<String, String> large = Map.of("k", "v".repeat(TransactionId.MAX_PROPERTY_CHARACTERS - 1));
+    TransactionId next = new TransactionId("new", 1, large);
+
+    assertThat(committed(127, large).withLimitOfAtLeast(32_768).conflict(next, 0)).isEmpty();
+    assertThat(committed(128, large).withLimitOfAtLeast(32_768).conflict(next, 0))
+        .hasValueSatisfying(refusal -> assertThat(refusal.message()).contains("at most 2097152"));
+  }
+
+  @Test
   void deletingADeletedOrUnknownWriterChangesNothing() {
     Writers once = committed(3, Map.of()).without(List.of("w1"));
 

@@ -7,6 +7,7 @@ import io.vicinal.client.RemoteCollection;
 import io.vicinal.kafka.consumer.Arrival;
 import io.vicinal.kafka.consumer.Brokers;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -26,7 +27,9 @@ public record Continuity(Brokers brokers, String group, TopicPartition partition
   /** Offsets say nothing of a topic that was made anew, so the collection keeps this, too. */
   public TransactionId fingerprint() {
     return new TransactionId(
-        WriterIds.ofTopic(group, partition.topic()), (topicId.getLeastSignificantBits() >>> 1) | 1);
+        WriterIds.ofTopic(group, partition.topic()),
+        (topicId.getLeastSignificantBits() >>> 1) | 1,
+        Map.of("topic-id", topicId.toString()));
   }
 
   /** Whether the collection has the fingerprint; fails if it has that of a former topic. */

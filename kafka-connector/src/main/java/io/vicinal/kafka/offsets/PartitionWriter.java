@@ -138,8 +138,10 @@ public final class PartitionWriter {
 
   private void commit(
       RemoteCollection collection, Position next, List<StagedPart> parts, CommitMode mode) {
-    collection.staging().commit(claim, next.number(), parts, mode);
-    session.committed(claim.writer(), next.number());
+    session.commit(
+        collection,
+        next.transactionOf(claim.writer()),
+        id -> collection.staging().commit(claim, id.number(), parts, mode, id.properties()));
   }
 
   /** Fails as a commit would, if the collection or the topic is not the one that was claimed. */

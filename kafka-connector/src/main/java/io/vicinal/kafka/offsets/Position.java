@@ -1,7 +1,9 @@
 package io.vicinal.kafka.offsets;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
+import java.util.Map;
 
 /**
  * Encodes a partition's stored offset as the number of its writer. That number can only grow, so
@@ -36,6 +38,12 @@ public record Position(long generation, long offset) {
 
   long number() {
     return (generation << OFFSET_BITS) | offset;
+  }
+
+  /** Readers go by the number, because earlier releases in the same group commit no property. */
+  TransactionId transactionOf(String writer) {
+    return new TransactionId(
+        writer, number(), Map.of("offset", isReset() ? "reset" : Long.toString(offset)));
   }
 
   boolean isReset() {

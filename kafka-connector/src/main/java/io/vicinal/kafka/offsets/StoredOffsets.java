@@ -233,7 +233,11 @@ public final class StoredOffsets {
     // First, since a fingerprint without it is the first release's.
     String mark = WriterIds.ofNewReader(options.group(), continuity.partition().topic());
     collection.commit(new TransactionId(mark, 1), List.of());
-    collection.commit(continuity.fingerprint(), List.of());
+    store(collection, continuity.fingerprint());
+  }
+
+  private static void store(RemoteCollection collection, TransactionId transaction) {
+    new WriterSession().commit(collection, transaction, id -> collection.commit(id, List.of()));
   }
 
   private void storeIfAbsent(TopicPartition partition, long offset) {
@@ -242,9 +246,7 @@ public final class StoredOffsets {
       return;
     }
     try {
-      collection(partition)
-          .commit(
-              new TransactionId(writer(partition), stored.advancedTo(offset).number()), List.of());
+      store(collection(partition), stored.advancedTo(offset).transactionOf(writer(partition)));
     } catch (VicinalException e) {
       if (e.code() != ErrorCode.WRITER_REPLACED) {
         throw e;

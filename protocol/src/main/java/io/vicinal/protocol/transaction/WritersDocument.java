@@ -1,6 +1,7 @@
 package io.vicinal.protocol.transaction;
 
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,8 +18,14 @@ public record WritersDocument(List<Writer> writers, @Nullable Staged staged) {
    * @param epoch of its latest claim; 0 if it was never claimed
    * @param idleMillis since this node saw that transaction, or opened the first shard; absent
    *     without either
+   * @param properties of that transaction; absent if it has none
    */
-  public record Writer(String writer, long number, long epoch, @Nullable Long idleMillis) {}
+  public record Writer(
+      String writer,
+      long number,
+      long epoch,
+      @Nullable Long idleMillis,
+      @Nullable Map<String, String> properties) {}
 
   /** Staged batches, with the age of the oldest. */
   public record Staged(long batches, long bytes, long oldestMillis) {}

@@ -1,10 +1,12 @@
 package io.vicinal.server.cli;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.transaction.WriterSelection;
 import io.vicinal.protocol.transaction.WritersDocument;
 import java.util.List;
+import java.util.Map;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -31,8 +33,16 @@ final class WritersCommand extends CommandGroup {
 
   private static String line(WritersDocument.Writer writer) {
     Long idle = writer.idleMillis();
-    return "%s  number %s  epoch %s".formatted(writer.writer(), writer.number(), writer.epoch())
-        + (idle == null ? "" : "  idle " + idle / 1000 + " s");
+    Map<String, String> properties = writer.properties();
+    StringJoiner line = new StringJoiner("  ");
+    line.add(writer.writer()).add("number " + writer.number()).add("epoch " + writer.epoch());
+    if (idle != null) {
+      line.add("idle " + idle / 1000 + " s");
+    }
+    if (properties != null) {
+      properties.forEach((key, value) -> line.add(Printable.of(key + "=" + value)));
+    }
+    return line.toString();
   }
 
   /** Shows all writers. */

@@ -20,6 +20,7 @@ import io.vicinal.testkit.Erasure;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,8 @@ class WritersCommandTest {
   private static final List<Mutation> CHANGES =
       Erasure.records(20).stream().<Mutation>map(Mutation.Upsert::new).toList();
   private static final TransactionId LOADED = new TransactionId("a+b&c/%#", 7);
-  private static final TransactionId KEPT = new TransactionId("kafka:g2/t/0", 3);
+  private static final TransactionId KEPT =
+      new TransactionId("kafka:g2/t/0", 3, Map.of("offset", "3", "note", "two\nlines"));
 
   private final Path folder;
   private TestNode node;
@@ -121,6 +123,7 @@ class WritersCommandTest {
     assertThat(books.count(Optional.empty())).isEqualTo(5);
     assertThat(done("collections writers list " + name))
         .startsWith("kafka:g2/t/0  number 3  epoch 0")
+        .contains("  offset=3")
         .hasLineCount(1);
   }
 
