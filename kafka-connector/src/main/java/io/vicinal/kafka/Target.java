@@ -5,6 +5,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteCollection;
+import io.vicinal.client.internal.KnownSchema;
 import io.vicinal.client.internal.NameHistory;
 import io.vicinal.client.internal.WriterSession;
 import io.vicinal.formats.ColumnAliases;
@@ -14,6 +15,7 @@ import io.vicinal.kafka.batch.Changes;
 import io.vicinal.kafka.batch.ChunkReader;
 import io.vicinal.kafka.batch.Decoding;
 import io.vicinal.kafka.batch.DocumentMessages;
+import io.vicinal.kafka.batch.ForeignFields;
 import io.vicinal.kafka.batch.RecordChanges;
 import io.vicinal.kafka.batch.SchemaChoice;
 import io.vicinal.kafka.connection.Destination;
@@ -25,9 +27,6 @@ import io.vicinal.kafka.embed.Embedding;
 import io.vicinal.kafka.embed.TextFields;
 import io.vicinal.kafka.offsets.StoredOffsets;
 import io.vicinal.kafka.options.IngestOptions;
-import io.vicinal.kafka.schema.ForeignFields;
-import io.vicinal.kafka.schema.KnownSchema;
-import io.vicinal.kafka.schema.PastSchemas;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -57,7 +56,7 @@ final class Target<M> implements AutoCloseable {
   private final boolean namedByPattern;
   private final Set<String> topics = new TreeSet<>();
   private final WriterSession session = new WriterSession();
-  private final PastSchemas past = new PastSchemas();
+  private NameHistory past = new NameHistory();
   private @Nullable KnownSchema decodedFor;
   private @Nullable SchemaChoice<M> decoding;
 
@@ -141,6 +140,7 @@ final class Target<M> implements AutoCloseable {
     KnownSchema present = KnownSchema.of(collection);
     keys.refresh();
     if (decoding == null || !present.equals(decodedFor)) {
+      past = new NameHistory();
       past.follow(collection);
       embedding.follow(past.columns());
       embedding.warnOfIdleThreads(collection.name(), present.columns());
@@ -161,11 +161,8 @@ final class Target<M> implements AutoCloseable {
 
   private SchemaChoice<M> ofDocuments(DocumentMessages documents, RemoteCollection collection) {
     KnownSchema present = KnownSchema.of(collection);
-    NameHistory names = new NameHistory();
-    names.follow(collection);
     Decoding<M> only =
-        documents.decoding(
-            feed, keys, names.aliasesOf(collection.columnIds()), past.droppedAttributes());
+        documents.decoding(feed, keys, past.aliasesOf(present.ids()), past.dropped().values());
     return new SchemaChoice<>(
         List.of(new SchemaChoice.Candidate<>(present, only, change -> true)),
         () -> documents.changes(destination.name(), new ChunkReader(destination, present)));
@@ -177,7 +174,7 @@ final class Target<M> implements AutoCloseable {
    * schemas with its former name are of use.
    */
   private List<SchemaChoice.Candidate<M>> candidates(KnownSchema present) {
-    List<KnownSchema> schemas = new ArrayList<>(past.withFormerNames());
+    List<KnownSchema> schemas = new ArrayList<>(past.withFormerNames(destination.collection()));
     schemas.add(0, present);
     schemas.removeIf(schema -> !embedding.hasFieldsIn(schema.columns()));
     KnownSchema first = schemas.isEmpty() ? present : schemas.remove(0);
@@ -205,7 +202,7 @@ final class Target<M> implements AutoCloseable {
     if (first.equals(present) && !past.dropped().isEmpty()) {
       candidates.add(
           new SchemaChoice.Candidate<>(
-              first, decoding(first.columns(), past.dropped()), change -> true));
+              first, decoding(first.columns(), past.dropped().keySet()), change -> true));
     }
     return candidates;
   }
@@ -221,7 +218,7 @@ final class Target<M> implements AutoCloseable {
         leftOut.stream().filter(name -> !texts.isText(name)).collect(Collectors.toSet());
     Optional<String> renamedText =
         texts.unstored().stream()
-            .filter(name -> foreign.hasColumn(name) && !past.dropped().contains(name))
+            .filter(name -> foreign.hasColumn(name) && !past.dropped().containsKey(name))
             .findFirst();
     return new Decoding<>(
         schema,

@@ -114,6 +114,16 @@ class SchemaChoiceTest {
   }
 
   @Test
+  void anAttributeThatWasDroppedAmongOtherChangesIsLeftOut() {
+    alter(new SchemaChange.Drop("pages"), new SchemaChange.Rename("title", "name"));
+    publish("'embedding': [1, 2], 'name': 'a', 'pages': 1");
+
+    try (RunningCommand reader = start("fail")) {
+      assertThat(stored(reader)).containsExactly(Map.of("name", "a"));
+    }
+  }
+
+  @Test
   void aColumnThatTookTheNameOfADroppedOneIsNotTakenForDropped() {
     alter(
         new SchemaChange.Add(new Attribute("a", ScalarType.STRING)),

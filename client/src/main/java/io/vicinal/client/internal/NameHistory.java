@@ -1,10 +1,21 @@
 package io.vicinal.client.internal;
 
+import io.vicinal.api.Attribute;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Staging;
+import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteCollection;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Says which column each name means in a message: the one that has it now, or had it last.
@@ -12,23 +23,67 @@ import java.util.Optional;
  * <p>A name is that of a column, or of a field within the struct of some id.
  */
 public final class NameHistory {
+  private static final Logger LOG = LoggerFactory.getLogger(NameHistory.class);
   private static final int TABLE = 0;
 
   private record Name(int parent, String name) {}
 
   private final Map<Name, Integer> owners = new HashMap<>();
-  private int schemas;
-
-  /** A history of no schema. */
-  public NameHistory() {}
+  private final List<KnownSchema> schemas = new ArrayList<>();
 
   /** Asks the node for the schemas up to a handle's. It can be repeated after a failure. */
   public void follow(RemoteCollection current) {
-    for (; schemas <= current.schemaId(); schemas++) {
-      Map<List<String>, Integer> ids =
-          (schemas == current.schemaId() ? current : current.atSchema(schemas)).columnIds();
-      ids.forEach((path, id) -> owners.put(name(path, ids), id));
+    for (int id = schemas.size(); id <= current.schemaId(); id++) {
+      KnownSchema next = KnownSchema.of(id == current.schemaId() ? current : current.atSchema(id));
+      next.ids().forEach((path, column) -> owners.put(name(path, next.ids()), column));
+      schemas.add(next);
     }
+  }
+
+  /** Returns the columns of each schema, oldest first. */
+  public List<CollectionSchema> columns() {
+    return schemas.stream().map(KnownSchema::columns).toList();
+  }
+
+  /** Returns the writable schemas with a name that the next schema lacks, newest first. */
+  public List<KnownSchema> withFormerNames(RemoteCollection current) {
+    return IntStream.iterate(schemas.size() - 2, id -> id >= 0, id -> id - 1)
+        .mapToObj(schemas::get)
+        .filter(each -> !schemas.get(each.id() + 1).ids().keySet().containsAll(each.ids().keySet()))
+        .filter(each -> isWritable(each.in(current)))
+        .toList();
+  }
+
+  /** A schema from before a restore or a new source is not, which only a write tells. */
+  private static boolean isWritable(RemoteCollection earlier) {
+    try {
+      Staging staging = earlier.staging();
+      staging.discard(List.of(staging.stage(List.of(), Duration.ofMinutes(1))));
+      return true;
+    } catch (VicinalException e) {
+      if (e.code() != ErrorCode.INVALID_ARGUMENT) {
+        throw e;
+      }
+      LOG.info(
+          "messages cannot use the names of schema {}: {}", earlier.schemaId(), e.getMessage());
+      return false;
+    }
+  }
+
+  /** Returns the names that mean a dropped attribute, each with its last type. */
+  public Map<String, Attribute> dropped() {
+    Map<String, Attribute> dropped = new TreeMap<>();
+    Map<List<String>, Integer> present = schemas.get(schemas.size() - 1).ids();
+    for (KnownSchema schema : schemas) {
+      schema.columns().layout().order().forEach(dropped::remove);
+      for (Attribute each : schema.columns().attributes()) {
+        Integer id = schema.ids().get(List.of(each.name()));
+        if (id != null && !present.containsValue(id)) {
+          dropped.put(each.name(), new Attribute(each.name(), each.type()));
+        }
+      }
+    }
+    return dropped;
   }
 
   private static Name name(List<String> path, Map<List<String>, Integer> ids) {

@@ -6,6 +6,7 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.model.ModelChange;
 import io.vicinal.client.RemoteCollection;
+import io.vicinal.client.internal.KnownSchema;
 import io.vicinal.client.internal.WriterSession;
 import java.util.Collection;
 import java.util.List;
@@ -39,8 +40,8 @@ public final class CollectionWatch implements AutoCloseable {
   private final WriterSchema schema;
   private final Optional<RenameWatch> renames;
   private final WriterSession session;
-  private volatile @Nullable WriterColumns columns;
   private volatile UnaryOperator<RemoteCollection> naming = UnaryOperator.identity();
+  private volatile @Nullable KnownSchema columns;
   private volatile @Nullable CollectionSchema lastSchema;
   private final CountDownLatch closed = new CountDownLatch(1);
   private @Nullable Thread poller;
@@ -164,14 +165,14 @@ public final class CollectionWatch implements AutoCloseable {
     RemoteCollection selected = schema.select(current);
     renames.ifPresent(watch -> watch.begin(selected, current));
     if (columns == null) {
-      columns = new WriterColumns(selected);
+      columns = KnownSchema.of(selected);
       lastSchema = current.schema();
     }
     return naming.apply(selected);
   }
 
   /** The columns that the writer, which has connected, began with. */
-  public WriterColumns writerColumns() {
+  public KnownSchema writerColumns() {
     return Objects.requireNonNull(columns, "the writer has not connected");
   }
 

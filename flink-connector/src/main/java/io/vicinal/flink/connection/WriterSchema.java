@@ -4,6 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Printable;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.client.RemoteCollection;
+import io.vicinal.protocol.collection.SchemaKey;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -20,12 +21,10 @@ import org.slf4j.LoggerFactory;
 final class WriterSchema {
   private static final Logger LOG = LoggerFactory.getLogger(WriterSchema.class);
 
-  private record Kept(UUID uuid, int id) {}
-
   private final Target target;
   private final String tag;
   private final InitialSchema initial;
-  private volatile @Nullable Kept kept;
+  private volatile @Nullable SchemaKey kept;
   private volatile boolean opened;
 
   /** Subtasks may have begun in different schemas; the earliest is that of the job's columns. */
@@ -36,8 +35,8 @@ final class WriterSchema {
     this.kept =
         restored.stream()
             .filter(entry -> entry.withTag(tag).schemaId().isPresent())
-            .map(entry -> new Kept(entry.uuid(), entry.schemaId().getAsInt()))
-            .min(Comparator.comparingInt(Kept::id))
+            .map(entry -> new SchemaKey(entry.uuid(), entry.schemaId().getAsInt()))
+            .min(Comparator.comparingInt(SchemaKey::id))
             .orElse(null);
   }
 
@@ -50,7 +49,7 @@ final class WriterSchema {
     Optional<Integer> id =
         Optional.ofNullable(kept)
             .filter(before -> before.uuid().equals(uuid.get()))
-            .map(Kept::id)
+            .map(SchemaKey::id)
             .or(() -> initial.idIn(uuid.get()));
     RemoteCollection selected = current;
     if (id.isEmpty() && !opened) {
@@ -58,7 +57,7 @@ final class WriterSchema {
     } else if (id.isPresent() && id.get() != current.schemaId()) {
       selected = opened ? current.atSchema(id.get()) : resume(current, id.get());
     }
-    kept = new Kept(uuid.get(), selected.schemaId());
+    kept = new SchemaKey(uuid.get(), selected.schemaId());
     opened = true;
     return selected;
   }
@@ -103,7 +102,7 @@ final class WriterSchema {
 
   /** What a checkpoint keeps of the collection with that UUID. */
   KnownCollection state(UUID uuid) {
-    Kept now = kept;
+    SchemaKey now = kept;
     OptionalInt id =
         now != null && now.uuid().equals(uuid) ? OptionalInt.of(now.id()) : OptionalInt.empty();
     return new KnownCollection(target.collection(), uuid, id, tag);

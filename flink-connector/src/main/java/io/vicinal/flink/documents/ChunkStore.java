@@ -17,10 +17,10 @@ import io.vicinal.api.internal.document.DocumentBatch.StoredChunks;
 import io.vicinal.api.internal.rules.PlaceholderProperty;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.Retries;
+import io.vicinal.client.internal.KnownSchema;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.RetryingClient;
 import io.vicinal.flink.connection.Target;
-import io.vicinal.flink.connection.WriterColumns;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -40,11 +40,11 @@ public final class ChunkStore implements StoredChunks, AutoCloseable {
   private final RetryingClient calls;
   private final CollectionSchema schema;
   private final CollectionSchema ofStored;
-  private final WriterColumns columns;
+  private final KnownSchema columns;
 
   /** For a writer of that schema. It connects at its first call. */
   public ChunkStore(
-      Target target, Patience patience, CollectionSchema schema, WriterColumns columns) {
+      Target target, Patience patience, CollectionSchema schema, KnownSchema columns) {
     this.target = target.existing();
     this.calls = new RetryingClient(this.target, patience);
     this.schema = schema;

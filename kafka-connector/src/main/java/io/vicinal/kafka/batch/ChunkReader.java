@@ -6,8 +6,8 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.DocumentBatch.StoredChunks;
 import io.vicinal.client.Retries;
+import io.vicinal.client.internal.KnownSchema;
 import io.vicinal.kafka.connection.Destination;
-import io.vicinal.kafka.schema.KnownSchema;
 import java.util.function.Consumer;
 
 /** Reads stored chunks for a batch of documents, and makes sure that they are in its schema. */

@@ -19,8 +19,8 @@ import io.vicinal.kafka.embed.Embedding;
 import io.vicinal.kafka.embed.TextFields;
 import io.vicinal.kafka.embed.Unembedded;
 import io.vicinal.kafka.options.EmbedOptions;
-import io.vicinal.kafka.schema.ForeignFields;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +84,7 @@ public final class DocumentMessages {
       Feed<M> feed,
       KeyEvidence keys,
       Map<List<String>, Map<String, String>> renamed,
-      List<Attribute> dropped) {
+      Collection<Attribute> dropped) {
     CollectionSchema messages = messageSchema();
     List<Attribute> unread = new ArrayList<>(dropped);
     unread.removeIf(

@@ -12,11 +12,11 @@ import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.Metric;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorField;
+import io.vicinal.client.internal.NameHistory;
 import io.vicinal.kafka.Books;
 import io.vicinal.kafka.CapturedLog;
 import io.vicinal.kafka.Platform;
 import io.vicinal.kafka.Texts;
-import io.vicinal.kafka.schema.PastSchemas;
 import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -175,9 +175,9 @@ class EmbedSettingsTest {
     platform
         .database()
         .updateSchema(books.name(), List.of(new SchemaChange.Rename(List.of("title"), "name")));
-    PastSchemas past = new PastSchemas();
+    NameHistory past = new NameHistory();
     past.follow(books.collection());
-    assertThat(past.withFormerNames()).hasSize(1);
+    assertThat(past.withFormerNames(books.collection())).hasSize(1);
 
     books.alter(new EmbeddingSource("meaning", "name", EmbeddingSource.BUILT_IN_MODEL)::applyTo);
     past.follow(books.collection());
@@ -186,7 +186,7 @@ class EmbedSettingsTest {
       worker.reads("a", Map.of("name", MEAL)).puts();
     }
 
-    assertThat(past.withFormerNames()).isEmpty();
+    assertThat(past.withFormerNames(books.collection())).isEmpty();
     assertEmbedded(books.records().get("a"), "meaning", MEAL);
     platform.dropCollections();
   }

@@ -1,4 +1,4 @@
-package io.vicinal.kafka.schema;
+package io.vicinal.kafka.batch;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
@@ -57,7 +57,7 @@ public final class ForeignFields {
   }
 
   /** All columns and fields of structs, as nullable columns. */
-  static Map<List<String>, TableColumn> paths(CollectionSchema schema) {
+  private static Map<List<String>, TableColumn> paths(CollectionSchema schema) {
     Map<List<String>, TableColumn> paths = new LinkedHashMap<>();
     for (TableColumn column : schema.columns()) {
       if (column instanceof Attribute attribute) {
