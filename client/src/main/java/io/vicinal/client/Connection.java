@@ -259,13 +259,12 @@ final class Connection implements AutoCloseable {
 
   /** As above, by another policy than that of the connection. */
   <T> T attempt(Effect effect, RetryPolicy policy, Supplier<T> request) {
-    SplittableRandom random = new SplittableRandom(System.nanoTime());
     VicinalException reported = null;
     Retries retries = new Retries(policy);
     while (true) {
       try {
         channel.verifyLateNode();
-        return withinRateLimit(effect, policy, request, random);
+        return withinRateLimit(effect, policy, request);
       } catch (RuntimeException e) {
         VicinalException error = error(e, effect);
         if (reported == null || reported.category() != ErrorCategory.UNKNOWN_OUTCOME) {
@@ -285,8 +284,7 @@ final class Connection implements AutoCloseable {
   }
 
   /** One attempt, which waits for as long as the node refuses it for the key's rate limit. */
-  private <T> T withinRateLimit(
-      Effect effect, RetryPolicy policy, Supplier<T> request, SplittableRandom random) {
+  private <T> T withinRateLimit(Effect effect, RetryPolicy policy, Supplier<T> request) {
     Duration waited = Duration.ZERO;
     while (true) {
       try {
@@ -295,7 +293,8 @@ final class Connection implements AutoCloseable {
         VicinalException error = errors.of(e, effect);
         Duration told = RateLimitedException.retryAfter(error).orElseThrow(() -> error);
         // Clients that were refused together do not come back together.
-        Duration pause = told.plusNanos((long) (told.toNanos() * random.nextDouble() / 2));
+        double jitter = new SplittableRandom(System.nanoTime()).nextDouble();
+        Duration pause = told.plusNanos((long) (told.toNanos() * jitter / 2));
         waited = waited.plus(pause);
         boolean overdue = waited.compareTo(options.requestTimeout()) > 0;
         if (closed.get() || (overdue && policy.attempts() == 1)) {

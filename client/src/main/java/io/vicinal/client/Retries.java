@@ -31,7 +31,7 @@ public final class Retries {
   private final RetryPolicy policy;
   private final Duration timeout;
   private final LongSupplier nanoTime;
-  private Logger logger = LoggerFactory.getLogger(Retries.class);
+  private Class<?> owner = Retries.class;
   private State state = State.WORKING;
   private int failures;
   private long failingSince;
@@ -61,7 +61,7 @@ public final class Retries {
 
   /** Logs under the name of a connector's class, so that the connector's log settings apply. */
   public Retries loggedAs(Class<?> owner) {
-    logger = LoggerFactory.getLogger(owner);
+    this.owner = owner;
     return this;
   }
 
@@ -104,6 +104,7 @@ public final class Retries {
     Duration pause = told.orElseGet(() -> backOff(error, now));
     // A caller that polls may have other work, which a long rate limit must not hold up.
     nextAttempt = now + min(pause, policy.longestPause()).toNanos();
+    Logger logger = LoggerFactory.getLogger(owner);
     logger.warn(
         "stalled: attempt {} failed, next in {} ms: {}",
         attempt,
@@ -133,7 +134,7 @@ public final class Retries {
   /** Forgets the failures so far. */
   public void succeeded() {
     if (failures > 0) {
-      logger.info("going on after {} failed attempts", failures);
+      LoggerFactory.getLogger(owner).info("going on after {} failed attempts", failures);
     }
     failures = 0;
     state = State.WORKING;

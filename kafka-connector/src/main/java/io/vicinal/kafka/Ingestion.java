@@ -162,6 +162,7 @@ public final class Ingestion<M> implements AutoCloseable {
    *     no other attempt would mend, and the last one when the retry timeout is over
    */
   public void work() {
+    brokers.forgetIds();
     watchIfDue();
     attempt(
         () -> {
@@ -184,6 +185,7 @@ public final class Ingestion<M> implements AutoCloseable {
    * @throws VicinalException as {@link #work} does
    */
   public void flush() {
+    brokers.forgetIds();
     attempt(() -> write(Duration.ZERO, new Turn(nanoTime, LAST_TURN)));
   }
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
@@ -38,6 +39,7 @@ public final class Brokers implements AutoCloseable {
   private static final int ID_TIMEOUT_MILLIS = 10_000;
 
   private final Admin admin;
+  private final Map<String, Uuid> ids = new ConcurrentHashMap<>();
 
   private Brokers(Admin admin) {
     this.admin = admin;
@@ -118,9 +120,15 @@ public final class Brokers implements AutoCloseable {
     return await(answer.partitionResult(partition), Arrival.place(partition)).offset();
   }
 
-  /** What tells a topic from a former one of its name. */
+  /** A topic's id. It is cached, because the brokers' response lists all partitions. */
   public Uuid id(String topic) {
-    return describe(topic, new DescribeTopicsOptions().timeoutMs(ID_TIMEOUT_MILLIS)).topicId();
+    var options = new DescribeTopicsOptions().timeoutMs(ID_TIMEOUT_MILLIS);
+    return ids.computeIfAbsent(topic, same -> describe(topic, options).topicId());
+  }
+
+  /** To be called after each poll: an id vouches only for the messages that were read before. */
+  public void forgetIds() {
+    ids.clear();
   }
 
   /** The offsets that Kafka itself has for a group. */
