@@ -331,9 +331,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
 
   /** Writes tombstones that were held. Taking them asks the node, which is waited for. */
   private void release(Supplier<List<Mutation>> taking) throws IOException, InterruptedException {
-    Retries retries =
-        new Retries(options.patience().retryTimeout(), System::nanoTime).loggedAs(Delivery.class);
-    for (Mutation delete : retries.run(taking)) {
+    for (Mutation delete : stall.call(taking)) {
       if (conversion.isForBuffer(delete)) {
         stall.run(() -> documents.add(delete));
         writeDocumentsIfFull();

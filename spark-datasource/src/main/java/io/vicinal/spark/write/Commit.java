@@ -62,16 +62,19 @@ public record Commit(RemoteCollection collection, List<StagedPart> parts, Commit
     if (changesNothing()) {
       return;
     }
+    String writer = writerOf(queryId);
     WriterSession session = new WriterSession();
-    WriterClaim claim = session.claim(collection, writerOf(queryId));
-    long lastEpoch = session.lastCommit(claim.writer()) - 1;
+    WriterClaim claim = session.claim(collection, writer);
+    long lastEpoch = session.lastCommit(writer) - 1;
     if (epoch < lastEpoch) {
       throw new VicinalException(
           ErrorCode.CONDITION_FAILED,
           ("epoch " + epoch + " of query " + queryId + " comes to collection '" + collection.name())
               + ("' after epoch " + lastEpoch + "; expected its latest checkpoint, or a new one"));
     }
-    commit(claim, epoch + 1);
+    WriteResult result = collection.staging().commit(claim, epoch + 1, parts, mode);
+    logger.info(
+        "transaction {} of {} on collection {}: {}", epoch + 1, writer, collection.name(), result);
   }
 
   /** Returns the id of a stream's writer, whose transaction 1 is epoch 0. */
@@ -81,15 +84,5 @@ public record Commit(RemoteCollection collection, List<StagedPart> parts, Commit
 
   boolean changesNothing() {
     return parts.isEmpty() && mode == CommitMode.APPEND;
-  }
-
-  private void commit(WriterClaim claim, long number) {
-    WriteResult result = collection.staging().commit(claim, number, parts, mode);
-    logger.info(
-        "transaction {} of {} on collection {}: {}",
-        number,
-        claim.writer(),
-        collection.name(),
-        result);
   }
 }
