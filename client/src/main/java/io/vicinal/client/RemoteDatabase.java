@@ -30,6 +30,7 @@ import io.vicinal.protocol.collection.CollectionPublication;
 import io.vicinal.protocol.collection.CollectionReference;
 import io.vicinal.protocol.collection.CollectionStaging;
 import io.vicinal.protocol.collection.DroppedDocument;
+import io.vicinal.protocol.collection.EmbeddingCheckpointDocument;
 import io.vicinal.protocol.collection.FederationDocument;
 import io.vicinal.protocol.collection.FederationMemberDocument;
 import io.vicinal.protocol.collection.NewName;
@@ -328,6 +329,24 @@ public final class RemoteDatabase implements VectorDatabase {
     CollectionDescription staged =
         description(action(Effect.WRITE, Actions.STAGE_COLLECTION, wanted));
     return RemoteCollection.of(connection, staged.collection().name(), staged);
+  }
+
+  /**
+   * Returns the name of the hidden collection in which a connector keeps the embeddings for a
+   * collection until it commits them. The number of shards and the time apply if it is created.
+   */
+  public String openEmbeddingCheckpoint(String collection, int shards, Duration keep) {
+    byte[] answer =
+        action(
+            Effect.NONE,
+            Actions.OPEN_EMBEDDING_CHECKPOINT,
+            new EmbeddingCheckpointDocument(collection, shards, keep.toSeconds()));
+    return Json.readResponse(answer, CollectionReference.class).collection();
+  }
+
+  /** Drops what {@link #openEmbeddingCheckpoint} has created for a collection, if anything. */
+  public void dropEmbeddingCheckpoint(String collection) {
+    action(Effect.NONE, Actions.DROP_EMBEDDING_CHECKPOINT, new CollectionReference(collection));
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.alter.DroppedCollections;
 import io.vicinal.cluster.assembly.NodeParts;
+import io.vicinal.cluster.backup.EmbeddingCheckpoint;
 import io.vicinal.cluster.collection.OpenCollection;
 import io.vicinal.cluster.job.Jobs;
 import io.vicinal.cluster.job.Purges;
@@ -59,6 +60,11 @@ public final class ClusterAdmin {
   /** Returns when this node knows every acknowledged change of nodes and shards. */
   public void catchUp() {
     parts.lifecycle().catchUp();
+  }
+
+  /** The embedding checkpoint of a collection. Neither has to exist. */
+  public EmbeddingCheckpoint embeddingCheckpoint(String collection) {
+    return new EmbeddingCheckpoint(parts.staged(), collection);
   }
 
   /** The writers of a collection, and the staged batches of it that this node holds. */

@@ -41,8 +41,8 @@ public final class FieldEmbedder {
   FieldEmbedder(EmbeddingModel model, Encoder documents, Encoder queries, TokenCounter counter) {
     this.counter = new NamedCounter(model.name(), counter);
     this.model = model;
-    this.documents = documents;
-    this.queries = queries;
+    this.documents = new DistinctTexts(documents);
+    this.queries = new DistinctTexts(queries);
   }
 
   /** The name and dimension to {@linkplain EmbeddingModel#register register} for the field. */

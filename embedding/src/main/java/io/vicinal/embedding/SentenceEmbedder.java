@@ -133,8 +133,8 @@ public final class SentenceEmbedder implements AutoCloseable {
   /**
    * The vectors of {@code texts}, in their order, as {@code encode} gives them without {@code
    * truncate_dim}. Texts of similar length are computed together, so one call with many texts is
-   * faster than many calls with one. A text that is longer than the model reads is truncated, which
-   * is counted and logged as a warning.
+   * faster than many calls with one. Equal texts are computed once. A text that is longer than the
+   * model reads is truncated, which is counted and logged as a warning.
    *
    * @throws VicinalException {@code INVALID_ARGUMENT} if a text is null, gives the model no token,
    *     or is refused by an endpoint that takes other texts; {@code UNAVAILABLE} if the embedder is
@@ -150,7 +150,7 @@ public final class SentenceEmbedder implements AutoCloseable {
    * As {@link #embedAll(List)}, and passes the index of each truncated text to {@code truncated}.
    */
   public List<float[]> embedAll(List<String> texts, IntConsumer truncated) {
-    return loaded.embedAll(texts, truncated);
+    return new DistinctTexts(loaded::embedAll).embed(texts, truncated);
   }
 
   /**

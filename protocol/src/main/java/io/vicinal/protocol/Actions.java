@@ -91,6 +91,12 @@ public final class Actions {
    */
   public static final String STAGE_COLLECTION = "stage-collection";
 
+  /** Takes an {@code EmbeddingCheckpointDocument}; answers a reference to the hidden collection. */
+  public static final String OPEN_EMBEDDING_CHECKPOINT = "open-embedding-checkpoint";
+
+  /** Takes a reference to the collection whose embedding checkpoint is to go, and answers it. */
+  public static final String DROP_EMBEDDING_CHECKPOINT = "drop-embedding-checkpoint";
+
   /** Takes a {@link CollectionPublication}; answers a {@link CollectionDescription}. */
   public static final String PUBLISH_COLLECTION = "publish-collection";
 

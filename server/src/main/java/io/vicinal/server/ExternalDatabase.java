@@ -13,6 +13,7 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.backup.EmbeddingCheckpoint;
 import io.vicinal.cluster.metadata.ExternalCollections;
 import io.vicinal.core.catalog.AttachmentEntry;
 import io.vicinal.core.catalog.ExternalEntry;
@@ -76,6 +77,11 @@ final class ExternalDatabase implements BatchDatabase {
   @Override
   public BatchDatabase checkingExternalDrops(Runnable check) {
     return new ExternalDatabase(inner, externals, federations, attachments, models, check);
+  }
+
+  @Override
+  public EmbeddingCheckpoint embeddingCheckpoint(String collection) {
+    return inner.embeddingCheckpoint(collection);
   }
 
   @Override

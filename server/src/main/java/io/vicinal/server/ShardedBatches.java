@@ -15,6 +15,7 @@ import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.search.QueryEmbedder;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
+import io.vicinal.cluster.backup.EmbeddingCheckpoint;
 import io.vicinal.cluster.job.Job;
 import io.vicinal.cluster.transaction.ShardedStaging;
 import io.vicinal.core.catalog.ClusterNode;
@@ -93,6 +94,11 @@ final class ShardedBatches implements BatchDatabase {
   @Override
   public VectorDatabase database() {
     return database;
+  }
+
+  @Override
+  public EmbeddingCheckpoint embeddingCheckpoint(String collection) {
+    return database.admin().embeddingCheckpoint(collection);
   }
 
   @Override

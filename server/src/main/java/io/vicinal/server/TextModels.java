@@ -11,6 +11,9 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.SystemFiles;
 import io.vicinal.api.internal.document.TokenCounter;
+import io.vicinal.api.internal.model.EmbeddingCache;
+import io.vicinal.api.internal.model.RecentEmbeddings;
+import io.vicinal.api.internal.model.TextVectors;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.core.memory.MemoryLimits;
 import io.vicinal.embedding.FieldEmbedder;
@@ -28,6 +31,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -50,6 +54,9 @@ final class TextModels implements ModelLookup, DocumentModels, AutoCloseable {
 
   /** Writes get half of the turns at most, so searches keep the other processors. */
   private final Semaphore turnsOfWrites = new Semaphore(Math.max(1, concurrentCalls() / 2), true);
+
+  /** What endpoints have returned for writes, which their clients may retry. */
+  private final EmbeddingCache paid = RecentEmbeddings.ofProcess();
 
   private final LongAdder written = new LongAdder();
   private final List<SentenceEmbedder> loaded = new ArrayList<>();
@@ -131,16 +138,24 @@ final class TextModels implements ModelLookup, DocumentModels, AutoCloseable {
     SentenceEmbedder model = find(EmbeddingModel.nameIn(schema, field).orElseThrow());
     FieldEmbedder embedder = model.forField(schema, field);
     boolean isLocal = model.textsPerRequest().isEmpty();
-    return new DocumentModel(
-        embedder.tokenCounter(),
-        model.textsPerRequest().orElse(TEXTS_PER_TURN),
+    Function<List<String>, List<float[]>> calls =
         texts -> {
           Supplier<List<float[]>> call = () -> embedder.embedDocuments(texts);
           List<float[]> vectors =
               isLocal ? inTurn(turnsOfWrites, () -> inTurn(turns, call)) : call.get();
           written.add(texts.size());
           return vectors;
-        });
+        };
+    // With a wider scope, the time of a write would tell what other collections have been sent.
+    String scope = String.join("/", collection.name(), field, embedder.model().name());
+    return new DocumentModel(
+        embedder.tokenCounter(),
+        model.textsPerRequest().orElse(TEXTS_PER_TURN),
+        isLocal
+            ? calls
+            : texts ->
+                paid.embed(scope, texts, texts.size(), missing -> TextVectors.of(missing, calls))
+                    .inOrder(texts));
   }
 
   /**

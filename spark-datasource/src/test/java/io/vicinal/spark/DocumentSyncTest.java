@@ -344,6 +344,64 @@ final class DocumentSyncTest {
     assertThat(embeddedTexts()).isOne();
   }
 
+  /** A sync has no state outside its target, so the next call stands for a new application. */
+  @ParameterizedTest
+  @EnumSource
+  void keepsWhatAFailedLoadOrUpdateHasEmbedded(Target kind) throws IOException {
+    target = kind;
+    model = endpoint.folder(folder.resolve("small"), "'max_texts': 4").toString();
+    String rows = "SELECT string(id) AS Doc, concat('%s', id) AS body FROM range(0, 24, 1, 1)";
+    session.conf().set("spark.sql.shuffle.partitions", 1);
+    for (String text : List.of("Text ", "Text changed ")) {
+      lake.commit(session.sql(rows.formatted(text)));
+      long before = embeddedTexts();
+      endpoint.thenEmbeds().thenEmbeds().thenResponds(404, "{}", Map.of());
+      assertThatThrownBy(this::load).hasMessageContaining("404");
+      assertThat(embeddedTexts() - before).isEqualTo(12);
+
+      assertThat(load().embedded()).isEqualTo(24);
+
+      // Only the four texts of the failed request were sent twice.
+      assertThat(embeddedTexts() - before).isEqualTo(24 + 4);
+      assertThat(read().select("body", "embedding").collectAsList())
+          .hasSize(24)
+          .allSatisfy(
+              row ->
+                  assertThat(row.<Float>getList(1).get(2))
+                      .isEqualTo(MockEndpoint.vector(row.getString(0))[2]));
+    }
+    if (kind == Target.DIRECTORY) {
+      assertThat(Path.of(path(), "_vicinal-embeddings")).doesNotExist();
+    } else {
+      assertThat(spark.database().collection(name).purge().stagedCollections())
+          .noneMatch(staged -> staged.startsWith(name + "~"));
+    }
+  }
+
+  @Test
+  void embedsEqualTextsOnceAndNoneForATextIndexOfADirectory() {
+    target = Target.DIRECTORY;
+    lake.commit(session.sql("SELECT id, concat('Text ', id % 3) AS body FROM range(0, 90, 1, 1)"));
+    sync("embed", "body", "write-tasks", "1");
+    assertThat(embeddedTexts()).isEqualTo(3);
+
+    assertThat(sync("text.body.analyzer", "english").reason()).contains("text.body.analyzer");
+    assertThat(sync("text.body.analyzer", "english").action()).isEqualTo("none");
+
+    assertThat(embeddedTexts()).isEqualTo(3);
+    read().createOrReplaceTempView(name);
+    assertThat(session.sql("SELECT id FROM keyword_search('" + name + "', 'texts', 5)").count())
+        .isEqualTo(5);
+  }
+
+  @Test
+  void theFunctionEmbedsEqualTextsOfATaskOnce() {
+    String query =
+        "SELECT vec.system.embed(concat('Text ', id %% 3), '%s') FROM range(0, 30, 1, 1)";
+    assertThat(session.sql(query.formatted(model)).collectAsList()).hasSize(30);
+    assertThat(embeddedTexts()).isEqualTo(3);
+  }
+
   private long embeddedTexts() {
     return endpoint.inputs().stream()
         .flatMap(List::stream)

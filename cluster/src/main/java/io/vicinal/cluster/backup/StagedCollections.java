@@ -30,6 +30,10 @@ public record StagedCollections(
 
   /** See {@code ShardedDatabase.stageCollection}. */
   public CollectionLayout stage(CollectionSpec spec, Duration keep) {
+    return stage(spec, keep, UUID.randomUUID().getLeastSignificantBits());
+  }
+
+  CollectionLayout stage(CollectionSpec spec, Duration keep, long nonce) {
     spec.checkNew();
     if (keep.isNegative() || keep.isZero() || keep.compareTo(LONGEST) > 0) {
       throw new VicinalException(
@@ -37,11 +41,7 @@ public record StagedCollections(
           "a staged collection to keep for " + keep + "; expected a time of up to 7 days");
     }
     lifecycle.aliases().requireNone(spec.name());
-    StagedName name =
-        new StagedName(
-            spec.name(),
-            clock.instant().plus(keep).plusSeconds(1),
-            UUID.randomUUID().getLeastSignificantBits());
+    StagedName name = new StagedName(spec.name(), clock.instant().plus(keep).plusSeconds(1), nonce);
     return lifecycle.create(new CollectionSpec(name.toString(), spec.schema(), spec.shards()));
   }
 
@@ -74,7 +74,7 @@ public record StagedCollections(
     }
   }
 
-  private void drop(String staged) {
+  void drop(String staged) {
     try {
       lifecycle.drop(staged);
     } catch (VicinalException e) {

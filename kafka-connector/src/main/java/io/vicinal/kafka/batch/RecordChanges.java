@@ -25,6 +25,7 @@ public final class RecordChanges implements Changes {
   /** The changes behind those. */
   private final List<Unembedded> unembedded = new ArrayList<>();
 
+  private final Embedding.Computed computed = new Embedding.Computed();
   private int completed;
   private long bytes;
 
@@ -50,7 +51,8 @@ public final class RecordChanges implements Changes {
       List<Unembedded> some = unembedded.subList(0, embedding.changesPerCall(unembedded.size()));
       int first = completed;
       for (Mutation change :
-          embedding.complete(some, (index, error) -> refusals.put(first + index, error))) {
+          embedding.complete(
+              some, computed, (index, error) -> refusals.put(first + index, error))) {
         complete.put(completed++, change);
       }
       some.clear();

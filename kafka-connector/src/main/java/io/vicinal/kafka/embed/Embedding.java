@@ -269,10 +269,18 @@ public final class Embedding implements ChunkModel, AutoCloseable {
         : Math.min(changes, Math.max(1, texts.getAsInt() / byField.size()));
   }
 
+  /** Holds what the calls of {@link #complete} for one batch have computed so far. */
+  public static final class Computed {
+    private final Set<Input> inputs = new HashSet<>();
+    private final Set<Input> truncated = new HashSet<>();
+    private final Map<FieldEmbedder, TextVectors> results = new HashMap<>();
+  }
+
   /** One change with its vectors. It throws if an endpoint refuses a text. */
   public Mutation complete(Unembedded change) {
     return complete(
             List.of(change),
+            new Computed(),
             (index, error) -> {
               throw error;
             })
@@ -286,21 +294,24 @@ public final class Embedding implements ChunkModel, AutoCloseable {
    *     refuses. Such a change is returned without vectors
    */
   public List<Mutation> complete(
-      List<Unembedded> changes, BiConsumer<Integer, VicinalException> refused) {
+      List<Unembedded> changes, Computed computed, BiConsumer<Integer, VicinalException> refused) {
     Map<FieldEmbedder, List<String>> batches =
         changes.stream()
             .flatMap(change -> change.texts().entrySet().stream())
             .map(text -> new Input(of(text.getKey()), text.getValue()))
-            .distinct()
+            .filter(input -> !computed.inputs.contains(input))
             .collect(
                 Collectors.groupingBy(
                     Input::embedder, Collectors.mapping(Input::text, Collectors.toList())));
-    Map<FieldEmbedder, TextVectors> results = new HashMap<>();
-    Set<Input> truncated = new HashSet<>();
+    Map<FieldEmbedder, TextVectors> results = computed.results;
+    Set<Input> truncated = computed.truncated;
     batches.forEach(
         (model, texts) -> {
           IntConsumer cut = index -> truncated.add(new Input(model, texts.get(index)));
-          results.put(model, TextVectors.of(texts, all -> model.embedDocuments(all, cut)));
+          results
+              .computeIfAbsent(model, any -> new TextVectors())
+              .addAll(TextVectors.of(texts, all -> model.embedDocuments(all, cut)));
+          texts.forEach(text -> computed.inputs.add(new Input(model, text)));
         });
     for (Unembedded change : changes) {
       change.texts().entrySet().stream()

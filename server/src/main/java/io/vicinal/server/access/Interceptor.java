@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.backup.EmbeddingCheckpoint;
 import io.vicinal.core.access.Role;
 import io.vicinal.server.flight.call.CallPermit;
 import io.vicinal.server.flight.collection.BatchCollection;
@@ -67,6 +68,16 @@ public final class Interceptor implements BatchDatabase {
       }
     }
     return open(given, lookup);
+  }
+
+  @Override
+  public EmbeddingCheckpoint embeddingCheckpoint(String collection) {
+    caller.require(Role.WRITE, collection);
+    if (!inner.database().collectionNames().contains(collection)) {
+      // Otherwise a writer could create any number of hidden collections.
+      caller.require(Role.ADMIN, collection);
+    }
+    return inner.embeddingCheckpoint(collection);
   }
 
   @Override

@@ -37,6 +37,7 @@ import io.vicinal.protocol.collection.CollectionStaging;
 import io.vicinal.protocol.collection.CollectionUuid;
 import io.vicinal.protocol.collection.CompactionDocument;
 import io.vicinal.protocol.collection.DroppedDocument;
+import io.vicinal.protocol.collection.EmbeddingCheckpointDocument;
 import io.vicinal.protocol.collection.FederationDocument;
 import io.vicinal.protocol.collection.ModelChangeReport;
 import io.vicinal.protocol.collection.ModelChangeRequest;
@@ -69,6 +70,7 @@ import io.vicinal.server.text.DocumentModels;
 import io.vicinal.server.text.TextInput;
 import io.vicinal.server.text.TextIntake;
 import io.vicinal.server.text.WriteUpgrade;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -98,6 +100,8 @@ final class FlightActions {
           new ActionType(Actions.REVERT_ALTERATION, "Takes unused new columns back."),
           new ActionType(Actions.STAGE_COLLECTION, "Creates a collection to publish later."),
           new ActionType(Actions.PUBLISH_COLLECTION, "Gives a staged collection its name."),
+          new ActionType(Actions.OPEN_EMBEDDING_CHECKPOINT, "Keeps embeddings until a commit."),
+          new ActionType(Actions.DROP_EMBEDDING_CHECKPOINT, "Deletes those embeddings."),
           new ActionType(Actions.LIST_COLLECTIONS, "Lists the collections."),
           new ActionType(Actions.DESCRIBE_COLLECTION, "Shows schema and counts of a collection."),
           new ActionType(Actions.COLLECTION_DEFINITION, "Shows a collection without its counts."),
@@ -240,6 +244,8 @@ final class FlightActions {
       case Actions.RENAME_COLLECTION -> rename(CollectionCall.parse(body, NewName.class));
       case Actions.REVERT_ALTERATION -> revert(alteration(body));
       case Actions.STAGE_COLLECTION -> stage(body);
+      case Actions.OPEN_EMBEDDING_CHECKPOINT -> openCheckpoint(body);
+      case Actions.DROP_EMBEDDING_CHECKPOINT -> dropCheckpoint(reference(body));
       case Actions.PUBLISH_COLLECTION ->
           publish(Json.readRequest(body, CollectionPublication.class, "body"));
       case Actions.LIST_COLLECTIONS -> new CollectionList(database.collectionNames());
@@ -400,6 +406,20 @@ final class FlightActions {
   private CollectionDescription stage(byte[] body) {
     CollectionStaging wanted = Json.readRequest(body, CollectionStaging.class, "body");
     return describe(database.stageCollection(wanted.collection().toSpec(), wanted.keep()));
+  }
+
+  private CollectionReference openCheckpoint(byte[] body) {
+    EmbeddingCheckpointDocument wanted =
+        Json.readRequest(body, EmbeddingCheckpointDocument.class, "body");
+    return new CollectionReference(
+        batches
+            .embeddingCheckpoint(wanted.collection())
+            .open(wanted.shards(), Duration.ofSeconds(wanted.keepSeconds())));
+  }
+
+  private CollectionReference dropCheckpoint(CollectionReference reference) {
+    batches.embeddingCheckpoint(reference.collection()).drop();
+    return reference;
   }
 
   private CollectionDescription publish(CollectionPublication wanted) {

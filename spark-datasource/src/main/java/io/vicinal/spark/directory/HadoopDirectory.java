@@ -12,11 +12,14 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.ChecksumFileSystem;
+import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
@@ -108,6 +111,25 @@ record HadoopDirectory(Path root, Broadcast<SerializableConfiguration> configura
               }
             }
           }
+        });
+  }
+
+  /** Reads some blocks of a file, by their numbers. All blocks have one size. */
+  List<ByteBuffer> readBlocks(String name, int size, BitSet numbers) {
+    return call(
+        "read",
+        name,
+        (files, path) -> {
+          List<ByteBuffer> blocks = new ArrayList<>();
+          try (FSDataInputStream input = files.open(path)) {
+            for (int number : numbers.stream().toArray()) {
+              byte[] block = new byte[size];
+              input.seek((long) number * size);
+              input.readFully(block);
+              blocks.add(ByteBuffer.wrap(block));
+            }
+          }
+          return blocks;
         });
   }
 

@@ -146,6 +146,11 @@ public final class SyncCommit {
         manifest.sync().isEmpty() ? manifest.paths() : manifest.sync());
   }
 
+  /** Where the sync keeps its embeddings until it commits. */
+  public CheckpointFiles checkpoint() {
+    return new CheckpointFiles(files);
+  }
+
   /** The records that the job has written. */
   public long upserted() {
     return built.segments().stream().mapToLong(ShippedSegment::rows).sum();

@@ -30,7 +30,10 @@ public record Embed() implements SystemFunction<ArrayData> {
 
   /** Generated code calls it. */
   public static @Nullable ArrayData invoke(@Nullable UTF8String text) {
-    return text == null ? null : UnsafeArrayData.fromPrimitiveArray(model().embed(text.toString()));
+    return text == null
+        ? null
+        : UnsafeArrayData.fromPrimitiveArray(
+            StageEmbeddings.embed("", text.toString(), model()::embed));
   }
 
   /** Refuses a query at once if there is no model, which is not loaded for that. */

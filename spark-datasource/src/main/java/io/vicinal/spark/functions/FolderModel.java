@@ -60,17 +60,21 @@ public record FolderModel(String folder) implements Serializable {
   }
 
   float[] embed(String text) {
-    return retried(() -> loaded().embed(text));
+    return StageEmbeddings.embed(folder, text, same -> retried(() -> loaded().embed(text)));
+  }
+
+  /** The number of texts that fit one request to an endpoint. */
+  public int batchSize() {
+    return loaded().batchSize();
   }
 
   /** The vectors to store, and the reasons for the texts that an endpoint refuses. */
   public TextVectors embedDocuments(List<String> texts) {
     TextVectors result = new TextVectors();
-    List<String> rest = texts;
-    while (!rest.isEmpty()) {
-      List<String> batch = rest.subList(0, Math.min(rest.size(), loaded().batchSize()));
+    List<String> distinct = texts.stream().distinct().toList();
+    for (int first = 0; first < distinct.size(); first += batchSize()) {
+      List<String> batch = distinct.subList(first, Math.min(distinct.size(), first + batchSize()));
       result.addAll(retried(() -> TextVectors.of(batch, loaded()::embedDocuments)));
-      rest = texts.subList(texts.size() - rest.size() + batch.size(), texts.size());
     }
     return result;
   }

@@ -80,6 +80,7 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
         target,
         "collection '" + collection + "'",
         options,
+        new CheckpointCollection(connection, realName),
         run -> {
           CollectionSync sync = new CollectionSync(connection, realName, options, run);
           SyncOutcome outcome =
@@ -159,8 +160,12 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
     Dataset<Row> changes =
         run.embeddingStage()
             .prepareUpdate(source.changes(since), target.collection().spec().withSchema(schema));
+    // Updates are frequent and small, so their checkpoints get one shard.
     RecordBatches.Settings tasks =
-        run.tasks(new Earlier.InCollection(connection, collection), null);
+        run.tasks(
+            new CollectionSpec(collection, schema, 1),
+            new Earlier.InCollection(connection, collection),
+            null);
     SyncPosition next = next(target, target.position().commit() + 1);
     WriteResult result =
         claim(target, schema)
@@ -330,7 +335,7 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
       KeptEmbeddings kept) {
     return job.run(
         job.distribute(run.embeddingStage().spread(kept)),
-        run.tasks(earlier, null)::open,
+        run.tasks(job.collection().spec(), earlier, null)::open,
         next.number(),
         next.properties(),
         CommitMode.REPLACE,

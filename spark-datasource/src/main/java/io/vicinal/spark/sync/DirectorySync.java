@@ -57,6 +57,7 @@ public final class DirectorySync implements SyncRun.Steps<SyncedDirectory> {
         target,
         "directory '" + directory + "'",
         options,
+        SyncCheckpoint.in(directory.checkpoint()),
         run -> {
           DirectorySync sync = new DirectorySync(directory, options, run);
           return target.isPresent() ? run.follow(target.get(), sync) : sync.create();
@@ -93,7 +94,7 @@ public final class DirectorySync implements SyncRun.Steps<SyncedDirectory> {
     }
     CollectionSpec spec = directory.base().orElseThrow().spec();
     Dataset<Row> changes = SegmentJob.asStored(source.changes(since), ofRows(spec).schema());
-    RecordBatches.Settings tasks = run.tasks(new Earlier.InRows(), growth);
+    RecordBatches.Settings tasks = run.tasks(spec, new Earlier.InRows(), growth);
     SegmentJob.run(
         run.embeddingStage()
             .prepareUpdate(embeddings(target).forChanges(changes).addTo(changes), spec),
@@ -136,7 +137,7 @@ public final class DirectorySync implements SyncRun.Steps<SyncedDirectory> {
     source.warnOfRounding(directory.toString(), spec.schema());
     source.requireUniqueKeys();
     run.embeddingStage().checkLoad(SegmentJob.asStored(source.all(), ofRows(spec).schema()), spec);
-    RecordBatches.Settings tasks = run.tasks(new Earlier.InRows(), growth);
+    RecordBatches.Settings tasks = run.tasks(spec, new Earlier.InRows(), growth);
     KeptEmbeddings kept = replaced.map(this::embeddings).orElse(KeptEmbeddings.none(source));
     SegmentJob.run(
         SegmentJob.sorted(kept.addTo(source.all()), ofRows(spec), options.write()),

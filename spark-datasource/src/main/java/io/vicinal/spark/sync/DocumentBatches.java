@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.catalyst.expressions.UnsafeArrayData;
@@ -46,6 +47,7 @@ final class DocumentBatches implements SyncTask {
 
   private final RecordBatches.Settings settings;
   private final NumberedJob.Output output;
+  private final Function<List<String>, TextVectors> model;
   private final CollectionSchema schema;
   private final Chunking chunking;
   private final DocumentKey key;
@@ -68,6 +70,7 @@ final class DocumentBatches implements SyncTask {
   DocumentBatches(RecordBatches.Settings settings, NumberedJob.Output output) {
     this.settings = settings;
     this.output = output;
+    this.model = settings.openModel();
     this.schema = output.schema();
     this.chunking = Chunking.in(schema).orElseThrow();
     this.key = DocumentKey.of(schema);
@@ -207,7 +210,7 @@ final class DocumentBatches implements SyncTask {
 
   /** Returns the errors of the documents whose texts an endpoint refuses, which leave the batch. */
   private Map<Integer, VicinalException> embed() {
-    TextVectors result = settings.model().embed(batch.missingTexts(), settings.mapping().model());
+    TextVectors result = model.apply(batch.missingTexts());
     batch.supply(result);
     settings.embedded().add(result.vectors().size());
     Map<Integer, VicinalException> refusals = batch.refusals();

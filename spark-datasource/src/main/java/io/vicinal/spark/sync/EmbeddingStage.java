@@ -23,8 +23,8 @@ import org.apache.spark.sql.types.StructField;
  * driver.
  *
  * <p>Spark sizes tasks by bytes, and would leave an hour of embedding to the one task of a small
- * file. So the rows are spread by their number. They are also checked first: Spark runs a failing
- * task four times, and each attempt would pay for the rows before the invalid one.
+ * file. So the rows are spread by their number. They are also checked first, so that a sync which
+ * is certain to fail pays for nothing.
  */
 record EmbeddingStage(SourceRows source, SyncOptions options) {
   /** About the characters of a chunk. */
@@ -90,19 +90,22 @@ record EmbeddingStage(SourceRows source, SyncOptions options) {
     return source.mapping().embeds() && options.write().onError() instanceof OnError.Fail;
   }
 
+  int dimensionIn(CollectionSpec spec) {
+    return spec.schema()
+        .findVectorField(source.mapping().vector())
+        .map(VectorField::dimension)
+        .orElseGet(() -> source.model(options).dimension());
+  }
+
   private RecordBatches.Settings dryRun(CollectionSpec spec) {
-    int dimension =
-        spec.schema()
-            .findVectorField(source.mapping().vector())
-            .map(VectorField::dimension)
-            .orElseGet(() -> source.model(options).dimension());
     return new RecordBatches.Settings(
         new Earlier.None(),
         source.copied(),
         source.stored(),
         source.mapping(),
-        source.model(options).forDryRun(dimension),
+        source.model(options).forDryRun(dimensionIn(spec)),
         SparkSession.active().sparkContext().longAccumulator(),
+        null,
         null);
   }
 }

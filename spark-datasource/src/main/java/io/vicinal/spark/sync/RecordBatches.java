@@ -4,6 +4,7 @@ import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.model.EmbeddingCache;
 import io.vicinal.api.internal.model.TextVectors;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.spark.connection.Connections;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.catalyst.expressions.JoinedRow;
@@ -41,6 +43,7 @@ final class RecordBatches implements SyncTask {
 
   private final Settings settings;
   private final NumberedJob.Output output;
+  private final Function<List<String>, TextVectors> model;
   private final Optional<RemoteCollection> earlier;
   private final List<Pending> batch = new ArrayList<>();
 
@@ -50,8 +53,9 @@ final class RecordBatches implements SyncTask {
    * @param earlier where stored embeddings are found
    * @param copied the first columns of each row
    * @param stored the columns of the records
-   * @param embedded counts the texts that the model is given
+   * @param embedded counts the records that get a new embedding
    * @param growth for a directory: counts inserts less deletes
+   * @param checkpoint keeps new embeddings until the sync has committed
    */
   record Settings(
       Earlier earlier,
@@ -60,7 +64,8 @@ final class RecordBatches implements SyncTask {
       ColumnMapping mapping,
       SyncModel model,
       LongAccumulator embedded,
-      @Nullable LongAccumulator growth)
+      @Nullable LongAccumulator growth,
+      SyncCheckpoint.@Nullable Tasks checkpoint)
       implements Serializable {
     private static final long serialVersionUID = 1L;
 
@@ -73,6 +78,16 @@ final class RecordBatches implements SyncTask {
       return mapping.hasChunks()
           ? new DocumentBatches(this, output)
           : new RecordBatches(this, output);
+    }
+
+    /** The model for one task, behind the checkpoint. */
+    Function<List<String>, TextVectors> openModel() {
+      Function<List<String>, TextVectors> calls = texts -> model.embed(texts, mapping.model());
+      if (checkpoint == null) {
+        return calls;
+      }
+      EmbeddingCache cache = checkpoint.open();
+      return texts -> cache.embed(mapping.model(), texts, model.textsPerCall(), calls);
     }
 
     Optional<RemoteCollection> openEarlier() {
@@ -93,6 +108,7 @@ final class RecordBatches implements SyncTask {
   RecordBatches(Settings settings, NumberedJob.Output output) {
     this.settings = settings;
     this.output = output;
+    this.model = settings.openModel();
     this.earlier = settings.openEarlier();
   }
 
@@ -194,8 +210,7 @@ final class RecordBatches implements SyncTask {
         texts.put(i, text.toString());
       }
     }
-    TextVectors result =
-        settings.model().embed(List.copyOf(texts.values()), settings.mapping().model());
+    TextVectors result = model.apply(List.copyOf(texts.values()));
     for (int i = 0; i < batch.size(); i++) {
       String text = texts.get(i);
       if (text == null) {

@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.TokenCounter;
+import io.vicinal.api.internal.model.EmbeddingCache;
 import io.vicinal.api.internal.model.TextVectors;
 import io.vicinal.spark.functions.Embed;
 import io.vicinal.spark.functions.FolderModel;
@@ -45,6 +46,12 @@ record SyncModel(@Nullable FolderModel folder, int standIn) implements Serializa
 
   TokenCounter tokenCounter() {
     return Objects.requireNonNull(folder).tokenCounter();
+  }
+
+  /** The texts of one request to an endpoint, so that a failure loses no response. */
+  int textsPerCall() {
+    return Math.min(
+        EmbeddingCache.VECTORS_PER_SAVE, folder == null ? Integer.MAX_VALUE : folder.batchSize());
   }
 
   int dimension() {

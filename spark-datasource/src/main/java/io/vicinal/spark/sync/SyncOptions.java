@@ -26,11 +26,13 @@ public record SyncOptions(CaseInsensitiveStringMap given, WriteSettings write, b
   static final String EMBED = "embed";
   static final String EMBED_INTO = "embed-into";
   static final String EMBED_MODEL = "embed-model";
+  private static final String EMBED_CHECKPOINT = "embed-checkpoint";
 
   /** Whether all rows are loaded, whatever the collection holds. */
   public static final String RELOAD = "reload";
 
-  private static final List<String> OWN = List.of(COLUMNS, EMBED, EMBED_INTO, EMBED_MODEL, RELOAD);
+  private static final List<String> OWN =
+      List.of(COLUMNS, EMBED, EMBED_INTO, EMBED_MODEL, EMBED_CHECKPOINT, RELOAD);
   private static final List<TableOption> OF_WRITES =
       List.of(
           TableOption.ON_ERROR,
@@ -77,11 +79,13 @@ public record SyncOptions(CaseInsensitiveStringMap given, WriteSettings write, b
                 .formatted(Printable.of(name), OWN, known.stream().map(TableOption::key).toList()));
       }
     }
-    String reload = given.getOrDefault(RELOAD, "false");
-    if (!reload.matches("(?i)true|false")) {
-      throw new VicinalException(
-          ErrorCode.INVALID_CONFIGURATION,
-          "option 'reload' is '" + Printable.of(reload) + "'; expected true or false");
+    for (String flag : List.of(RELOAD, EMBED_CHECKPOINT)) {
+      String value = given.getOrDefault(flag, "false");
+      if (!value.matches("(?i)true|false")) {
+        throw new VicinalException(
+            ErrorCode.INVALID_CONFIGURATION,
+            "option '%s' is '%s'; expected true or false".formatted(flag, Printable.of(value)));
+      }
     }
     return new SyncOptions(given, WriteSettings.of(TableOption.merge(catalog, given)), true);
   }
@@ -104,5 +108,10 @@ public record SyncOptions(CaseInsensitiveStringMap given, WriteSettings write, b
   /** Whether the user asks for a reload, and names the dimension of a column. */
   boolean reloadsWithDimensionOf(String column) {
     return reloads() && given.containsKey("vector." + column + ".dimension");
+  }
+
+  /** Whether new embeddings are kept in a {@link SyncCheckpoint}. */
+  boolean checkpoints() {
+    return given.getBoolean(EMBED_CHECKPOINT, true);
   }
 }

@@ -1,6 +1,7 @@
 package io.vicinal.spark.sync;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
@@ -26,7 +27,9 @@ final class SyncRun {
   private final LakeTable table;
   private final LongAccumulator embedded =
       SparkSession.active().sparkContext().longAccumulator("embedded texts");
+  private final SyncCheckpoint.Storage checkpoint;
   private long skipped;
+  private boolean hasCheckpoint;
 
   /** Writes to one kind of target that exists. */
   interface Steps<T extends SyncTarget> {
@@ -46,7 +49,8 @@ final class SyncRun {
     SyncOutcome replace(T target, @Nullable String reason);
   }
 
-  private SyncRun(SyncOptions options, SourceRows source) {
+  private SyncRun(SyncOptions options, SourceRows source, SyncCheckpoint.Storage checkpoint) {
+    this.checkpoint = checkpoint;
     this.options = options;
     this.source = source;
     this.table = source.table();
@@ -63,6 +67,7 @@ final class SyncRun {
       Optional<? extends SyncTarget> target,
       String subject,
       SyncOptions options,
+      SyncCheckpoint.Storage checkpoint,
       Function<SyncRun, SyncOutcome> work) {
     if (target.isEmpty() && !options.mayCreate()) {
       throw new VicinalException(
@@ -73,7 +78,12 @@ final class SyncRun {
     }
     try (LakeTable table = latest.get()) {
       target.ifPresent(found -> found.check(table, options));
-      return work.apply(new SyncRun(options, SourceRows.of(table, target, options)));
+      SyncRun run = new SyncRun(options, SourceRows.of(table, target, options), checkpoint);
+      SyncOutcome outcome = work.apply(run);
+      if (run.hasCheckpoint || !checkpoint.expires()) {
+        SyncCheckpoint.drop(checkpoint);
+      }
+      return outcome;
     } catch (Exception e) {
       // Also Spark's own, which are checked and not declared.
       SyncFailures.throwRemedy(e, subject, target);
@@ -122,7 +132,13 @@ final class SyncRun {
   }
 
   /** What the tasks need; see {@link RecordBatches.Settings}. */
-  RecordBatches.Settings tasks(Earlier earlier, @Nullable LongAccumulator growth) {
+  RecordBatches.Settings tasks(
+      CollectionSpec spec, Earlier earlier, @Nullable LongAccumulator growth) {
+    Optional<SyncCheckpoint.Tasks> opened =
+        source.mapping().embeds() && options.checkpoints()
+            ? SyncCheckpoint.open(checkpoint, spec, embeddingStage().dimensionIn(spec))
+            : Optional.empty();
+    hasCheckpoint |= opened.isPresent();
     return new RecordBatches.Settings(
         earlier,
         source.copied(),
@@ -130,7 +146,8 @@ final class SyncRun {
         source.mapping(),
         source.model(options),
         embedded,
-        growth);
+        growth,
+        opened.orElse(null));
   }
 
   /** Takes the number of rows that an update has left out, before it commits. */

@@ -2,6 +2,7 @@ package io.vicinal.spark.sync;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.internal.rules.TextProperties;
 import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.spark.table.definition.TableProperties;
 import java.util.HashMap;
@@ -107,6 +108,15 @@ record SyncedDirectory(String name, CollectionSpec spec, long records) implement
                 ColumnChanges.of(this, source).plan().changesNothing()
                         && schema().layout().order().equals(List.of(source.stored().fieldNames()))
                     ? Optional.empty()
-                    : Optional.of("the source's columns have changed"));
+                    : Optional.of("the source's columns have changed"))
+        .or(() -> changeOfTextIndexes(source, options));
+  }
+
+  /** A directory cannot be altered, and the option {@code reload} would embed all rows again. */
+  private Optional<String> changeOfTextIndexes(SourceRows source, SyncOptions options) {
+    List<String> conflicts = source.wanted(spec.name(), options).conflicts(spec);
+    return !conflicts.isEmpty() && conflicts.stream().allMatch(TextProperties::isSetting)
+        ? Optional.of("the properties " + conflicts + " have changed")
+        : Optional.empty();
   }
 }

@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.backup.EmbeddingCheckpoint;
 import io.vicinal.protocol.collection.ReadColumns;
 import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.server.flight.call.CallPermit;
@@ -59,6 +60,13 @@ public interface BatchDatabase {
    */
   default BatchDatabase checkingExternalDrops(Runnable check) {
     return this;
+  }
+
+  /** The embedding checkpoint of a collection, which need not exist yet. */
+  default EmbeddingCheckpoint embeddingCheckpoint(String collection) {
+    throw new VicinalException(
+        ErrorCode.INVALID_ARGUMENT,
+        "Cannot keep embeddings for '" + collection + "'; expected the database of a node");
   }
 
   /** What holds the call that this database was opened for to its key. */

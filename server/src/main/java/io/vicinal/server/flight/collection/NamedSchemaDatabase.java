@@ -1,6 +1,7 @@
 package io.vicinal.server.flight.collection;
 
 import io.vicinal.api.VectorDatabase;
+import io.vicinal.cluster.backup.EmbeddingCheckpoint;
 import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.server.flight.call.CallPermit;
 import java.util.Optional;
@@ -29,6 +30,11 @@ record NamedSchemaDatabase(
   @Override
   public BatchDatabase inSchema(SchemaKey other) {
     return inner.inSchema(other);
+  }
+
+  @Override
+  public EmbeddingCheckpoint embeddingCheckpoint(String collection) {
+    return inner.embeddingCheckpoint(collection);
   }
 
   @Override

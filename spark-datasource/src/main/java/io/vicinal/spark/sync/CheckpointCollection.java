@@ -1,0 +1,97 @@
+package io.vicinal.spark.sync;
+
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.Projection;
+import io.vicinal.api.ReadLevel;
+import io.vicinal.api.ReadOptions;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.internal.model.EmbeddingCache;
+import io.vicinal.api.internal.rules.PurgeRules;
+import io.vicinal.client.RemoteCollection;
+import io.vicinal.protocol.collection.EmbeddingCheckpointDocument;
+import io.vicinal.spark.connection.ConnectionSettings;
+import io.vicinal.spark.connection.Connections;
+import java.nio.ByteBuffer;
+import java.nio.FloatBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Holds the embedding checkpoint of a collection on its nodes, as a hidden collection. */
+record CheckpointCollection(ConnectionSettings connection, String collection)
+    implements SyncCheckpoint.Storage {
+  /** As long as a node allows, because a first load can take days. */
+  private static final Duration LONGEST = Duration.ofDays(7);
+
+  @Override
+  public SyncCheckpoint.Tasks open(CollectionSpec spec, int dimension) {
+    Duration keep =
+        PurgeRules.within(spec.schema())
+            .map(within -> within.dividedBy(2))
+            .filter(half -> half.compareTo(LONGEST) < 0)
+            .orElse(LONGEST);
+    ConnectionSettings nodes = connection;
+    String hidden = Connections.to(nodes).openEmbeddingCheckpoint(collection, spec.shards(), keep);
+    return () -> new Records(nodes, hidden);
+  }
+
+  @Override
+  public void drop() {
+    Connections.to(connection).dropEmbeddingCheckpoint(collection);
+  }
+
+  @Override
+  public boolean expires() {
+    return true;
+  }
+
+  private record Records(ConnectionSettings connection, String hidden) implements EmbeddingCache {
+    @Override
+    public Map<String, float[]> find(Set<String> keys) {
+      RemoteCollection latest = open().reading(ReadOptions.of(ReadLevel.LINEARIZABLE));
+      List<RecordId> ids = keys.stream().map(RecordId::of).toList();
+      Map<String, float[]> found = new HashMap<>();
+      for (int first = 0; first < ids.size(); first += VECTORS_PER_SAVE) {
+        List<RecordId> some = ids.subList(first, Math.min(ids.size(), first + VECTORS_PER_SAVE));
+        for (VectorRecord record : latest.get(some, Projection.ALL)) {
+          if (record.attributes().get(EmbeddingCheckpointDocument.COLUMN)
+              instanceof ByteBuffer bytes) {
+            FloatBuffer components = bytes.duplicate().asFloatBuffer();
+            float[] vector = new float[components.remaining()];
+            components.get(vector);
+            found.put(record.id().toString(), vector);
+          }
+        }
+      }
+      return found;
+    }
+
+    @Override
+    public void save(Map<String, float[]> vectors) {
+      open()
+          .write(
+              vectors.entrySet().stream()
+                  .map(each -> upsert(each.getKey(), each.getValue()))
+                  .toList());
+    }
+
+    private static Mutation upsert(String key, float[] vector) {
+      ByteBuffer bytes = ByteBuffer.allocate(Float.BYTES * vector.length);
+      bytes.asFloatBuffer().put(vector);
+      return new Mutation.Upsert(
+          new VectorRecord(
+              RecordId.of(key),
+              Map.of(),
+              Map.of(),
+              Map.of(EmbeddingCheckpointDocument.COLUMN, bytes)));
+    }
+
+    private RemoteCollection open() {
+      return Connections.to(connection).collection(hidden);
+    }
+  }
+}
