@@ -23,6 +23,8 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.util.CharVarcharUtils;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.ArrayType;
@@ -81,10 +83,28 @@ record Source(String text, ComparedColumns columns, List<String> lackingFields, 
       }
     }
     return padded(
-        given
-            .select(renamed.toArray(Column[]::new))
-            .to(CharVarcharUtils.replaceCharVarcharWithStringInSchema(types)),
+        cast(
+            given.select(renamed.toArray(Column[]::new)),
+            CharVarcharUtils.replaceCharVarcharWithStringInSchema(types)),
         types);
+  }
+
+  /**
+   * Applies {@link Dataset#to} only to the columns of another type. It would copy every array with
+   * an interpreted lambda, which for vectors costs many times as much as reading them.
+   */
+  private static Dataset<Row> cast(Dataset<Row> rows, StructType types) {
+    List<NamedExpression> casts =
+        Seqs.toList(((Project) rows.to(types).queryExecution().analyzed()).projectList());
+    Column[] columns = new Column[types.size()];
+    for (int i = 0; i < columns.length; i++) {
+      StructField given = rows.schema().fields()[i];
+      columns[i] =
+          given.dataType().asNullable().equals(types.fields()[i].dataType().asNullable())
+              ? functions.col(ColumnNames.quoted(given.name()))
+              : Spark40.column((Expression) casts.get(i));
+    }
+    return rows.select(columns);
   }
 
   /** The writer converts vectors itself, and also checks for nulls. */
