@@ -56,6 +56,7 @@ import io.vicinal.cluster.write.ShardedWriter;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.write.WriteGuard;
 import io.vicinal.core.transaction.WriterListing;
+import io.vicinal.protocol.DigestDocument;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -438,6 +439,12 @@ public final class ShardedCollection implements VectorCollection {
    */
   public BatchScan scanBatches(int shard, int before, ScanRequest request, BufferAllocator target) {
     return read(reader -> reader.scanBatches(shard, before, request, target));
+  }
+
+  /** The digests of such a scan. Each shard is hashed on a node that has it. */
+  public BatchScan scanDigests(
+      int shard, int before, ScanRequest request, DigestDocument wanted, BufferAllocator target) {
+    return read(reader -> reader.scanDigests(shard, before, request, wanted, target));
   }
 
   /** The changes between two snapshots, or {@link ErrorCode#UNKNOWN_SNAPSHOT} if one is gone. */

@@ -20,7 +20,7 @@ import io.vicinal.cluster.job.Job;
 import io.vicinal.cluster.transaction.ShardedStaging;
 import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.catalog.ShardNodes;
-import io.vicinal.core.engine.BatchScan;
+import io.vicinal.protocol.DigestDocument;
 import io.vicinal.protocol.ShardList;
 import io.vicinal.protocol.ShardList.ShardDescription;
 import io.vicinal.protocol.backfill.BackfillRequest;
@@ -181,19 +181,29 @@ final class ShardedBatches implements BatchDatabase {
 
     @Override
     public BatchSource scan(int shard, ScanRequest request, BufferAllocator allocator) {
-      return new Scan(sharded.scanBatches(shard, request, allocator));
+      return BatchSource.of(sharded.scanBatches(shard, request, allocator));
     }
 
     @Override
     public BatchSource scanChanges(
         ChangeRange range, ChangeSelection selection, BufferAllocator allocator) {
-      return new Scan(sharded.scanChanges(range, selection, allocator));
+      return BatchSource.of(sharded.scanChanges(range, selection, allocator));
     }
 
     @Override
     public BatchSource scanSplit(
         int shard, int before, ScanRequest request, BufferAllocator allocator) {
-      return new Scan(sharded.scanBatches(shard, before, request, allocator));
+      return BatchSource.of(sharded.scanBatches(shard, before, request, allocator));
+    }
+
+    @Override
+    public BatchSource scanDigests(
+        int shard,
+        int before,
+        ScanRequest request,
+        DigestDocument wanted,
+        BufferAllocator allocator) {
+      return BatchSource.of(sharded.scanDigests(shard, before, request, wanted, allocator));
     }
 
     @Override
@@ -251,23 +261,6 @@ final class ShardedBatches implements BatchDatabase {
     public PurgeDocument purge() {
       Job job = new PurgeJobs(cluster.admin(), stores).start(sharded.name());
       return Json.read(job.await(), PurgeDocument.class, "the result of job " + job.id());
-    }
-  }
-
-  private record Scan(BatchScan rows) implements BatchSource {
-    @Override
-    public VectorSchemaRoot root() {
-      return rows.root();
-    }
-
-    @Override
-    public boolean loadNext() {
-      return rows.loadNext();
-    }
-
-    @Override
-    public void close() {
-      rows.close();
     }
   }
 }

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.TextQuery;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorDatabase;
 import io.vicinal.testkit.BuiltInFolder;
+import io.vicinal.testkit.ExactDatabase;
 import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,6 +64,26 @@ class TextModelsTest {
           .hasSize(20)
           .containsOnly(DenseVector.of(MockEndpoint.vector("tides")));
       assertThat(endpoint.requests()).hasSize(2);
+    }
+  }
+
+  @Test
+  void aRetriedWriteSendsOnlyTheTextsThatWereNotEmbedded(@TempDir Path volume) throws IOException {
+    try (MockEndpoint endpoint = MockEndpoint.start();
+        TextModels models = new TextModels();
+        VectorDatabase database = new ExactDatabase()) {
+      endpoint.folder(volume.resolve("hosted"));
+      models.loadAll(volume);
+      CollectionSchema schema = BuiltInFolder.schema(3, "hosted@0c2d64809310");
+      VectorCollection books = database.createCollection(CollectionSpec.of("books", schema));
+      VectorCollection other = database.createCollection(CollectionSpec.of("other", schema));
+
+      assertThat(models.of(database, books, "v").calls().apply(List.of("a"))).hasSize(1);
+      assertThat(models.of(database, books, "v").calls().apply(List.of("a", "b")))
+          .containsExactly(MockEndpoint.vector("a"), MockEndpoint.vector("b"));
+      assertThat(models.of(database, other, "v").calls().apply(List.of("a"))).hasSize(1);
+
+      assertThat(endpoint.inputs()).containsExactly(List.of("a"), List.of("b"), List.of("a"));
     }
   }
 

@@ -85,7 +85,7 @@ public enum Feature {
   BALANCING(17),
   /** A staged segment has rows of other shards, because it was built before a split. */
   FOREIGN_ROWS(17),
-  /** Nodes serve {@link PeerRequest.Kind#DIGEST}. */
+  /** Nodes serve {@link PeerRequest.Kind#DIGEST}, and hash their shards for a verification. */
   DIGESTS(17),
   /** A plain write names its attempt, and shards refuse the attempts that are over. */
   WRITE_ATTEMPTS(17),

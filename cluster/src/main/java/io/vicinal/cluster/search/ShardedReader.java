@@ -20,6 +20,7 @@ import io.vicinal.api.internal.address.LastWrite;
 import io.vicinal.api.internal.scan.OrderedScan;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.placement.Placement;
+import io.vicinal.cluster.search.remote.DigestScan;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.cluster.transaction.AtomicRead;
 import io.vicinal.core.engine.BatchScan;
@@ -28,6 +29,7 @@ import io.vicinal.core.engine.scan.IdPartition;
 import io.vicinal.core.key.KeyShards;
 import io.vicinal.core.key.ShardKeys;
 import io.vicinal.core.transaction.WriterListing;
+import io.vicinal.protocol.DigestDocument;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.arrow.memory.BufferAllocator;
@@ -181,9 +184,30 @@ public record ShardedReader(
    * records can move, the number stands for a part of the ids, which is read from all shards.
    */
   public BatchScan scanBatches(int shard, int before, ScanRequest request, BufferAllocator target) {
+    return scanPart(
+        shard, before, request, target, (reader, ids) -> reader.scanBatches(request, ids, target));
+  }
+
+  /** The digests of such a scan, shard by shard. */
+  public BatchScan scanDigests(
+      int shard, int before, ScanRequest request, DigestDocument wanted, BufferAllocator target) {
+    return scanPart(
+        shard,
+        before,
+        request,
+        target,
+        (reader, ids) -> DigestScan.open(reader, version.schema(), request, ids, wanted, target));
+  }
+
+  private BatchScan scanPart(
+      int shard,
+      int before,
+      ScanRequest request,
+      BufferAllocator target,
+      BiFunction<ShardReader, IdPartition, BatchScan> opening) {
     boolean byIds = snapshot.isEmpty() && spec.schema().hasMutablePartitionKey();
     if (before == shards.size() && !byIds) {
-      return scanShard(shard, request, target);
+      return opening.apply(awaitShard(shard), IdPartition.ALL);
     }
     List<Integer> children = Placement.children(shard, before, shards.size());
     IdPartition ids = byIds ? new IdPartition(shard, before) : IdPartition.ALL;
@@ -192,7 +216,7 @@ public record ShardedReader(
             byIds || before == 1 ? needed(request.filter()) : children,
             readers ->
                 ShardedScan.openAll(
-                    readers, reader -> reader.scanBatches(request, ids, target), BatchScan::close));
+                    readers, reader -> opening.apply(reader, ids), BatchScan::close));
     return new ChainedScan(scans, request.limit().orElse(Long.MAX_VALUE), target);
   }
 
@@ -211,7 +235,7 @@ public record ShardedReader(
     return read(AtomicRead.WITHOUT_WAITING, some.stream().map(shards::get).toList(), scans);
   }
 
-  private BatchScan scanShard(int shard, ScanRequest request, BufferAllocator target) {
+  private ShardReader awaitShard(int shard) {
     if (shard < 0 || shard >= shards.size()) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
@@ -223,7 +247,7 @@ public record ShardedReader(
               + (shards.size() - 1));
     }
     coordinator().awaitLevel(each -> each == shard);
-    return reader(shard).scanBatches(request, target);
+    return reader(shard);
   }
 
   /** The sum over all shards. */

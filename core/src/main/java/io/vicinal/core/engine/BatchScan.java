@@ -10,7 +10,9 @@ public interface BatchScan extends AutoCloseable {
   /** The root whose vectors {@link #loadNext} fills: the id, then the fields projected. */
   VectorSchemaRoot root();
 
-  /** Loads the next batch; false, and no rows, after the last. Only changes have empty ones. */
+  /**
+   * Loads the next batch; false, and no rows, after the last. Changes and digests have empty ones.
+   */
   boolean loadNext();
 
   /** Frees the root, and what the scan reads; idempotent. */

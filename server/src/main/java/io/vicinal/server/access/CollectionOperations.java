@@ -84,6 +84,7 @@ final class CollectionOperations {
           .add("scan", reader(), SCANS)
           .add("scanChanges", reader(), SCANS)
           .add("scanSplit", reader(), SCANS)
+          .add("scanDigests", reader(), SCANS)
           .add("requireWritable", role(Role.WRITE), UNMEASURED)
           .add("write", batchWriter(), WRITES)
           .add("commit", batchWriter(), WRITES)

@@ -343,15 +343,16 @@ final class VicinalFlightProducer implements FlightProducer {
     return () -> reduction.apply(records(collection, scan, input), limits.allocator());
   }
 
-  /** What a request finds in the shards of a scan. */
+  /** What a request finds in the shards of a scan, or the digests of that. */
   private BatchSource records(BatchCollection collection, ScanDocument scan, ScanRequest request) {
     Integer shard = scan.shard();
-    if (shard == null && collection.shards() > 1) {
-      // The one shard of one has every record.
-      return collection.scanSplit(0, 1, request, limits.allocator());
-    }
+
     int one = shard == null ? 0 : shard;
-    int planned = scan.shardsOr(collection.firstShards(), collection.shards());
+    // The one shard of one has every record.
+    int planned = shard == null ? 1 : scan.shardsOr(collection.firstShards(), collection.shards());
+    if (scan.digests() != null) {
+      return collection.scanDigests(one, planned, request, scan.digests(), limits.allocator());
+    }
     return planned < collection.shards()
         ? collection.scanSplit(one, planned, request, limits.allocator())
         : collection.scan(one, request, limits.allocator());

@@ -37,6 +37,7 @@ import io.vicinal.core.transaction.PendingCommit;
 import io.vicinal.core.transaction.ReadOvertakenException;
 import io.vicinal.core.transaction.WriterListing;
 import io.vicinal.protocol.CountDocument;
+import io.vicinal.protocol.DigestDocument;
 import io.vicinal.protocol.ScanDocument;
 import io.vicinal.protocol.snapshot.SnapshotDocument;
 import java.nio.ByteBuffer;
@@ -184,6 +185,19 @@ final class RemoteReader implements ShardReader {
             : call(Operation.SCAN_PART, new ShardRequest.PartScan(scan, ids)),
         columns,
         allocator);
+  }
+
+  boolean servesDigests() {
+    return replicas.features().allows(Feature.DIGESTS);
+  }
+
+  BatchScan scanDigests(
+      ScanRequest request, IdPartition ids, DigestDocument wanted, BufferAllocator allocator) {
+    checkFilter(request.filter());
+    ShardRequest.Digests digests =
+        new ShardRequest.Digests(ScanDocument.of("", request), ids, wanted);
+    return open(
+        call(Operation.SCAN_DIGESTS, digests), DigestScan.columns(schema, wanted), allocator);
   }
 
   BatchScan scanDisplaced(PendingCommit commit, BufferAllocator allocator) {

@@ -14,6 +14,7 @@ import io.vicinal.api.internal.schema.SchemaRef;
 import io.vicinal.core.engine.scan.IdPartition;
 import io.vicinal.core.engine.search.OpenGroups;
 import io.vicinal.core.transaction.CommitRange;
+import io.vicinal.protocol.DigestDocument;
 import io.vicinal.protocol.ScanDocument;
 import io.vicinal.protocol.SearchOptions;
 import io.vicinal.protocol.SortKey;
@@ -57,6 +58,8 @@ record ShardRequest(
     SCAN_PART,
     /** For the first records of an {@link Ordered} scan. Older releases refuse it. */
     SCAN_ORDERED,
+    /** For the first of some {@link Digests}, which go on as a scan. Older releases refuse it. */
+    SCAN_DIGESTS,
     /** For the number of records of a {@code ScanDocument}. Older releases refuse it. */
     COUNT,
     /** For the first records that a {@code PendingCommit} displaces, which go on as a scan. */
@@ -99,6 +102,7 @@ record ShardRequest(
           || this == SCAN
           || this == SCAN_PART
           || this == SCAN_ORDERED
+          || this == SCAN_DIGESTS
           || this == COUNT
           || this == DISPLACED
           || this == CHANGES
@@ -163,6 +167,9 @@ record ShardRequest(
 
   /** For those records of a scan that have some ids. */
   record PartScan(ScanDocument scan, IdPartition ids) {}
+
+  /** For the digests of such records. */
+  record Digests(ScanDocument scan, IdPartition ids, DigestDocument wanted) {}
 
   /** An {@link OrderedScan}, with its position in Base64. */
   record Ordered(ScanDocument scan, List<SortKey> orderBy, String from) {

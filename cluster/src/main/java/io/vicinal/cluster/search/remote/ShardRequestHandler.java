@@ -230,6 +230,8 @@ public final class ShardRequestHandler implements AutoCloseable {
       }
       case SCAN_ORDERED ->
           scans.begin(() -> ordered(call.arguments(ShardRequest.Ordered.class), schema, reader));
+      case SCAN_DIGESTS ->
+          scans.begin(() -> digests(call.arguments(ShardRequest.Digests.class), schema, reader));
       case COUNT -> {
         long count = reader.count(call.arguments(ScanDocument.class).toRequest().filter());
         yield ShardMessage.of(new CountDocument.Answer(count), ShardMessage.NOTHING);
@@ -267,6 +269,12 @@ public final class ShardRequestHandler implements AutoCloseable {
       case COMPACT -> count(shard.compact());
       case NEXT, RENEW, END -> throw new IllegalArgumentException("a scan is not a shard request");
     };
+  }
+
+  private BatchScan digests(
+      ShardRequest.Digests call, CollectionSchema schema, ShardReader reader) {
+    return DigestScan.open(
+        reader, schema, call.scan().toRequest(), call.ids(), call.wanted(), memory.allocator());
   }
 
   private BatchScan ordered(

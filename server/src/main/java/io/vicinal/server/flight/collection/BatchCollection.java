@@ -12,7 +12,9 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.cluster.search.remote.DigestScan;
 import io.vicinal.cluster.transaction.ShardedStaging;
+import io.vicinal.protocol.DigestDocument;
 import io.vicinal.protocol.ShardList;
 import io.vicinal.protocol.backfill.BackfillRequest;
 import io.vicinal.protocol.backfill.FillDocument;
@@ -218,5 +220,19 @@ public interface BatchCollection {
       int shard, int before, ScanRequest request, BufferAllocator allocator) {
     throw new VicinalException(
         ErrorCode.INVALID_ARGUMENT, "a scan of " + before + " shards; expected " + shards());
+  }
+
+  /** The digests of what {@link #scan} returns, or {@link #scanSplit} after a split. */
+  default BatchSource scanDigests(
+      int shard,
+      int before,
+      ScanRequest request,
+      DigestDocument wanted,
+      BufferAllocator allocator) {
+    BatchSource records =
+        before < shards()
+            ? scanSplit(shard, before, request, allocator)
+            : scan(shard, request, allocator);
+    return BatchSource.of(new DigestScan(records, collection().schema(), wanted, allocator));
   }
 }
