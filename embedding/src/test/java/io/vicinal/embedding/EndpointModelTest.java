@@ -30,6 +30,10 @@ class EndpointModelTest {
         assertThat(field.embedDocuments(List.of("a"))).containsExactly(vector("d: a"));
         assertThat(field.embedQueries(List.of("a"))).containsExactly(vector("q: a"));
         assertThat(embedder.embedAll(List.of("a"))).containsExactly(vector("a"));
+
+        assertThat(field.embedDocuments(List.of("a", "b", "a")))
+            .containsExactly(vector("d: a"), vector("d: b"), vector("d: a"));
+        assertThat(mock.inputs()).last().isEqualTo(List.of("d: a", "d: b"));
       }
     }
   }

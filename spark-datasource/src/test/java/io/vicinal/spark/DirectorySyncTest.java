@@ -80,8 +80,9 @@ final class DirectorySyncTest {
     assertThat(
             session.sql("SELECT id FROM keyword_search('synced_texts', 'whale')").collectAsList())
         .hasToString("[[3]]");
-    assertThatThrownBy(() -> sync(Map.of("text.body.analyzer", "trigram")))
-        .hasMessageContaining("differs in [text.body.analyzer]");
+    assertThat(sync(Map.of("text.body.analyzer", "trigram")))
+        .isEqualTo("reload +3 -0: the properties [text.body.analyzer] have changed");
+    assertThat(sync(Map.of("text.body.analyzer", "trigram"))).isEqualTo("none +0 -0");
   }
 
   @Test

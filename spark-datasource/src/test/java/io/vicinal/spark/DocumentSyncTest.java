@@ -7,11 +7,14 @@ import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.Expiry;
+import io.vicinal.api.Metric;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.ScanRequest;
+import io.vicinal.api.VectorField;
 import io.vicinal.api.internal.document.Chunk;
 import io.vicinal.api.internal.document.Chunker;
 import io.vicinal.api.internal.document.DocumentBatch;
+import io.vicinal.api.internal.rules.ChunkDigest;
 import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.functions.FolderModel;
 import io.vicinal.spark.interop.SparkRelease;
@@ -356,7 +359,7 @@ final class DocumentSyncTest {
       lake.commit(session.sql(rows.formatted(text)));
       long before = embeddedTexts();
       endpoint.thenEmbeds().thenEmbeds().thenResponds(404, "{}", Map.of());
-      assertThatThrownBy(this::load).hasMessageContaining("404");
+      assertThatThrownBy(() -> load("write-tasks", "1")).hasMessageContaining("404");
       assertThat(embeddedTexts() - before).isEqualTo(12);
 
       assertThat(load().embedded()).isEqualTo(24);
@@ -400,6 +403,44 @@ final class DocumentSyncTest {
         "SELECT vec.system.embed(concat('Text ', id %% 3), '%s') FROM range(0, 30, 1, 1)";
     assertThat(session.sql(query.formatted(model)).collectAsList()).hasSize(30);
     assertThat(embeddedTexts()).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aRepairGivesTheChunksOfAFreshLoad(Target kind) {
+    target = kind;
+    List.of("shifted", "shortened", "gone", "twice", "same")
+        .forEach(doc -> put(doc, paragraphs(4, doc)));
+    commit();
+    load("chunking.start", "from", "chunking.end", "to");
+    put("shifted", paragraphs(2, "preface") + "\n\n" + paragraphs(4, "shifted"));
+    put("shortened", paragraphs(1, "shortened"));
+    put("new", paragraphs(2, "new"));
+    put("blank", " ");
+    put("null", "");
+    documents.remove("gone");
+    frame()
+        .union(session.sql("SELECT 'twice', repeat('Longer. ', 200), 0"))
+        .createOrReplaceTempView("documents");
+    String repair =
+        Dialect.statement(
+            spark,
+            "CALL vec.system.verify('documents', '%s', map('repair', 'true', 'embed-model', '%s'))"
+                .formatted(kind == Target.DIRECTORY ? path() : name, model));
+
+    assertThat(session.sql(repair).first().<Long>getAs("repaired")).isPositive();
+
+    assertChunked(32);
+    assertThat(endpoint.inputs().stream().flatMap(List::stream)).doesNotHaveDuplicates();
+    ChunkDigest digest =
+        new ChunkDigest(
+            VectorField.of("embedding", 3, Metric.COSINE), new FolderModel(model).model().name());
+    assertThat(
+            read().where("embedding IS NOT NULL").select("body", Chunking.DIGEST).collectAsList())
+        .allMatch(
+            row ->
+                row.getLong(1)
+                    == digest.of(row.getString(0), MockEndpoint.vector(row.getString(0))));
   }
 
   private long embeddedTexts() {

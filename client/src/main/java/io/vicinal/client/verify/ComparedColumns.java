@@ -13,6 +13,8 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.ChunkDigest;
+import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.api.internal.rules.PlaceholderProperty;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.protocol.DigestDocument;
@@ -50,9 +52,8 @@ public record ComparedColumns(List<String> fields, SortedMap<String, String> tex
     List<String> key = schema.key().names();
     if (!given.containsAll(key)) {
       throw invalid(
-          "Cannot verify: the source lacks a column of the primary key %s; give it these columns%s"
-              .formatted(
-                  key, Chunking.in(schema).isPresent() ? " and one row for each chunk" : ""));
+          "Cannot verify: the source lacks a column of the primary key %s; give it these columns"
+              .formatted(key));
     }
     embedded.forEach((field, text) -> checkEmbedded(schema, field, text));
     SourceProperties.checkOption(schema, embedded);
@@ -80,13 +81,10 @@ public record ComparedColumns(List<String> fields, SortedMap<String, String> tex
   }
 
   private static Optional<String> declaredText(CollectionSchema schema, String field) {
-
     return EmbeddingSource.in(schema, field)
         .map(EmbeddingSource::column)
-        .or(
-            () ->
-                SourceProperties.lenientColumn(schema, field)
-                    .filter(stringColumns(schema)::contains));
+        .or(() -> Chunking.in(schema).filter(cut -> cut.vector().equals(field)).map(Chunking::text))
+        .or(() -> SourceProperties.lenientColumn(schema, field).filter(stringColumns(schema)::contains));
   }
 
   private static List<String> stringColumns(CollectionSchema schema) {
@@ -134,7 +132,10 @@ public record ComparedColumns(List<String> fields, SortedMap<String, String> tex
 
   /** The columns that the source lacks, and that a repair does not embed either. */
   List<TableColumn> unwritten(CollectionSchema schema) {
-    return uncompared(schema).stream().filter(column -> !texts.containsKey(column.name())).toList();
+    return uncompared(schema).stream()
+        .filter(column -> !texts.containsKey(column.name()))
+        .filter(column -> !(ChunkDigest.isIn(schema) && column.name().equals(Chunking.DIGEST)))
+        .toList();
   }
 
   /** The vector fields that the source lacks, and that may embed any of the compared strings. */

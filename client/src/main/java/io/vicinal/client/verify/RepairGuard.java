@@ -46,10 +46,7 @@ public record RepairGuard(
    * given, and its repair fails by itself beside another writer.
    */
   public void checkAnyTarget(RepairPlan plan) {
-    if (Chunking.in(plan.schema()).isPresent()) {
-      throw refusal(
-          plan.name(), "its records are chunks of documents. Write the reported documents again");
-    }
+
     long extra = plan.count(Difference.EXTRA);
     if (extra > maxDeletes.orElse(plan.records() / 2)) {
       throw refusal(
@@ -76,9 +73,11 @@ public record RepairGuard(
   }
 
   private static void checkColumns(RepairPlan plan) {
+    // A new chunk must have the same values as the other chunks of its document.
+    boolean hasChunks = Chunking.in(plan.schema()).isPresent();
     List<String> required =
         plan.columns().unwritten(plan.schema()).stream()
-            .filter(column -> !column.nullable())
+            .filter(column -> hasChunks || !column.nullable())
             .map(TableColumn::name)
             .toList();
     if (plan.count(Difference.MISSING) > 0 && !required.isEmpty()) {
@@ -128,6 +127,11 @@ public record RepairGuard(
   private static void checkVersions(RepairPlan plan, String field) {
     String remedy =
         "Let the writers catch up, stop them, and confirm with the option writers-stopped";
+    if (Chunking.in(plan.schema()).isPresent()) {
+      throw refusal(
+          plan.name(),
+          "the repair could add a chunk to a document that a stream has just replaced. " + remedy);
+    }
     if (!plan.isVersioned()) {
       throw refusal(
           plan.name(),

@@ -1,5 +1,6 @@
 package io.vicinal.client.verify;
 
+import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Condition;
 import io.vicinal.api.DenseVector;
@@ -21,6 +22,9 @@ record RepairMutations(CollectionSchema schema, ComparedColumns columns, RepairV
     List<String> names = new ArrayList<>(columns.texts().keySet());
     names.addAll(columns.texts().values());
     schema.versionField().ifPresent(names::add);
+    if (vectors.writesDigests()) {
+      names.add(Chunking.DIGEST);
+    }
     return Projection.of(names.stream().distinct().toArray(String[]::new));
   }
 
@@ -30,12 +34,17 @@ record RepairMutations(CollectionSchema schema, ComparedColumns columns, RepairV
     for (String field : columns.texts().keySet()) {
       vectors.find(field, row, stored).ifPresent(vector -> dense.put(field, vector));
     }
-    VectorRecord wanted = new VectorRecord(row.id(), dense, row.sparseVectors(), row.attributes());
+    Map<String, Object> attributes = new HashMap<>(row.attributes());
+    Set<String> written = new HashSet<>(columns.fields());
+    written.addAll(columns.texts().keySet());
+    if (vectors.writesDigests()) {
+      written.add(Chunking.DIGEST);
+      vectors.digest(row, stored).ifPresent(digest -> attributes.put(Chunking.DIGEST, digest));
+    }
+    VectorRecord wanted = new VectorRecord(row.id(), dense, row.sparseVectors(), attributes);
     if (stored == null) {
       return new Mutation.Upsert(wanted, condition);
     }
-    Set<String> written = new HashSet<>(columns.fields());
-    written.addAll(columns.texts().keySet());
     Set<String> removed = new HashSet<>(written);
     removed.removeAll(new Mutation.Patch(wanted).fields());
     return new Mutation.Patch(wanted.only(written), removed, condition);

@@ -1,8 +1,10 @@
 package io.vicinal.client.verify;
 
+import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.Condition;
+import io.vicinal.api.DocumentKey;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
@@ -87,17 +89,23 @@ public final class RepairWriter {
   }
 
   /**
-   * Makes a record equal to its row.
+   * Makes a record equal to its row. The chunks of a document must follow each other. They then go
+   * to their shard in one write, which readers see whole.
    *
    * @param row null to delete the record
    * @param compared the record as it was compared; null if it was missing
    */
   public void add(RecordId id, @Nullable VectorRecord row, @Nullable RecordHash compared) {
-    batch.add(new Repair(id, row, compared));
-    bytes += MutationSize.ofVectors(schema) + (row == null ? 0 : WireSize.VALUES.ofFields(row));
-    if (batch.size() == BATCH_RECORDS || bytes >= BATCH_BYTES) {
+    if ((batch.size() >= BATCH_RECORDS || bytes >= BATCH_BYTES) && !continuesDocument(id)) {
       flush();
     }
+    batch.add(new Repair(id, row, compared));
+    bytes += MutationSize.ofVectors(schema) + (row == null ? 0 : WireSize.VALUES.ofFields(row));
+  }
+
+  private boolean continuesDocument(RecordId id) {
+    return Chunking.in(schema).isPresent()
+        && DocumentKey.first(id).equals(DocumentKey.first(batch.get(batch.size() - 1).id()));
   }
 
   /** Writes the last batch. */

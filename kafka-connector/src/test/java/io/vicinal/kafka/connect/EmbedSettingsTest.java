@@ -71,6 +71,7 @@ class EmbedSettingsTest {
       endpoint.thenResponds(429, "slow down, " + MockEndpoint.KEY, Map.of());
       endpoint.thenResponds(403, MockEndpoint.KEY, Map.of());
       List.of("a", "b", "c").forEach(id -> worker.reads(id, Map.of("title", id)));
+      worker.reads("again", Map.of("title", "a"));
 
       for (int attempt = 0; attempt < 4; attempt++) {
         worker.putsAfter(Duration.ofSeconds(10));
@@ -80,7 +81,10 @@ class EmbedSettingsTest {
 
       assertThat(Texts.vectors(books.records().get("c")))
           .containsEntry("v", DenseVector.of(MockEndpoint.vector("c")));
-      assertThat(endpoint.inputs()).hasSize(6).containsOnlyOnce(List.of("a", "b"));
+      assertThat(endpoint.inputs())
+          .hasSize(6)
+          .containsOnlyOnce(List.of("a", "b"))
+          .endsWith(List.of("c"));
       assertThat(String.join("\n", log.lines()))
           .contains("stalled: attempt 3", "refuses the key", "denies access (403)")
           .doesNotContain(MockEndpoint.KEY);
@@ -90,7 +94,7 @@ class EmbedSettingsTest {
           .hasMessageContaining("a vector of dimension 2; expected 3");
       assertThat(worker.reported).isEmpty();
     }
-    assertThat(books.records()).containsOnlyKeys("a", "b", "c");
+    assertThat(books.records()).containsOnlyKeys("a", "b", "c", "again");
     platform.dropCollections();
   }
 

@@ -43,21 +43,30 @@ public record StoredModel(@Nullable String folder) implements Serializable {
    * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION} if the field has another model
    */
   public List<float[]> embed(CollectionSchema schema, String field, List<String> texts) {
-    FolderModel named = folder == null ? FolderModel.BUILT_IN : new FolderModel(folder);
     ColumnMapping mapping = ColumnMapping.in(schema.layout().properties());
     if (isEmbeddedBySync(schema, mapping) && mapping.vector().equals(field)) {
-      SyncModel model = new SyncModel(ModelProbe.isIdentity(mapping.model()) ? null : named);
+      SyncModel model = new SyncModel(ModelProbe.isIdentity(mapping.model()) ? null : named());
       if (!model.identity(mapping.model()).equals(mapping.model())) {
         throw unknown(field, "its sync uses the model '" + Printable.of(mapping.model()) + "'");
       }
       return model.embed(texts, mapping.model()).inOrder(texts);
     }
+    return of(schema, field).embedDocuments(texts).inOrder(texts);
+  }
+
+  /** The model that a field names, or the error of {@link #embed}. */
+  public FolderModel of(CollectionSchema schema, String field) {
+    FolderModel named = named();
     if (folder == null
         && EmbeddingModel.nameIn(schema, field).filter(named.folder()::equals).isEmpty()) {
       throw unknown(field, "it does not name the built-in model");
     }
     named.model().check(schema, field);
-    return named.embedDocuments(texts).inOrder(texts);
+    return named;
+  }
+
+  private FolderModel named() {
+    return folder == null ? FolderModel.BUILT_IN : new FolderModel(folder);
   }
 
   /** A field's declared source and model take precedence over those of a sync. */

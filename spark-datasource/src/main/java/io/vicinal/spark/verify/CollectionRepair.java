@@ -59,19 +59,20 @@ record CollectionRepair(
   }
 
   /** Writes a group of findings for each element that is read of the result. */
-  Iterator<Written> write(Iterator<Tuple2<String, Finding>> findings) {
-    return Stream.iterate(findings, Iterator::hasNext, same -> same)
-        .map(this::writeGroup)
-        .iterator();
+  Iterator<Written> write(Iterator<Iterable<Tuple2<String, Finding>>> units) {
+    return Stream.iterate(units, Iterator::hasNext, same -> same).map(this::writeGroup).iterator();
   }
 
-  private Written writeGroup(Iterator<Tuple2<String, Finding>> findings) {
+  private Written writeGroup(Iterator<Iterable<Tuple2<String, Finding>>> units) {
     RemoteCollection target = collection.openToRead();
     RepairWriter writer = writer(target);
     RowCheck reader = source.reader();
     Map<RecordId, RecordHash> rows = new HashMap<>();
-    for (int i = 0; i < GROUP_FINDINGS && findings.hasNext(); i++) {
-      Tuple2<String, Finding> each = findings.next();
+    List<Tuple2<String, Finding>> group = new ArrayList<>();
+    while (group.size() < GROUP_FINDINGS && units.hasNext()) {
+      units.next().forEach(group::add);
+    }
+    for (Tuple2<String, Finding> each : group) {
       RecordId id = Finding.id(target.schema(), each._1());
       Finding finding = each._2();
       if (finding.source == null) {

@@ -109,7 +109,8 @@ record CollectionTarget(CollectionHandle collection, ComparedState state) implem
     if (RequiredVectorCheck.isNeeded(plan.schema(), plan.columns())) {
       findings.values().foreachPartition(task::checkVectors);
     }
-    JavaRDD<CollectionRepair.Written> written = findings.mapPartitions(task::write);
+    JavaRDD<CollectionRepair.Written> written =
+        RepairUnits.of(findings, plan.schema()).mapPartitions(task::write);
     // The second use must not write again.
     written.rdd().localCheckpoint();
     try {
@@ -121,7 +122,7 @@ record CollectionTarget(CollectionHandle collection, ComparedState state) implem
       }
       // A stream may have deleted a key between the read of its row and the insert. The source
       // lost such a row before the insert, so a read that begins now finds all of them.
-      Source now = Source.resolve(source.text(), spec(), source.columns().texts());
+      Source now = Source.resolve(source.text(), spec(), source.columns().texts(), options.model());
       long undone =
           undo(
               inserted.subtractByKey(now.rows().in(ranges).mapValues(Tuple2::_1)),

@@ -1,5 +1,6 @@
 package io.vicinal.spark.verify;
 
+import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
@@ -131,6 +132,9 @@ record DirectoryRepair(
             .find(column.name(), upsert.values(), records.get(upsert.values().id()))
             .map(vector -> UnsafeArrayData.fromPrimitiveArray(vector.toArray()))
             .orElse(null);
+      }
+      if (vectors.writesDigests() && column.name().equals(Chunking.DIGEST)) {
+        return vectors.digest(upsert.values(), records.get(upsert.values().id())).orElse(null);
       }
       InternalRow record = upsert.record();
       return record == null

@@ -77,8 +77,9 @@ record DirectoryTarget(SyncCommit directory, DirectoryManifest manifest, WriteSe
         new DirectoryRepair(
             source.columns(), source.rows().hasher(), stored.hasher(), options.model());
     JavaRDD<InternalRow> changes =
-        findings
-            .leftOuterJoin(stored.in(ranges).mapValues(Tuple2::_2))
+        RepairUnits.of(
+                findings.leftOuterJoin(stored.in(ranges).mapValues(Tuple2::_2)), plan.schema())
+            .flatMap(Iterable::iterator)
             .map(
                 each -> DirectoryRepair.change(each._1(), each._2()._1(), each._2()._2().orNull()));
     AtomicLong refused = new AtomicLong();

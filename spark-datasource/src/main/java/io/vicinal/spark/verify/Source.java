@@ -46,8 +46,10 @@ record Source(String text, ComparedColumns columns, List<String> lackingFields, 
    * Analyzes the source, and leaves out the columns that the target lacks.
    *
    * @param embedded text columns by vector field, beside those that the target declares
+   * @param model measures the chunks, if the source has documents
    */
-  static Source resolve(String text, CollectionSpec target, Map<String, String> embedded) {
+  static Source resolve(
+      String text, CollectionSpec target, Map<String, String> embedded, StoredModel model) {
     SparkSession session = SparkSession.active();
     // The parentheses refuse a statement that is no query.
     Dataset<Row> given =
@@ -55,7 +57,7 @@ record Source(String text, ComparedColumns columns, List<String> lackingFields, 
             "SELECT * FROM "
                 + (TABLE_NAME.matcher(text.strip()).matches() ? text : "(" + text + "\n)"));
     CollectionSchema schema = target.schema();
-    Dataset<Row> rows = converted(given, schema);
+    Dataset<Row> rows = ChunkRows.of(converted(given, schema), target, model);
     Map<String, String> texts = new HashMap<>(StoredModel.syncedTexts(schema));
     texts.putAll(embedded);
     ComparedColumns columns = ComparedColumns.of(schema, Set.of(rows.columns()), texts);

@@ -65,7 +65,7 @@ record Verification(Source source, Target target, VerifyOptions options) {
       Repaired repaired = Repaired.NOTHING;
       if (options.repairs() && counts.keySet().stream().anyMatch(Difference::isRepairable)) {
         JavaPairRDD<String, Finding> repairs =
-            findings.filter(each -> each._2().kind.isRepairable());
+            RepairUnits.repairable(findings, target.spec().schema());
         boolean isVersioned =
             given.highestVersion().isPresent()
                 && repairs.values().filter(Finding::lacksVersion).isEmpty();

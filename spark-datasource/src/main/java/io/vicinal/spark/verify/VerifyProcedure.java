@@ -37,7 +37,9 @@ public final class VerifyProcedure {
             : CollectionTarget.open(
                 names.connection(), names.resolve(names.unqualified(name)), options)) {
       return new Verification(
-              Source.resolve(source, target.spec(), options.embedded()), target, options)
+              Source.resolve(source, target.spec(), options.embedded(), options.model()),
+              target,
+              options)
           .run();
     }
   }

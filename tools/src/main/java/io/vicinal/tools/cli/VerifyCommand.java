@@ -106,7 +106,8 @@ final class VerifyCommand implements Callable<Integer> {
               ? ComparedState.forRepair(collection)
               : ComparedState.forReport(collection, target::warn)) {
         found =
-            FileVerification.run(database, collection, state, source(collection, texts.embed()));
+            FileVerification.run(
+                database, collection, state, source(collection, texts.embed(), embedding));
       }
       print(found);
       long repaired = 0;
@@ -121,7 +122,8 @@ final class VerifyCommand implements Callable<Integer> {
     }
   }
 
-  private FileSource source(RemoteCollection collection, Map<String, String> embedded) {
+  private FileSource source(
+      RemoteCollection collection, Map<String, String> embedded, ImportEmbedding embedding) {
     FileOptions format = target.usage(files::fileOptions);
     TableOptions table = target.usage(() -> files.tableOptions(TableOptions.Creation.NONE));
     List<FileRecords> records =
@@ -129,7 +131,12 @@ final class VerifyCommand implements Callable<Integer> {
             .map(path -> DataSet.open(path, format, target::warn))
             .map(data -> FileRecords.of(data, collection.spec(), table, embedded.keySet()))
             .toList();
-    FileSource source = FileSource.of(records, collection.schema(), embedded);
+    FileSource source =
+        FileSource.of(
+            records,
+            collection.schema(),
+            embedded,
+            field -> embedding.tokenCounter(collection.schema(), field));
     List<String> lacking =
         source.columns().uncompared(collection.schema()).stream().map(TableColumn::name).toList();
     if (!lacking.isEmpty()) {

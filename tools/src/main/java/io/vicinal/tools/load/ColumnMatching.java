@@ -79,7 +79,11 @@ final class ColumnMatching {
       key = data.names().subList(0, 1);
       vectors = data.names().subList(1, 2);
     }
-    assign("--key", key, schema.key().names());
+    List<String> keyNames = schema.key().names();
+    // A verification matches documents, which lack the number of a chunk, with the schema of
+    // chunks.
+    boolean isOfDocuments = Chunking.in(schema).isPresent() && key.size() == keyNames.size() - 1;
+    assign("--key", key, isOfDocuments ? keyNames.subList(0, key.size()) : keyNames);
     assign(
         "--vector",
         vectors,

@@ -9,6 +9,7 @@ import io.vicinal.api.TextField;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.document.TokenCounter;
 import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.arrow.ColumnNames;
@@ -174,6 +175,11 @@ public final class ImportEmbedding implements AutoCloseable {
     List<float[]> vectors = documents(schema, field, distinct::add).calls().apply(texts);
     distinct.forEach(notes);
     return vectors;
+  }
+
+  /** Measures texts as the model of a field does. */
+  public TokenCounter tokenCounter(CollectionSchema schema, String field) {
+    return of(schema, field).tokenCounter();
   }
 
   private DocumentModel documents(CollectionSchema schema, String field, Consumer<String> notes) {

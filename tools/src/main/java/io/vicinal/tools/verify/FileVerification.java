@@ -1,5 +1,7 @@
 package io.vicinal.tools.verify;
 
+import io.vicinal.api.Chunking;
+import io.vicinal.api.DocumentKey;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
@@ -28,9 +30,11 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -172,6 +176,29 @@ public final class FileVerification {
     RepairWriter writer =
         new RepairWriter(
             collection, collection.knownUuid(), source.columns(), embedder, KeyShards::ofId);
+    if (Chunking.in(collection.schema()).isPresent()) {
+      addDocuments(writer);
+    } else {
+      addRecords(writer);
+    }
+    return writer.finish().repaired();
+  }
+
+  /** Adds the chunks of each document together, or none if one of them cannot be repaired. */
+  private void addDocuments(RepairWriter writer) {
+    Map<RecordId, VectorRecord> rows = new HashMap<>();
+    readRepairs((row, repair) -> rows.put(row.id(), row));
+    differences.keySet().stream()
+        .collect(Collectors.groupingBy(DocumentKey::first))
+        .values()
+        .stream()
+        .filter(repairs.keySet()::containsAll)
+        .flatMap(List::stream)
+        .forEach(
+            id -> writer.add(id, rows.get(id), Objects.requireNonNull(repairs.get(id)).stored()));
+  }
+
+  private void addRecords(RepairWriter writer) {
     readRepairs((row, repair) -> writer.add(row.id(), row, repair.stored()));
     repairs.forEach(
         (id, repair) -> {
@@ -179,7 +206,6 @@ public final class FileVerification {
             writer.add(id, null, repair.stored());
           }
         });
-    return writer.finish().repaired();
   }
 
   private RepairPlan plan() {

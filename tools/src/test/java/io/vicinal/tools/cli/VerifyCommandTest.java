@@ -310,6 +310,29 @@ class VerifyCommandTest {
     }
   }
 
+  @Test
+  void repairsTheChunksOfDocuments() throws IOException {
+    try (MockEndpoint endpoint = MockEndpoint.start()) {
+      String model = " --embed-model=" + endpoint.folder(folder.resolve("chunking"));
+      String text = "The pump must be primed before its first start. ".repeat(4);
+      Path first = file("manuals.csv", "doc,body\na,%s\nb,%s\nc,Gone.\n".formatted(text, text));
+      run(0, "import --key=doc --chunk=body --chunk-tokens=16 " + first + model);
+      String verify = "collections verify manuals" + model + " ";
+      assertThat(run(0, verify + first + " --key=doc").out()).contains("no differences");
+      Path edited = file("edited.csv", "doc,body\na,%s\nb,Short.\nd,New.\n".formatted(text));
+
+      assertThat(run(0, verify + edited + " --repair").out())
+          .contains(
+              "missing [\"d\",0]", "differing [\"b\",0]", "extra [\"b\",1]", "extra [\"c\",0]");
+
+      assertThat(endpoint.inputs().get(endpoint.inputs().size() - 1))
+          .containsOnly("Short.", "New.");
+      assertThat(run(0, verify + edited).out()).contains("no differences");
+      assertThat(run(1, verify + file("keys.csv", "doc\na\n")).err())
+          .contains("expected documents with 'body'");
+    }
+  }
+
   private static Path json(String name, String lines) throws IOException {
     return file(name + ".jsonl", lines.replace('\'', '"') + "\n");
   }

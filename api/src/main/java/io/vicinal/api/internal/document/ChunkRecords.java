@@ -93,13 +93,11 @@ final class ChunkRecords {
           "'%s' has %d characters; expected at most %d, so divide the document"
               .formatted(chunking.text(), text.length(), DocumentBatch.MAX_TEXT_LENGTH));
     }
-    List<Chunk> chunks = text == null ? List.of() : chunker.split(text);
-    if (chunks.isEmpty() && !schema.vectorField(chunking.vector()).nullable()) {
+    List<Chunk> chunks = chunker.stored(text, schema.vectorField(chunking.vector()));
+    if (chunks.isEmpty()) {
       return removal(first, ReplaceRules.version(documents, document));
     }
-    // A document without a text keeps its other columns in one chunk that has no vector.
-    List<Chunk> parts = chunks.isEmpty() ? List.of(new Chunk("", 0, 0)) : chunks;
-    return limited(document.id(), parts.size(), i -> record(document, i, parts.get(i)));
+    return limited(document.id(), chunks.size(), i -> record(document, i, chunks.get(i)));
   }
 
   Draft removal(RecordId first, OptionalLong version) {

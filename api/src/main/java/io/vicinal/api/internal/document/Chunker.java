@@ -1,12 +1,14 @@
 package io.vicinal.api.internal.document;
 
 import io.vicinal.api.Chunking;
+import io.vicinal.api.VectorField;
 import io.vicinal.api.internal.document.Gap.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Splits a text into chunks that a model reads whole. Immutable.
@@ -235,5 +237,12 @@ public final class Chunker {
   private static boolean isBetterCut(Piece piece, Piece other) {
     int order = piece.after().compareTo(other.after());
     return order > 0 || (order == 0 && piece.hash() <= other.hash());
+  }
+
+  /** The chunks that are stored of a document whose embeddings go to a field. */
+  public List<Chunk> stored(@Nullable String text, VectorField field) {
+    List<Chunk> chunks = text == null ? List.of() : split(text);
+    // A document without a text keeps its other columns in one chunk that has no vector.
+    return chunks.isEmpty() && field.nullable() ? List.of(new Chunk("", 0, 0)) : chunks;
   }
 }
