@@ -31,6 +31,9 @@ public final class VectorWriter {
     for (; bit < end && bit % Byte.SIZE != 0; bit++) {
       BitVectorHelper.setBit(validity, bit);
     }
+    for (; bit + Long.SIZE <= end; bit += Long.SIZE) {
+      validity.setLong(bit / Byte.SIZE, -1L);
+    }
     for (; bit + Byte.SIZE <= end; bit += Byte.SIZE) {
       validity.setByte(bit / Byte.SIZE, 0xFF);
     }

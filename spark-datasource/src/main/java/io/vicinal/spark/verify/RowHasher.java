@@ -35,7 +35,9 @@ record RowHasher(
     SerialSpec spec, StructType columns, List<String> fields, SortedMap<String, String> embedded)
     implements Serializable {
   private static final long serialVersionUID = 1L;
-  private static final int BATCH_ROWS = 4096;
+
+  /** So few that a batch is still in the processor's cache when it is hashed. */
+  private static final int BATCH_ROWS = 512;
 
   /** Reads the ids and records of such rows. */
   RowCheck reader() {
