@@ -14,7 +14,6 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.ChunkDigest;
-import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.api.internal.rules.PlaceholderProperty;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.protocol.DigestDocument;
@@ -84,7 +83,10 @@ public record ComparedColumns(List<String> fields, SortedMap<String, String> tex
     return EmbeddingSource.in(schema, field)
         .map(EmbeddingSource::column)
         .or(() -> Chunking.in(schema).filter(cut -> cut.vector().equals(field)).map(Chunking::text))
-        .or(() -> SourceProperties.lenientColumn(schema, field).filter(stringColumns(schema)::contains));
+        .or(
+            () ->
+                SourceProperties.lenientColumn(schema, field)
+                    .filter(stringColumns(schema)::contains));
   }
 
   private static List<String> stringColumns(CollectionSchema schema) {

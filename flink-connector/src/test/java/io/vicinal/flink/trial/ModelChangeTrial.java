@@ -181,7 +181,8 @@ final class ModelChangeTrial {
     int row = random.nextInt(Titles.CONSTANT_ROWS);
     String title = Titles.firstTitle(row);
     SearchRequest request =
-        SearchRequest.ofText(collection.schema(), QUERY, 1).withFilter(FilterParser.parse("doc = '" + Titles.key(row) + "'"));
+        SearchRequest.ofText(collection.schema(), QUERY, 1)
+            .where(FilterParser.parse("doc = '" + Titles.key(row) + "'"));
     float[] query = MockEndpoint.vector(QUERY);
     float[] stored = MockEndpoint.vector(title);
     double expected = Math.hypot(query[1] - stored[1], query[2] - stored[2]);
