@@ -275,7 +275,7 @@ class TextImportTest {
   void saysThatChunksWithoutVectorsWillNotBeFound() throws IOException {
     Path whole = Files.writeString(folder.resolve("whole.csv"), "doc,body\na,Text\n");
     Path cut = Files.writeString(folder.resolve("cut.csv"), "doc,chunk,body\nb,0,Text\n");
-    String remedy = "--embed body=embedding";
+    String remedy = "--embed-model";
 
     assertThat(embed("cut", whole, "--key=doc", "--chunk=body").err()).doesNotContain(remedy);
     assertThat(run("import", cut.toString(), "--as=cut").err()).contains(remedy);
