@@ -48,7 +48,11 @@ public final class Jars {
 
   /** The embedder's jar and those of its dependencies. */
   public static List<Path> embedder() throws IOException {
-    Path module = Path.of("../embedding").toAbsolutePath().normalize();
+    Path connector = target();
+    while (!connector.endsWith("flink-connector")) {
+      connector = requireNonNull(connector.getParent());
+    }
+    Path module = connector.resolveSibling("embedding");
     try (Stream<Path> dependencies = Files.list(module.resolve("target/lib"))) {
       return Stream.concat(Stream.of(packaged(module)), dependencies).toList();
     }
