@@ -45,6 +45,8 @@ public final class LocalJobs implements AutoCloseable {
   private final InstantSource clock;
   private final ExecutorService workers =
       Executors.newFixedThreadPool(MOST_RUNNING, DatabaseThreads.named("jobs"));
+  private final ExecutorService backfillWorkers =
+      Executors.newFixedThreadPool(MOST_RUNNING, DatabaseThreads.named("backfills"));
 
   // Changed under the monitor. Metrics read the maps without it, since it waits for the disk.
   private final Map<String, Job> unfinished = new ConcurrentHashMap<>();
@@ -110,8 +112,23 @@ public final class LocalJobs implements AutoCloseable {
    *
    * @throws VicinalException {@link ErrorCode#OVERLOADED} if too many jobs wait
    */
-  public synchronized Job submit(
-      JobKind kind, String subject, String store, Function<Job, Record> work) {
+  public Job submit(JobKind kind, String subject, String store, Function<Job, Record> work) {
+    return submitTo(workers, kind, subject, store, work);
+  }
+
+  /**
+   * As {@link #submit}, for work with a backfill. That can take days, so it has its own threads.
+   */
+  public Job submitBackfill(JobKind kind, String collection, Function<Job, Record> work) {
+    return submitTo(backfillWorkers, kind, collection, "", work);
+  }
+
+  private synchronized Job submitTo(
+      ExecutorService pool,
+      JobKind kind,
+      String subject,
+      String store,
+      Function<Job, Record> work) {
     if (workers.isShutdown()) {
       throw new VicinalException(ErrorCode.UNAVAILABLE, "the node is stopping, and takes no jobs");
     }
@@ -140,7 +157,7 @@ public final class LocalJobs implements AutoCloseable {
     file.write(list());
     logger.info("job {} is submitted: {} of '{}' in store '{}'", id, kind.text(), subject, store);
     TraceContext trace = TraceContext.current();
-    workers.execute(() -> trace.run(() -> run(job, work)));
+    pool.execute(() -> trace.run(() -> run(job, work)));
     return job;
   }
 
@@ -237,12 +254,16 @@ public final class LocalJobs implements AutoCloseable {
         return;
       }
       workers.shutdown();
+      backfillWorkers.shutdown();
     }
     VicinalException reason =
         new VicinalException(ErrorCode.UNAVAILABLE, "the node stopped during the job; repeat it");
     unfinished.values().forEach(job -> stop(job, reason));
     try {
-      if (!workers.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+      long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_SECONDS);
+      if (!workers.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)
+          || !backfillWorkers.awaitTermination(
+              deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
         logger.warn("the jobs {} have not stopped, and are abandoned", unfinished.keySet());
       }
     } catch (InterruptedException e) {

@@ -47,6 +47,18 @@ class JobsTest {
   }
 
   @Test
+  void backfillsLeaveTheThreadsOfOtherJobsFree() {
+    for (int i = 0; i < LocalJobs.MOST_RUNNING; i++) {
+      local.submitBackfill(
+          JobKind.BACKFILL, "c", job -> new BackupReference(gate.join().toString()));
+    }
+
+    Job backup = submit();
+
+    await().untilAsserted(() -> assertThat(backup.document().state()).isEqualTo("running"));
+  }
+
+  @Test
   void remembersResultsAcrossACrashAndCountsWhatItInterruptedOnce() {
     Job done = local.submit(JobKind.VERIFY, "c@monday", "s3", job -> new BackupReference("done"));
     done.await();
