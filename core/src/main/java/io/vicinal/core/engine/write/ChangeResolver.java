@@ -82,7 +82,7 @@ final class ChangeResolver {
   private ResolvedBatch resolveRows(EntryBatch entry, Set<String> laterColumns) {
     VectorSchemaRoot batch = entry.changes();
     Optional<Predicate<StoredRow>> guard = entry.guard().map(each -> each.bind(schema));
-    boolean comparesTexts = entry.guard().filter(WriteGuard::comparesTexts).isPresent();
+    Optional<String> compared = entry.guard().flatMap(WriteGuard::comparedColumn);
     DocumentResolver documents =
         new DocumentResolver(
             schema, entry.rules(), records, DocumentChunks.of(entry, schema, records, budget));
@@ -102,7 +102,9 @@ final class ChangeResolver {
         if (guard.isPresent() && present.map(records::verified).filter(guard.get()).isEmpty()) {
           continue;
         }
-        if (comparesTexts && !hasSameText(change, records.verified(present.orElseThrow()))) {
+        if (compared.isPresent()
+            && !ResolvedRows.haveSameText(
+                change, records.verified(present.orElseThrow()), compared.get())) {
           continue;
         }
         Optional<String> conflict = conflict(id, WriteBatches.condition(batch, row), present);
@@ -124,16 +126,6 @@ final class ChangeResolver {
       records.commitBatch();
       return ResolvedBatch.of(rows.finish(), removed);
     }
-  }
-
-  /** Whether a record has the text from which the vector of a backfill's patch was computed. */
-  private boolean hasSameText(StoredRow patch, StoredRow present) {
-    Set<String> fields = WriteBatches.fields(patch.columns(), patch.row());
-    return sources.stream()
-        .anyMatch(
-            source ->
-                fields.contains(source.field())
-                    && ResolvedRows.haveSameText(patch, present, source));
   }
 
   private void delete(

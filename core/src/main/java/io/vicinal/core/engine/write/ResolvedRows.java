@@ -67,17 +67,17 @@ final class ResolvedRows implements AutoCloseable {
     }
     return sources.stream()
         .filter(source -> isOfOther.test(source.field()) && !isOfOther.test(source.column()))
-        .filter(source -> !haveSameText(change, other, source))
+        .filter(source -> !haveSameText(change, other, source.column()))
         .map(EmbeddingSource::field)
         .collect(Collectors.toSet());
   }
 
-  static boolean haveSameText(StoredRow one, StoredRow other, EmbeddingSource source) {
-    return Objects.equals(text(one, source), text(other, source));
+  static boolean haveSameText(StoredRow one, StoredRow other, String column) {
+    return Objects.equals(text(one, column), text(other, column));
   }
 
-  private static @Nullable Object text(StoredRow row, EmbeddingSource source) {
-    return row.columns().getVector(source.column()).getObject(row.row());
+  private static @Nullable Object text(StoredRow row, String column) {
+    return row.columns().getVector(column).getObject(row.row());
   }
 
   private StoredRow last() {

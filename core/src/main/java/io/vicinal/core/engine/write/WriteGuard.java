@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * scan.
  *
  * <p>The guard of a backfill also compares texts. Each of its patches changes only a vector field,
- * and carries the text that the record must still have in the column of that field's source.
+ * and carries the text that the record must still have in the column that the filter names.
  *
  * @param sql the filter as the log has it, after {@value #SAME_TEXT} if texts are compared
  */
@@ -57,6 +57,19 @@ public record WriteGuard(String sql) {
   /** Whether it is the guard of a backfill. */
   public boolean comparesTexts() {
     return sql.startsWith(SAME_TEXT);
+  }
+
+  /**
+   * The column whose texts the guard of a backfill compares. It is read from the filter, because a
+   * lenient source is not part of a schema's version, so replicas may disagree on it.
+   */
+  Optional<String> comparedColumn() {
+    return comparesTexts()
+            && filter() instanceof Filter.And both
+            && both.operands().get(1) instanceof Filter.Not hasText
+            && hasText.operand() instanceof Filter.IsNull text
+        ? Optional.of(text.field().name())
+        : Optional.empty();
   }
 
   private Filter filter() {
