@@ -154,7 +154,7 @@ class Definition:
         idle = {name for name in self.vectors if self._setting(name, "incomplete") == "true"}
         for name in self.vectors:
             if former := self._replaced_by(name):
-                is_switched = self._setting(name, "switched") == "true" and name not in idle
+                is_switched = self._setting(name, "switched") == "true"
                 idle.add(former if is_switched else name)
         active = [name for name in self.vectors if name not in idle and self.model(name)]
         return active[0] if len(active) == 1 else None

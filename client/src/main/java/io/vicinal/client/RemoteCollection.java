@@ -12,6 +12,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.FacetRequest;
 import io.vicinal.api.FacetResult;
 import io.vicinal.api.FederationMember;
+import io.vicinal.api.FusedBranch;
 import io.vicinal.api.FusedNeighbor;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
@@ -37,6 +38,7 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterText;
 import io.vicinal.api.internal.request.WriteAttempt;
+import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.api.internal.scan.Counting;
 import io.vicinal.api.internal.scan.ForwardingPage;
 import io.vicinal.api.internal.schema.ColumnIds;
@@ -426,31 +428,36 @@ public final class RemoteCollection implements VectorCollection {
   @Override
   public FusedResult searchFused(FusedRequest request) {
     request.check(schema());
+    FusedBatches layout = FusedBatches.of(schema(), request);
     try {
-      return fuse(request);
+      return fuse(request, layout);
     } catch (VicinalException e) {
-      FusedRequest named = withNamedFields(request);
-      if (e.code() != ErrorCode.INVALID_ARGUMENT || named.equals(request)) {
+      if (e.code() != ErrorCode.INVALID_ARGUMENT) {
         throw e;
       }
       // A node may be unable to choose: it is of an earlier release, or another field was added.
-      return fuse(named);
+      FusedRequest named =
+          request.withBranches(request.branches().stream().map(this::withNamedField).toList());
+      if (named.equals(request)) {
+        throw e;
+      }
+      return fuse(named, layout);
     }
   }
 
-  private static FusedRequest withNamedFields(FusedRequest request) {
-    return request.withBranches(
-        request.branches().stream()
-            .map(
-                each ->
-                    each.query() instanceof TextQuery query
-                        ? each.withQuery(new TextQuery(query.text()))
-                        : each)
-            .toList());
+  private FusedBranch withNamedField(FusedBranch branch) {
+    if (!(branch.query() instanceof TextQuery query) || !query.followsSwitch()) {
+      return branch;
+    }
+    String field =
+        FieldSuccession.of(currentSchema(), branch.vectorField())
+            .map(FieldSuccession::active)
+            .orElse(branch.vectorField());
+    return new FusedBranch(
+        field, new TextQuery(query.text()), branch.candidates(), branch.weight(), branch.effort());
   }
 
-  private FusedResult fuse(FusedRequest request) {
-    FusedBatches layout = FusedBatches.of(schema(), request);
+  private FusedResult fuse(FusedRequest request, FusedBatches layout) {
     FusedCall call = new FusedCall(name(), FusedDocument.of(request), read);
     String ticket = Json.writeString(TicketDocument.of(call));
     return connection.attempt(

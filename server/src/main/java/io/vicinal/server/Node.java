@@ -95,6 +95,7 @@ public final class Node implements AutoCloseable {
   private volatile @Nullable NodeBackups backups;
   private volatile @Nullable Attachments attachments;
   private volatile @Nullable Backfills backfills;
+  private volatile @Nullable ModelChanges modelChanges;
   private volatile @Nullable BackfillWatch backfillWatch;
   private volatile @Nullable KeyWatch keyWatch;
   private volatile @Nullable AccessControl access;
@@ -262,13 +263,10 @@ public final class Node implements AutoCloseable {
     opened.admin().jobs().local().offerModels(models.names());
     attach(opened);
     backfills = new Backfills(opened, models, this::mayBeSearched);
+    modelChanges = new ModelChanges(opened, models, started(backfills));
     ShardedBatches sharded =
         new ShardedBatches(
-            opened,
-            models,
-            started(backups).stores(),
-            started(backfills),
-            modelChanges(started(backfills)));
+            opened, models, started(backups).stores(), started(backfills), started(modelChanges));
     BatchDatabase batches = withExternals(sharded);
     served = batches;
     readiness.requireOpened(() -> names(opened.status().unserved()));
@@ -306,8 +304,9 @@ public final class Node implements AutoCloseable {
     return started(backfills);
   }
 
-  private ModelChanges modelChanges(Backfills filling) {
-    return new ModelChanges(started(database), models, filling);
+  private ModelChanges servedModelChanges() {
+    BatchDatabase unused = servedDatabase();
+    return started(modelChanges);
   }
 
   private void replaceLostReplicas(ClusterAdmin admin) {
@@ -361,7 +360,7 @@ public final class Node implements AutoCloseable {
         admission,
         models,
         this::servedBackfills,
-        () -> modelChanges(servedBackfills()));
+        this::servedModelChanges);
   }
 
   private FlightService startFlight(

@@ -65,26 +65,26 @@ record BackfillClaim(ShardedDatabase database, String collection, BackfillProper
         .equals(Optional.of(next));
   }
 
-  /** Says that the field is incomplete, if a job still has the claim. */
-  void markIncomplete(Job job) {
-    change(job, List.of(incomplete(Optional.of("true"))));
+  /** Has the nodes start no more jobs for the field, if it still has that runner. */
+  void stop(String runner, String reason) {
+    if (replace(Optional.of(runner), BackfillProperties.MANUAL)) {
+      logger.warn(
+          "the backfill of '{}' in collection '{}' has stopped, because {}. Stored texts stay"
+              + " without a vector until you run 'vicinal collections backfill'",
+          properties.field(),
+          collection,
+          reason);
+    }
   }
 
   /** Ends a job's claim. The field becomes complete in the same step, unless texts were refused. */
   void release(Job job, BackfillResult result) {
     SchemaChange released = properties.setRunner(Optional.empty());
-    change(
-        job,
-        result.refused() == 0
-            ? List.of(released, incomplete(Optional.empty()))
-            : List.of(released));
-  }
-
-  private SchemaChange incomplete(Optional<String> value) {
-    return new SchemaChange.SetProperty(ColumnProperties.incomplete(properties.field()), value);
-  }
-
-  private void change(Job job, List<SchemaChange> changes) {
+    SchemaChange completed =
+        new SchemaChange.SetProperty(
+            ColumnProperties.incomplete(properties.field()), Optional.empty());
+    List<SchemaChange> changes =
+        result.refused() == 0 ? List.of(released, completed) : List.of(released);
     properties.changeIfRunBy(database, collection, Optional.of(runnerOf(job)), changes);
   }
 }

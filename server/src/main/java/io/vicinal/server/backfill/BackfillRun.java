@@ -8,6 +8,7 @@ import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.backfill.BackfillProperties;
 import io.vicinal.api.internal.backfill.VectorFill;
 import io.vicinal.api.internal.backfill.VectorFiller;
 import io.vicinal.api.internal.model.TextVectors;
@@ -19,7 +20,6 @@ import io.vicinal.server.text.EmbeddingCalls;
 import io.vicinal.server.text.Patience;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,11 +28,6 @@ import org.slf4j.LoggerFactory;
 final class BackfillRun implements VectorFiller.Calls, Patience {
   private static final Logger logger = LoggerFactory.getLogger(BackfillRun.class);
   private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
-
-  /**
-   * A few late writes are filled at once, and must not turn searches away from a complete field.
-   */
-  private static final int MOST_LATE_ROWS = 1000;
 
   private final BackfillClaim claim;
   private final ShardedCollection collection;
@@ -82,10 +77,6 @@ final class BackfillRun implements VectorFiller.Calls, Patience {
         proceed();
         window.refusals.forEach(each -> logger.warn("job {} has no vector for {}", job.id(), each));
         return new BackfillResult(filled, embedded, window.refused, window.refusals);
-      }
-      if (window.idsByText.values().stream().mapToInt(List::size).sum() > MOST_LATE_ROWS
-          && EmbeddingSource.isComplete(claim.schema(), source.field())) {
-        claim.markIncomplete(job);
       }
       filler.fill(window.idsByText.values().iterator());
     }
@@ -146,7 +137,7 @@ final class BackfillRun implements VectorFiller.Calls, Patience {
     ShardedCollection present = claim.database().collection(claim.collection());
     CollectionSchema schema = present.schema();
     if (!present.uuid().equals(collection.uuid())
-        || !EmbeddingSource.in(schema, source.field()).equals(Optional.of(source))) {
+        || !BackfillProperties.sourcesIn(schema).contains(source)) {
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,
           ("Cannot go on with the backfill of '%s': the field or its source has"

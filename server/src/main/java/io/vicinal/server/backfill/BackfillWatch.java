@@ -29,14 +29,15 @@ import org.slf4j.LoggerFactory;
  *
  * <p>It also checks complete fields. A write, a staged transaction or a segment from before a field
  * had its source can arrive at any later time, and brings texts without vectors. That check runs
- * only after writes, and takes a bounded share of one thread.
+ * only after writes, and takes a bounded share of one thread. A lenient source is backfilled only
+ * on request.
  */
 public final class BackfillWatch implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(BackfillWatch.class);
   private static final Duration PERIOD = Duration.ofSeconds(1);
-  private static final Duration LONGEST_BACKOFF = Duration.ofMinutes(5);
+  private static final Duration LONGEST_CHECK_PAUSE = Duration.ofSeconds(10);
 
-  /** Leaves job threads for backups. */
+  /** Leaves threads for requests, and for the late records of complete fields. */
   private static final int MOST_JOBS = 2;
 
   /** The checks rest so many times as long as their scans took. */
@@ -55,7 +56,9 @@ public final class BackfillWatch implements AutoCloseable {
     /** The sequence number at which the last check found nothing to do. */
     long checkedSequence = -1;
 
-    long backoffNanos = PERIOD.toNanos();
+    long checkPauseNanos = PERIOD.toNanos();
+    long nextCheck = System.nanoTime();
+    ResumeBackoff backoff = new ResumeBackoff();
     long nextResume = System.nanoTime();
   }
 
@@ -79,7 +82,7 @@ public final class BackfillWatch implements AutoCloseable {
     Set<Backfills.FieldKey> seen = new HashSet<>();
     for (CollectionSpec spec :
         database.ledHere().filter(each -> !StagedName.is(each.name())).toList()) {
-      for (EmbeddingSource source : EmbeddingSource.allIn(spec.schema())) {
+      for (EmbeddingSource source : BackfillProperties.sourcesIn(spec.schema())) {
         try {
           ShardedCollection collection = database.collection(spec.name());
           Backfills.FieldKey key = new Backfills.FieldKey(collection.uuid(), source);
@@ -99,13 +102,19 @@ public final class BackfillWatch implements AutoCloseable {
     FieldState state = fields.computeIfAbsent(key, any -> new FieldState());
     BackfillClaim claim = new BackfillClaim(database, collection.name(), key.source().field());
     Optional<String> runner = claim.properties().runner(collection.schema());
-    if (runner.isPresent()) {
-      runner.filter(BackfillClaim::isJob).ifPresent(job -> resumeIfLost(claim, job, state));
+    if (runner.filter(BackfillClaim::isJob).isPresent()) {
+      state.checkPauseNanos = PERIOD.toNanos();
+      resumeIfLost(claim, runner.get(), state);
       return;
     }
-    state.backoffNanos = PERIOD.toNanos();
-    boolean isWaiting = !isComplete(collection, key) && backfills.refusedOf(key).isEmpty();
-    if (hasRoom() && (isWaiting || (isCheckDue && findsWork(collection, key, state)))) {
+    state.backoff = new ResumeBackoff();
+    if (runner.isPresent()
+        || EmbeddingSource.in(collection.schema(), key.source().field()).isEmpty()) {
+      return;
+    }
+    boolean isComplete = isComplete(collection, key);
+    boolean isWaiting = !isComplete && backfills.refusedOf(key).isEmpty();
+    if (hasRoom(isComplete) && (isWaiting || (isCheckDue && findsWork(collection, key, state)))) {
       backfills.resume(claim, runner);
     }
   }
@@ -113,19 +122,28 @@ public final class BackfillWatch implements AutoCloseable {
   private void resumeIfLost(BackfillClaim claim, String runner, FieldState state) {
     Optional<JobDocument> job = claim.job(runner);
     if (job.filter(each -> each.state().equals(JobDocument.CANCELLED)).isPresent()) {
-      claim.replace(Optional.of(runner), BackfillProperties.MANUAL);
+      claim.stop(runner, "it was cancelled");
     } else if (job.map(JobDocument::hasEnded).orElse(true)
         && System.nanoTime() - state.nextResume >= 0
-        && hasRoom()
+        && hasRoom(EmbeddingSource.isComplete(claim.schema(), claim.properties().field()))
         && claim.latestRunner().equals(Optional.of(runner))) {
-      state.nextResume = System.nanoTime() + state.backoffNanos;
-      state.backoffNanos = Math.min(2 * state.backoffNanos, LONGEST_BACKOFF.toNanos());
+      Optional<Duration> pause = state.backoff.after(job);
+      if (pause.isEmpty()) {
+        claim.stop(runner, ResumeBackoff.MOST_FAILURES + " jobs in a row have filled nothing");
+        return;
+      }
+      state.nextResume = System.nanoTime() + pause.get().toNanos();
       backfills.resume(claim, Optional.of(runner));
     }
   }
 
   private boolean findsWork(
       ShardedCollection collection, Backfills.FieldKey key, FieldState state) {
+    if (System.nanoTime() - state.nextCheck < 0) {
+      return false;
+    }
+    state.nextCheck = System.nanoTime() + state.checkPauseNanos;
+    state.checkPauseNanos = Math.min(2 * state.checkPauseNanos, LONGEST_CHECK_PAUSE.toNanos());
     if (isComplete(collection, key) && hasAlwaysHad(collection, key.source())) {
       return false;
     }
@@ -155,8 +173,9 @@ public final class BackfillWatch implements AutoCloseable {
     return EmbeddingSource.isComplete(collection.schema(), key.source().field());
   }
 
-  private boolean hasRoom() {
-    return database.admin().jobs().local().unfinishedCount(JobKind.BACKFILL) < MOST_JOBS;
+  private boolean hasRoom(boolean isComplete) {
+    int limit = isComplete ? 2 * MOST_JOBS : MOST_JOBS;
+    return database.admin().jobs().local().unfinishedCount(JobKind.BACKFILL) < limit;
   }
 
   /** Starts no more jobs. A check that is under way ends when its collection closes. */

@@ -19,6 +19,7 @@ import io.vicinal.protocol.json.Json;
 import io.vicinal.server.text.DocumentModel;
 import io.vicinal.server.text.DocumentModels;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +41,9 @@ public final class Backfills {
 
   /** Only for the fields whose last backfill on this node has left refused texts. */
   private final Map<FieldKey, RefusedTexts> refused = new ConcurrentHashMap<>();
+
+  /** The jobs that {@link #start} has submitted. Guarded by this. */
+  private final Map<FieldKey, Job> requested = new HashMap<>();
 
   /** Identifies a field with its source and model. */
   record FieldKey(UUID collection, EmbeddingSource source) {}
@@ -85,15 +89,26 @@ public final class Backfills {
     if (holder.filter(job -> isBackfillOf(name, job)).isPresent()) {
       return holder.get();
     }
+    return submitOnce(claim, key).document();
+  }
+
+  /** Requests share the job that waits for a change of model, because it occupies a thread. */
+  private synchronized Job submitOnce(BackfillClaim claim, FieldKey key) {
+    requested.values().removeIf(job -> job.isCancelled() || job.document().hasEnded());
     refused.remove(key);
-    return submit(claim, job -> tryToClaim(claim, job), job -> run(name, request.field(), job))
-        .document();
+    return requested.computeIfAbsent(
+        key,
+        any ->
+            submit(
+                claim,
+                job -> tryToClaim(claim, claim.latestRunner(), job),
+                job -> run(claim.collection(), key.source().field(), job)));
   }
 
   private static boolean isBackfillOf(String collection, JobDocument job) {
     return job.kind().equals(JobKind.BACKFILL.text())
         && job.subject().equals(collection)
-        && !job.state().equals(JobDocument.CANCELLING);
+        && !isCancelled(job);
   }
 
   /**
@@ -112,19 +127,29 @@ public final class Backfills {
 
   /**
    * Fills a field in the thread of a job, after any other job that is filling it. The field is
-   * complete afterwards, unless the result has refused records. If the job is cancelled, the
+   * complete afterwards, unless the result has refused records. If either job is cancelled, the
    * backfill stays stopped. If it fails or its node is lost, a new job continues.
    */
   public BackfillResult run(String name, String field, Job job) {
     BackfillClaim claim = new BackfillClaim(database, name, field);
-    while (!tryToClaim(claim, job)) {
+    Optional<String> runner = claim.latestRunner();
+    // A request that comes after a cancellation starts the backfill again.
+    boolean isRestart = runner.flatMap(claim::job).filter(Backfills::isCancelled).isPresent();
+    while (!tryToClaim(claim, runner, job)) {
       Pace.pause(POLL.multipliedBy(5), job.progress()::checkCancelled);
+      runner = claim.latestRunner();
+      if (!isRestart && runner.filter(each -> !BackfillClaim.isJob(each)).isPresent()) {
+        claim.properties().requireRunner(claim.schema(), BackfillClaim.runnerOf(job));
+      }
     }
     return runClaimed(claim, job);
   }
 
-  private static boolean tryToClaim(BackfillClaim claim, Job job) {
-    Optional<String> runner = claim.latestRunner();
+  private static boolean isCancelled(JobDocument job) {
+    return job.state().equals(JobDocument.CANCELLING) || job.state().equals(JobDocument.CANCELLED);
+  }
+
+  private static boolean tryToClaim(BackfillClaim claim, Optional<String> runner, Job job) {
     EmbeddingSource unused = claim.properties().source(claim.schema());
     // A queued job may be waiting for this thread.
     Optional<JobDocument> other =
@@ -160,10 +185,9 @@ public final class Backfills {
               .admin()
               .jobs()
               .local()
-              .submit(
+              .submitBackfill(
                   JobKind.BACKFILL,
                   claim.collection(),
-                  "",
                   each -> {
                     claimed.join();
                     return work.apply(each);
@@ -189,7 +213,9 @@ public final class Backfills {
       return result;
     } finally {
       if (job.isCancelled() || texts.isFull()) {
-        claim.replace(Optional.of(BackfillClaim.runnerOf(job)), BackfillProperties.MANUAL);
+        claim.stop(
+            BackfillClaim.runnerOf(job),
+            job.isCancelled() ? "it was cancelled" : "the model has refused too many texts");
       }
     }
   }

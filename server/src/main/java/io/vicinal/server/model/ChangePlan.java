@@ -155,7 +155,6 @@ record ChangePlan(FieldSuccession fields, EmbeddingSource source, List<SchemaCha
         .or(() -> Optional.ofNullable(properties.get(ColumnProperties.source(field))))
         .or(() -> chunked)
         .or(() -> syncedText(schema, field))
-        .or(() -> Optional.ofNullable(properties.get("embedding." + field + ".text")))
         .orElseThrow(
             () ->
                 refused(

@@ -98,9 +98,22 @@ record ChangeRun(
     }
     requireEnough(overlap);
 
+    // A transaction that was staged before the field existed can commit at any time.
+    if (hasLateTexts()) {
+      backfill(job);
+    }
     job.progress().begin("switching searches");
+    job.progress().checkCancelled();
     alter(this::switching);
+    if (hasLateTexts()) {
+      // It is too late to stop for a refused text, which the backfill logs.
+      BackfillResult unused = node.backfills().run(found.name(), fields.successor(), job);
+    }
     return report(fields.successor(), sample, overlap);
+  }
+
+  private boolean hasLateTexts() {
+    return node.backfills().estimate(found.name(), plan.source().field()).rows() > 0;
   }
 
   private void backfill(Job job) {

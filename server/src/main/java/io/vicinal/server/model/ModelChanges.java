@@ -2,38 +2,104 @@ package io.vicinal.server.model;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.job.Job;
 import io.vicinal.cluster.job.JobKind;
+import io.vicinal.cluster.job.LocalJobs;
+import io.vicinal.protocol.cluster.JobDocument;
 import io.vicinal.protocol.collection.ModelChangeReport;
 import io.vicinal.protocol.collection.ModelChangeRequest;
 import io.vicinal.protocol.collection.ModelChangeRequest.Mode;
 import io.vicinal.server.backfill.Backfills;
+import java.util.HashMap;
 import java.util.List;
-import java.util.function.Function;
+import java.util.Map;
+import java.util.UUID;
 
 /**
  * Runs changes of model as jobs. Each step reads from the catalog whether it is still due, so a job
  * continues any earlier one. Thread safe.
  */
-public record ModelChanges(ShardedDatabase database, ModelLookup models, Backfills backfills) {
-  /** Validates a request, and starts a job whose result is a {@link ModelChangeReport}. */
-  public Job start(String name, ModelChangeRequest request) {
+public final class ModelChanges {
+  private final ShardedDatabase database;
+  private final ModelLookup models;
+  private final Backfills backfills;
+
+  /** Guarded by this. */
+  private final Map<Call, Job> started = new HashMap<>();
+
+  private record Call(UUID collection, ModelChangeRequest request) {}
+
+  /** The changes of a node's database. */
+  public ModelChanges(ShardedDatabase database, ModelLookup models, Backfills backfills) {
+    this.database = database;
+    this.models = models;
+    this.backfills = backfills;
+  }
+
+  ShardedDatabase database() {
+    return database;
+  }
+
+  ModelLookup models() {
+    return models;
+  }
+
+  Backfills backfills() {
+    return backfills;
+  }
+
+  /**
+   * Validates a request, and starts a job whose result is a {@link ModelChangeReport}. A repeated
+   * request gets the job that this node is running for it.
+   *
+   * @throws VicinalException {@link ErrorCode#CONDITION_FAILED} during another job of this kind for
+   *     the collection, unless the request is for an estimate
+   */
+  public synchronized Job start(String name, ModelChangeRequest request) {
     SnapshotAddress.requireCollection(name);
     database.admin().catchUp();
     ShardedCollection collection = database.collection(name);
-    Function<Job, Record> work;
+    started.values().removeIf(job -> job.isCancelled() || job.document().hasEnded());
+    return started.computeIfAbsent(
+        new Call(collection.uuid(), request), any -> submit(collection, request));
+  }
+
+  private Job submit(ShardedCollection collection, ModelChangeRequest request) {
+    String name = collection.name();
+    LocalJobs jobs = database.admin().jobs().local();
+    if (request.mode() == Mode.ESTIMATE) {
+      return jobs.submit(
+          JobKind.CHANGE_MODEL, name, "", ChangeRun.validated(this, collection, request)::run);
+    }
+    requireNoJobFor(name);
     if (request.mode() == Mode.UNDO) {
       FieldSuccession fields = ChangePlan.toUndo(collection.schema(), request);
-      work = job -> undo(name, fields);
-    } else {
-      work = ChangeRun.validated(this, collection, request)::run;
+      return jobs.submit(JobKind.CHANGE_MODEL, name, "", job -> undo(name, fields));
     }
-    return database.admin().jobs().local().submit(JobKind.CHANGE_MODEL, name, "", work);
+    return jobs.submitBackfill(
+        JobKind.CHANGE_MODEL, name, ChangeRun.validated(this, collection, request)::run);
+  }
+
+  /** Such a job would switch after an undo, or after the cancellation of its twin. */
+  private void requireNoJobFor(String name) {
+    for (JobDocument job : database.admin().jobs().list().jobs()) {
+      if (job.kind().equals(JobKind.CHANGE_MODEL.text())
+          && job.subject().equals(name)
+          && !job.hasEnded()) {
+        throw new VicinalException(
+            ErrorCode.CONDITION_FAILED,
+            ("Cannot change the model of '%s': its job %s is %s; wait with 'vicinal jobs watch"
+                    + " %2$s', or stop it with 'vicinal jobs cancel %2$s'")
+                .formatted(name, job.id(), job.state()));
+      }
+    }
   }
 
   private ModelChangeReport undo(String name, FieldSuccession fields) {

@@ -8,11 +8,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.EmbeddingSource;
+import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
+import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.backfill.VectorFill;
@@ -28,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
@@ -194,13 +198,47 @@ class BackfillTest {
   void fillsATransactionThatWasStagedBeforeTheFieldExisted() {
     Films films = films("late").create("", 0, id -> "");
     Staging staging = films.open().staging();
-    StagedPart part =
-        staging.stage(List.of(new Mutation.Upsert(film(1, "Up"))), Duration.ofMinutes(5));
+    List<Mutation> late =
+        LongStream.range(0, 1001)
+            .<Mutation>mapToObj(id -> new Mutation.Upsert(film(id, "film " + id % 20)))
+            .toList();
+    StagedPart part = staging.stage(late, Duration.ofMinutes(5));
+    films.set("backfill-rate", "1");
     assertThat(films.addField()).doesNotContain("incomplete");
 
     staging.commit(staging.claim("late"), 1, List.of(part), CommitMode.APPEND);
 
+    eventually(() -> assertThat(sent()).isNotEmpty());
+    assertThat(films.isComplete()).as("so that searches stay with the field").isTrue();
+    films.set("backfill-rate", "1000000");
     eventually(films::assertFilled);
+  }
+
+  @Test
+  void fillsALenientSourceOnRequestAndResumesIt() {
+    Films films = withUnfilledField("lenient");
+    assertThatThrownBy(() -> films.open().backfill("w"))
+        .hasMessageContainingAll("w.source", "w.mode");
+    films.set("mode", "lenient").set("source", "year");
+    assertThatThrownBy(() -> films.open().backfill("w")).hasMessageContaining("'year' has lapsed");
+    films.set("source", "title");
+    List<VectorFill> stale =
+        List.of(new VectorFill(RecordId.of(0), "Former", DenseVector.of(7, 8, 9)));
+    films.open().fillVectors(FillDocument.of(new EmbeddingSource("w", "title", model), stale));
+    assertThat(films.open().estimateBackfill("w").rows()).isEqualTo(3);
+
+    endpoint.thenResponds(200, "{'data': []}", Map.of());
+    films.startJob(1000);
+
+    eventually(films::assertFilled);
+  }
+
+  @Test
+  void aFieldThatHadItsModelServesTextsWhileItIsFilled() {
+    Films films = withUnfilledField("serving").set("backfill", "manual").set("source", "title");
+
+    assertThat(films.post("search", "{'text': 'Up', 'k': 1}").toString()).contains("neighbors");
+    assertThat(films.open().backfill("w").filled()).isEqualTo(3);
   }
 
   @Test
@@ -235,6 +273,17 @@ class BackfillTest {
 
   private static Films films(String name) {
     return new Films(node, database, name, model);
+  }
+
+  /** As an earlier release leaves it: {@code w} has a model, but no source and no vectors. */
+  private static Films withUnfilledField(String name) {
+    Films films = films(name).create("", 3, id -> "film " + id);
+    database.updateSchema(
+        name,
+        List.of(
+            new SchemaChange.Add(VectorField.of("w", 3, Metric.DOT).asNullable()),
+            new SchemaChange.SetProperty("embedding.w.model", Optional.of(model))));
+    return films;
   }
 
   private static Films manual(Films films) {

@@ -1,19 +1,24 @@
 package io.vicinal.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vicinal.api.CommitMode;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.Existing;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.MatchQuery;
 import io.vicinal.api.Metric;
+import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SearchRequest;
+import io.vicinal.api.StagedPart;
+import io.vicinal.api.Staging;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.client.RemoteCollection;
@@ -25,6 +30,7 @@ import io.vicinal.testkit.MockEndpoint;
 import io.vicinal.testkit.TestPorts;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -32,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -128,7 +135,7 @@ class ChangeModelCommandTest {
   @Test
   void aFailedChangeDoesNotSwitchAndCanBeRepeated() {
     RemoteCollection films = create("failed");
-    films.upsert(List.of(new VectorRecord(RecordId.of(9), Map.of(), Map.of("title", "Taboo"))));
+    films.upsert(List.of(film(9, "Taboo")));
     endpoint.refusesTextsWith(PROMPT + "Taboo");
     assertThat(run("change-model failed " + second).err()).contains("refuses", "record 9");
     films.delete(List.of(RecordId.of(9)));
@@ -181,6 +188,59 @@ class ChangeModelCommandTest {
 
     post("added/backfill", "{'field': 'w'}");
     assertHybridWith("", films);
+    done("change-model added --field v " + second);
+    assertHybridWith(PROMPT, films);
+  }
+
+  @Test
+  void oneCancelStopsARepeatedChangeAndItsWaiters() {
+    RemoteCollection films = create("cancelled");
+    films.upsert(LongStream.range(10, 200).mapToObj(id -> film(id, "Film " + id)).toList());
+    database.updateSchema(
+        "cancelled",
+        List.of(
+            new SchemaChange.SetProperty("vicinal.embedding.v_2.backfill-rate", Optional.of("1")),
+            new SchemaChange.SetProperty("vicinal.embedding.v_2.backfill", Optional.of("manual"))));
+    String request = "{'model': '" + second + "'}";
+    String change = startJob("cancelled/change-model", request);
+    awaitJob(change, "filled 'v_2'");
+    String waiter = startJob("cancelled/backfill", "{'field': 'v_2'}");
+    awaitJob(waiter, "running");
+
+    assertThat(startJob("cancelled/change-model", request)).isEqualTo(change);
+    assertThat(startJob("cancelled/backfill", "{'field': 'v_2'}")).isEqualTo(waiter);
+    assertThat(run("change-model cancelled --undo").err()).contains("jobs cancel " + change);
+    assertThat(run("change-model cancelled -k 2 " + second).err()).contains(change);
+    done("change-model cancelled --estimate " + second);
+    node.post("/v1/jobs/" + change + "/cancel", "");
+
+    awaitJob(change, "JOB_CANCELLED");
+    awaitJob(waiter, "JOB_CANCELLED");
+    assertThat(films.currentSchema().layout().properties())
+        .containsEntry("vicinal.embedding.v_2.backfill", "manual");
+    assertSearchesWith("", films);
+  }
+
+  @Test
+  void fillsAnEarlierTransactionThatCommitsJustBeforeTheSwitch() {
+    RemoteCollection films = create("late");
+    Staging staging = films.staging();
+    StagedPart part =
+        staging.stage(List.of(new Mutation.Upsert(film(9, "Late"))), Duration.ofMinutes(5));
+    // The job embeds this query between its backfill and the switch.
+    endpoint.refuses(
+        texts -> {
+          if (texts.contains(PROMPT + "Commit")) {
+            staging.commit(staging.claim("late"), 1, List.of(part), CommitMode.APPEND);
+          }
+          return false;
+        },
+        400,
+        "");
+
+    post("late/change-model", "{'model': '" + second + "', 'queries': ['Commit']}");
+
+    assertThat(neighbors("late", "{'k': 10, 'text': 'Late'}")).hasSize(TITLES.size() + 1);
   }
 
   @Test
@@ -241,14 +301,14 @@ class ChangeModelCommandTest {
       one.post(
           "/v1/collections",
           "{'name': 'films', 'vectors': {'v': {'dimension': 1, 'metric': 'dot'}},"
-              + " 'attributes': {'title': 'string'}, 'properties': {'embedding.v.text': 'title'}}");
+              + " 'attributes': {'title': 'string'}}");
       one.post(
           films + "/records",
           "{'records': [{'id': 1, 'vectors': {'v': [1]}, 'attributes': {'title': 'Up'}}]}");
 
-      assertThat(one.post(films + "/change-model", "{'model': 'own'}").body())
+      assertThat(one.post(films + "/change-model", "{'model': 'own', 'source': 'title'}").body())
           .contains("node 'b' lacks 'own@");
-      assertThat(one.post(films + "/change-model", "{'model': 'shared'}").body())
+      assertThat(one.post(films + "/change-model", "{'model': 'shared', 'source': 'title'}").body())
           .contains("activeField", "v_2");
       assertThat(other.post(films + "/search", "{'text': 'Up', 'k': 1}").body())
           .contains("neighbors");
@@ -304,14 +364,22 @@ class ChangeModelCommandTest {
     assertThat(node.post("/v1/collections", definition.formatted(name, first)).status())
         .isEqualTo(201);
     RemoteCollection films = database.collection(name);
-    films.upsert(
-        TITLES.stream()
-            .map(
-                title ->
-                    new VectorRecord(
-                        RecordId.of(TITLES.indexOf(title)), Map.of(), Map.of("title", title)))
-            .toList());
+    films.upsert(TITLES.stream().map(title -> film(TITLES.indexOf(title), title)).toList());
     return films;
+  }
+
+  private static VectorRecord film(long id, String title) {
+    return new VectorRecord(RecordId.of(id), Map.of(), Map.of("title", title));
+  }
+
+  private static String startJob(String path, String body) {
+    return post(path + "?wait=false", body).json().get("id").asText();
+  }
+
+  private static void awaitJob(String id, String text) {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(() -> assertThat(node.get("/v1/jobs/" + id).body()).contains(text));
   }
 
   private static TestNode.Answer post(String path, String body) {

@@ -1,6 +1,7 @@
 package io.vicinal.api.internal.backfill;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
@@ -8,8 +9,10 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.ColumnProperties;
+import io.vicinal.api.internal.rules.SourceProperties;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Reads and changes the properties that control the backfill of a vector field. The property {@link
@@ -22,21 +25,44 @@ public record BackfillProperties(String field) {
   /** Begins the name of a runner that is a job of a node. The id of the job follows. */
   public static final String JOB = "job:";
 
+  /** The sources that can be backfilled, both strict and lenient. */
+  public static List<EmbeddingSource> sourcesIn(CollectionSchema schema) {
+    return Stream.concat(
+            EmbeddingSource.allIn(schema).stream(), SourceProperties.lenient(schema).stream())
+        .toList();
+  }
+
   /**
-   * The field's source.
+   * The field's source, which may be lenient.
    *
    * @throws VicinalException {@link ErrorCode#UNKNOWN_FIELD}, or {@link ErrorCode#INVALID_ARGUMENT}
    *     if it has none
    */
   public EmbeddingSource source(CollectionSchema schema) {
-    return EmbeddingSource.in(schema, schema.vectorField(field).name())
+    String name = schema.vectorField(field).name();
+    return sourcesIn(schema).stream()
+        .filter(source -> source.field().equals(name))
+        .findFirst()
         .orElseThrow(
             () ->
                 new VicinalException(
                     ErrorCode.INVALID_ARGUMENT,
-                    ("Cannot backfill '%s': it has no source; name its text column in"
-                            + " the property '%s'")
-                        .formatted(field, ColumnProperties.source(field))));
+                    Printable.of("Cannot backfill '%s': %s".formatted(field, lack(schema)))));
+  }
+
+  private String lack(CollectionSchema schema) {
+    Optional<String> column = SourceProperties.lenientColumn(schema, field);
+    if (column.isEmpty()) {
+      return ("it has no source; name its text column in the property '%s'. If writers send their"
+              + " own vectors, first set '%s' to 'lenient'")
+          .formatted(ColumnProperties.source(field), ColumnProperties.mode(field));
+    }
+    if (EmbeddingModel.nameIn(schema, field).isEmpty()) {
+      return "it names no model; set the property '%s'".formatted(EmbeddingModel.property(field));
+    }
+    return ("its source '%s' has lapsed; name a string column outside the primary key in the"
+            + " property '%s'. For chunks, the field must be that of 'chunking.vector'")
+        .formatted(column.get(), ColumnProperties.source(field));
   }
 
   /** Empty if the nodes may start a backfill by themselves. */

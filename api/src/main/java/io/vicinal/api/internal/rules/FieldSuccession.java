@@ -2,7 +2,6 @@ package io.vicinal.api.internal.rules;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingModel;
-import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorField;
@@ -32,9 +31,7 @@ public record FieldSuccession(String former, String successor, boolean switched)
       String name = field.name();
       String former = properties.getOrDefault(ColumnProperties.replaces(name), name);
       if (!former.equals(name) && schema.findVectorField(former).isPresent()) {
-        boolean switched =
-            "true".equals(properties.get(ColumnProperties.switched(name)))
-                && EmbeddingSource.isComplete(schema, name);
+        boolean switched = "true".equals(properties.get(ColumnProperties.switched(name)));
         all.add(new FieldSuccession(former, name, switched));
       }
     }

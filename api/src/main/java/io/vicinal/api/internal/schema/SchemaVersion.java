@@ -190,7 +190,8 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
 
   /**
    * This version with the mark {@link ColumnProperties#incomplete} on each field that has got its
-   * source since an earlier version, if stored texts lack its vectors.
+   * source since an earlier version, if stored texts lack its vectors. A field that already named
+   * the model is not marked, because searches by text rely on it.
    *
    * @param hasRecords tells whether any record passes a filter in the earlier version
    */
@@ -209,6 +210,10 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
         properties.remove(ColumnProperties.incomplete(each.name()));
       } else if (column.isPresent()
           && !column.equals(former)
+          && field
+              .flatMap(name -> EmbeddingModel.nameIn(earlier.schema, name))
+              .filter(source.get()::hasModel)
+              .isEmpty()
           && field.map(name -> earlier.schema.vectorField(name).nullable()).orElse(true)
           && hasRecords.test(SourceProperties.unembedded(column.get(), field))) {
         properties.put(ColumnProperties.incomplete(each.name()), "true");
