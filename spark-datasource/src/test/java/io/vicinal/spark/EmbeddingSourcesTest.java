@@ -2,6 +2,7 @@ package io.vicinal.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.TextQuery;
@@ -13,8 +14,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -211,6 +214,36 @@ final class EmbeddingSourcesTest {
     assertThat(textsOfTheNode()).isEqualTo(before);
     assertThat(spark.rows("SHOW TBLPROPERTIES vec.backfilled").toString())
         .doesNotContain("incomplete", "v.backfill");
+  }
+
+  @Test
+  @Tag("slow") // Loads the model in the node and in the tasks.
+  void aFailedBackfillGivesACompleteFieldBack() {
+    spark.sql(
+        """
+        CREATE TABLE vec.returned (id BIGINT NOT NULL, title STRING, v ARRAY<FLOAT>)
+        TBLPROPERTIES ('vector.v.dimension' = '384', 'vector.v.nullable' = 'true')""");
+    spark.sql("INSERT INTO vec.returned SELECT id, string(id), NULL FROM range(1000)");
+    spark.sql(
+        """
+        ALTER TABLE vec.returned SET TBLPROPERTIES ('vicinal.embedding.v.source' = 'title',
+          'embedding.v.model' = 'all-MiniLM-L6-v2', 'vicinal.embedding.v.mode' = 'lenient')""");
+
+    CompletableFuture<Void> call =
+        CompletableFuture.runAsync(
+            () -> spark.sql("CALL vec.system.backfill('returned', 'v', map('rate', '1'))"),
+            task -> new Thread(task).start());
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .until(
+            () -> {
+              spark.session().sparkContext().cancelAllJobs();
+              return call.isDone();
+            });
+
+    assertThatThrownBy(call::join).hasMessageContaining("cancelled");
+    assertThat(spark.rows("SHOW TBLPROPERTIES vec.returned").toString())
+        .doesNotContain("v.backfill");
   }
 
   private double textsOfTheNode() throws IOException {

@@ -339,6 +339,10 @@ final class SyncTest {
               .formatted(name, folder);
       assertThat(spark.rows(search)).hasToString("[[3]]");
 
+      Map<String, String> replacing =
+          Map.of("embed-model", folder, "reload", "true", "vector.embedding.metric", "dot");
+      assertThatThrownBy(() -> sync(replacing)).hasMessageContaining("discard its change of model");
+
       spark.sql("ALTER TABLE vec." + name + " DROP COLUMN embedding");
       assertThatThrownBy(() -> spark.rows(search)).hasMessageContaining("model was changed");
       commit("id, body", "(1, 'a cat'), (2, 'a boat'), (3, 'a pump')");

@@ -3,6 +3,7 @@ package io.vicinal.spark.backfill;
 import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ReadLevel;
 import io.vicinal.api.ReadOptions;
+import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.backfill.BackfillProperties;
 import io.vicinal.api.internal.backfill.VectorFiller;
 import io.vicinal.api.internal.rules.SourceProperties;
@@ -88,10 +89,50 @@ public final class BackfillProcedure {
       long rows) {
     EmbeddingSource source = properties.source(collection.schema());
     options.checkModel(source);
+    if (rows == 0) {
+      return 0;
+    }
     String runner = "spark:" + UUID.randomUUID();
     Connections.to(collection.connection())
         .updateSchema(collection.name(), List.of(properties.setRunner(Optional.of(runner))));
+    try {
+      long filled = runTasks(collection, source, runner, options, rows);
+      properties.requireRunner(collection.open().currentSchema(), runner);
+      return filled;
+    } catch (Exception e) { // Spark throws checked exceptions without declaring them.
+      giveBack(collection, properties, runner, e);
+      throw e;
+    }
+  }
 
+  /** Nothing shows that a complete field lacks vectors, so the nodes must go on watching it. */
+  private static void giveBack(
+      CollectionHandle collection,
+      BackfillProperties properties,
+      String runner,
+      Exception failure) {
+    if (!EmbeddingSource.isComplete(collection.schema(), properties.field())) {
+      return;
+    }
+    Optional<String> former =
+        properties.runner(collection.schema()).filter(BackfillProperties.MANUAL::equals);
+    try {
+      properties.changeIfRunBy(
+          Connections.to(collection.connection()),
+          collection.name(),
+          Optional.of(runner),
+          List.of(properties.setRunner(former)));
+    } catch (VicinalException e) {
+      failure.addSuppressed(e);
+    }
+  }
+
+  private static long runTasks(
+      CollectionHandle collection,
+      EmbeddingSource source,
+      String runner,
+      BackfillOptions options,
+      long rows) {
     // The endpoints travel in the closure, because Kryo would get the elements of an RDD.
     List<ScanEndpoint> endpoints =
         collection.plan(
@@ -109,14 +150,11 @@ public final class BackfillProcedure {
     BackfillTask task =
         new BackfillTask(
             collection.pinned(), source.field(), runner, options.model(), nanosPerRecord);
-    long filled =
-        JavaSparkContext.fromSparkContext(session.sparkContext())
-            .parallelize(IntStream.range(0, endpoints.size()).boxed().toList(), endpoints.size())
-            .flatMapToPair(index -> task.read(endpoints.get(index)))
-            .groupByKey(tasks)
-            .mapPartitions(texts -> List.of(task.fill(texts)).iterator())
-            .fold(0L, Long::sum);
-    properties.requireRunner(collection.open().currentSchema(), runner);
-    return filled;
+    return JavaSparkContext.fromSparkContext(session.sparkContext())
+        .parallelize(IntStream.range(0, endpoints.size()).boxed().toList(), endpoints.size())
+        .flatMapToPair(index -> task.read(endpoints.get(index)))
+        .groupByKey(tasks)
+        .mapPartitions(texts -> List.of(task.fill(texts)).iterator())
+        .fold(0L, Long::sum);
   }
 }

@@ -211,6 +211,13 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
     CollectionSpec own = withoutSuccessors(kept);
     CollectionSpec fresh = wanted.replace(own);
     boolean isSame = fresh.equals(own) && fresh.schema().isIdenticalTo(own.schema());
+    List<FieldSuccession> changes = FieldSuccession.allIn(present.schema());
+    if (!isSame && !changes.isEmpty()) {
+      throw target.refusal(
+          ("must be replaced, which would discard its change of model; first drop the column '%s'"
+                  + " to finish the change, or '%s' to abandon it")
+              .formatted(changes.get(0).former(), changes.get(0).successor()));
+    }
     CollectionSpec spec = isSame ? kept : fresh;
     if (!options.reloads()) {
       target.requireSettingsIn(present.schema(), spec.schema());
