@@ -12,6 +12,7 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.TextQuery;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.backfill.BackfillProperties;
 import io.vicinal.api.internal.document.TokenCounter;
 import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.cluster.ShardedCollection;
@@ -21,9 +22,11 @@ import io.vicinal.protocol.backfill.BackfillResult;
 import io.vicinal.protocol.collection.ModelChangeReport;
 import io.vicinal.protocol.collection.ModelChangeRequest;
 import io.vicinal.protocol.collection.ModelChangeRequest.Mode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.function.Function;
@@ -82,7 +85,7 @@ record ChangeRun(
         queries.isEmpty() ? List.of() : present().embed(fields.former(), queries);
 
     job.progress().begin("adding the field '" + fields.successor() + "'");
-    alter(schema -> replanned(schema).changes());
+    alter(schema -> adding(schema, job));
     backfill(job);
 
     job.progress().begin("comparing old and new results");
@@ -110,6 +113,16 @@ record ChangeRun(
       BackfillResult unused = node.backfills().run(found.name(), fields.successor(), job);
     }
     return report(fields.successor(), sample, overlap);
+  }
+
+  /** Claims the field in the same step, or the nodes would start a job that a cancel misses. */
+  private List<SchemaChange> adding(CollectionSchema schema, Job job) {
+    List<SchemaChange> changes = new ArrayList<>(replanned(schema).changes());
+    if (!changes.isEmpty()) {
+      BackfillProperties properties = new BackfillProperties(plan.source().field());
+      changes.add(properties.setRunner(Optional.of(BackfillProperties.JOB + job.id())));
+    }
+    return changes;
   }
 
   private boolean hasLateTexts() {

@@ -199,8 +199,7 @@ class ChangeModelCommandTest {
     database.updateSchema(
         "cancelled",
         List.of(
-            new SchemaChange.SetProperty("vicinal.embedding.v_2.backfill-rate", Optional.of("1")),
-            new SchemaChange.SetProperty("vicinal.embedding.v_2.backfill", Optional.of("manual"))));
+            new SchemaChange.SetProperty("vicinal.embedding.v_2.backfill-rate", Optional.of("1"))));
     String request = "{'model': '" + second + "'}";
     String change = startJob("cancelled/change-model", request);
     awaitJob(change, "filled 'v_2'");
