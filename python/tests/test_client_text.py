@@ -238,6 +238,17 @@ def test_a_text_without_its_vector_warns_once_the_model_is_unset(node, db, name)
     db.drop_collection(quiet)
 
 
+def test_a_text_warns_if_the_node_does_not_fill_its_source(
+    node: Node, db: vicinal.Database, name: str
+) -> None:
+    films = db.create_collection(name, {"id": [1], "title": ["Alien"]}, embed="title")
+    set_property(node, name, "embedding.embedding.model", "absent")
+
+    for write in (films.upsert, films.patch):
+        with pytest.warns(UserWarning, match="a 'title' and no 'embedding'"):
+            write({"id": 1, "title": "A pump"})
+
+
 def test_embed_declares_a_source_that_keeps_sent_vectors(db: vicinal.Database, name: str) -> None:
     films = db.create_collection(name, {"id": [1], "title": ["Alien"]}, embed="title")
     with warnings.catch_warnings(action="error"):

@@ -55,7 +55,15 @@ class Definition:
         found = connection.action("collection-definition", Effect.NONE, "current", collection=name)
         # Federations and nodes before 0.3.0 have no schema ids.
         key = f"{found['uuid']}:{found['schemaId']}" if "uuid" in found else None
-        return cls(found["collection"], key)
+        definition = cls(found["collection"], key)
+        # A node ignores a lenient source if it lacks the model, or is older than 0.4.0.
+        definition.sources = {
+            name: text
+            for name, text in definition.sources.items()
+            if definition._setting(name, "mode") != "lenient"
+            or name in found.get("filledFields", ())
+        }
+        return definition
 
     def control_column(self, name: str) -> str:
         """The name of a column such as ``_op``, which gives way to those of the table."""

@@ -17,6 +17,7 @@ import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.internal.rules.SourceProperties;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,15 @@ class EmbeddingSourceTest {
       }
       assertThat(both(films)).isEqualTo(valid);
     }
+  }
+
+  @Test
+  void removesTheModeWithTheSource() {
+    Map<String, String> lenient =
+        Map.of("vicinal.embedding.v.source", "title", "vicinal.embedding.v.mode", "lenient");
+    CollectionSchema declared = PLAIN.withLayout(PLAIN.layout().withProperties(lenient));
+
+    assertThat(SourceProperties.removeAll(declared).layout().properties()).isEmpty();
   }
 
   @Test

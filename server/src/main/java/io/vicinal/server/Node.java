@@ -359,6 +359,7 @@ public final class Node implements AutoCloseable {
         this::flightPort,
         admission,
         models,
+        name -> batches.get().collection(name).schemas(),
         this::servedBackfills,
         this::servedModelChanges);
   }

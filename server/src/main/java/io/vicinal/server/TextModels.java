@@ -25,6 +25,7 @@ import io.vicinal.server.text.DocumentModels;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -45,6 +46,9 @@ final class TextModels implements ModelLookup, DocumentModels, AutoCloseable {
 
   /** So many are embedded at a time; then other requests have their turn. */
   private static final int TEXTS_PER_TURN = 8;
+
+  /** Clients give up after 30 seconds by default, which is also the timeout of an endpoint. */
+  private static final Duration LENIENT_TIMEOUT = Duration.ofSeconds(20);
 
   /** A component as floats, and as JSON. */
   private static final long COMPONENT_BYTES = 32;
@@ -146,16 +150,23 @@ final class TextModels implements ModelLookup, DocumentModels, AutoCloseable {
           written.add(texts.size());
           return vectors;
         };
+    if (isLocal) {
+      return new DocumentModel(embedder.tokenCounter(), TEXTS_PER_TURN, calls);
+    }
     // With a wider scope, the time of a write would tell what other collections have been sent.
     String scope = String.join("/", collection.name(), field, embedder.model().name());
     return new DocumentModel(
-        embedder.tokenCounter(),
-        model.textsPerRequest().orElse(TEXTS_PER_TURN),
-        isLocal
-            ? calls
-            : texts ->
+            embedder.tokenCounter(),
+            model.textsPerRequest().orElseThrow(),
+            texts ->
                 paid.embed(scope, texts, texts.size(), missing -> TextVectors.of(missing, calls))
-                    .inOrder(texts));
+                    .inOrder(texts))
+        .withLenientTimeout(LENIENT_TIMEOUT);
+  }
+
+  @Override
+  public boolean has(EmbeddingSource source) {
+    return names().stream().anyMatch(source::hasModel);
   }
 
   /**

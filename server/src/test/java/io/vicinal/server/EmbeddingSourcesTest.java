@@ -3,11 +3,15 @@ package io.vicinal.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.DocumentKey;
 import io.vicinal.api.EmbeddingSource;
+import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
@@ -18,6 +22,7 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
 import io.vicinal.api.TransactionId;
+import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.client.BatchWriter;
@@ -25,6 +30,7 @@ import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.embedding.SentenceEmbedder;
 import io.vicinal.server.TestNode.Answer;
+import io.vicinal.server.text.TextIntake;
 import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,6 +45,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Writes to vector fields that declare a source, with models whose vectors are known. */
 class EmbeddingSourcesTest {
@@ -231,6 +238,7 @@ class EmbeddingSourcesTest {
       stream
           .append(List.of(new Mutation.Upsert(film(1, "Up")), new Mutation.Upsert(film(2, "Up"))))
           .join();
+      setProperty("running", "vicinal.embedding.w.backfill", "manual");
       assertOk(tryToAdd("running", "w", source("title")));
       database.updateSchema(
           "running",
@@ -265,16 +273,16 @@ class EmbeddingSourcesTest {
   }
 
   @Test
-  void aWriterGoesOnWhenItsFieldGetsASourceWithTheSameModel() {
+  void refusesAWriterFromBeforeTheFirstSourceOfItsField() {
     assertOk(tryToCreate("declared", "'dimension': 3, 'nullable': true"));
-    setProperty("declared", "embedding.v.model", model);
+    setProperty("declared", "embedding.v.model", other);
     RemoteCollection earlier = database.collection("declared");
+    setProperty("declared", "embedding.v.model", model);
     database.updateSchema("declared", new EmbeddingSource("v", "title", model).changes());
 
-    earlier.upsert(List.of(withOwnVector(1, "Up")));
-    assertThat(records("declared")).containsExactly(withOwnVector(1, "Up"));
-    earlier.write(List.of(new Mutation.Patch(film(1, "Heat"))));
-    assertEmbedded("declared", "title", "v", "Heat");
+    assertThatThrownBy(() -> earlier.upsert(List.of(withOwnVector(1, "Up"))))
+        .hasMessageContaining("Cannot write in schema 0");
+    assertThat(records("declared")).isEmpty();
   }
 
   @Test
@@ -333,6 +341,76 @@ class EmbeddingSourcesTest {
         .containsExactlyInAnyOrder(film(1, "Ran"), withOwnVector(2, "Up"));
     assertThatThrownBy(() -> setProperty("lenient", "vicinal.embedding.v.mode", "lax"))
         .hasMessageContaining("expected 'strict' or 'lenient'");
+  }
+
+  @Test
+  void aLenientSourceLogsEachBatchThatItsEndpointFails() {
+    create("outage");
+    setProperty("outage", "vicinal.embedding.v.mode", "lenient");
+    RemoteCollection films = database.collection("outage");
+    films.upsert(List.of(film(1, "Up")));
+    Logger logger = (Logger) LoggerFactory.getLogger(TextIntake.class);
+    ListAppender<ILoggingEvent> events = new ListAppender<>();
+    events.start();
+    logger.addAppender(events);
+
+    try (BatchWriter stream = films.openWriter()) {
+      endpoint.thenResponds(401, "{}", Map.of());
+      post("outage/records/patch", "{'filter': 'id = 1', 'patch': {'attributes': {'title': 'M'}}}");
+      endpoint.thenResponds(503, "{}", Map.of());
+      stream.append(List.of(new Mutation.Upsert(film(2, "Ran")))).join();
+      assertThat(records("outage")).containsExactlyInAnyOrder(film(1, "M"), film(2, "Ran"));
+      stream
+          .append(List.of(new Mutation.Upsert(film(1, "M")), new Mutation.Upsert(film(2, "Ran"))))
+          .join();
+    } finally {
+      logger.detachAppender(events);
+    }
+
+    assertEmbedded("outage", "title", "v", "M", "Ran");
+    assertThat(events.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .satisfiesExactly(
+            first -> assertThat(first).contains("'outage'", "401"),
+            second -> assertThat(second).contains("record 2", "no 'v'", "503"));
+  }
+
+  @Test
+  void theLenientSourceOfAFormerFieldOfChunksLapses() {
+    createManuals("moved");
+    setProperty("moved", "vicinal.embedding.v.mode", "lenient");
+    assertOk(tryToAdd("moved", "w", source("body")));
+    setProperty("moved", "chunking.vector", "w");
+
+    post("moved/documents", "{'changes': [{'upsert': {'id': 'a', 'attributes': {'body': 'A.'}}}]}");
+
+    assertThat(records("moved").get(0).vectors()).containsOnlyKeys("w");
+  }
+
+  @Test
+  void reusesOnlyTheVectorsOfAFieldThatWasAddedWithItsSource() {
+    createManuals("reused");
+    assertOk(tryToAdd("reused", "w", source("body")));
+    assertOk(tryToAdd("reused", "plain", "'dimension': 3, 'nullable': true"));
+    post(
+        "reused/records",
+        "{'models': {'w': '"
+            + model
+            + "'}, 'records': [{'id': ['a', 0],"
+            + " 'vectors': {'w': [7, 8, 9], 'plain': [7, 8, 9]}, 'attributes': {'body': 'A.'}}]}");
+    List<SchemaChange> changes = new ArrayList<>();
+    changes.add(new SchemaChange.Rename(List.of("plain"), "late"));
+    changes.addAll(new EmbeddingSource("late", "body", model).changes());
+    changes.add(new SchemaChange.Add(VectorField.of("more", 3, Metric.DOT).asNullable()));
+    database.updateSchema("reused", changes);
+    RemoteCollection manuals = database.collection("reused");
+
+    manuals.write(List.of(document(manuals, Set.of(), "A.")));
+    post(
+        "reused/documents", "{'changes': [{'upsert': {'id': 'a', 'attributes': {'body': 'A.'}}}]}");
+
+    assertEmbedded("reused", "body", "late", "A.");
+    assertThat(records("reused").get(0).vectors()).containsEntry("w", DenseVector.of(7, 8, 9));
   }
 
   private static Mutation document(

@@ -17,13 +17,15 @@ import org.jspecify.annotations.Nullable;
  * @param uuid of the collection; absent for a federation, and unless the client has asked for it
  * @param schemaId the number of the schema within that collection; absent unless asked for
  * @param columnIds those of its columns and their fields, in the catalog's order; as the uuid
+ * @param filledFields the vector fields whose lenient source this node fills; absent if it has none
  */
 public record CollectionDefinition(
     CollectionDocument collection,
     @Nullable List<FederationMemberDocument> members,
     @Nullable UUID uuid,
     @Nullable Integer schemaId,
-    @Nullable List<Integer> columnIds) {
+    @Nullable List<Integer> columnIds,
+    @Nullable List<String> filledFields) {
   /** Refuses a document without a collection. */
   public CollectionDefinition {
     collection = Required.present(collection, "collection");
@@ -36,28 +38,36 @@ public record CollectionDefinition(
         FederationMemberDocument.allOf(collection),
         null,
         null,
+        null,
         null);
   }
 
   /** See {@link CollectionDocument#withoutNewSettings}. */
   public CollectionDefinition withoutNewSettings() {
     return new CollectionDefinition(
-        collection.withoutNewSettings(), members, uuid, schemaId, columnIds);
+        collection.withoutNewSettings(), members, uuid, schemaId, columnIds, filledFields);
   }
 
   /** This definition with the number of its schema. */
   public CollectionDefinition withSchemaId(int id) {
-    return new CollectionDefinition(collection, members, uuid, id, columnIds);
+    return new CollectionDefinition(collection, members, uuid, id, columnIds, filledFields);
   }
 
   /** This definition with the ids of its columns. */
   public CollectionDefinition withColumnIds(List<Integer> ids) {
-    return new CollectionDefinition(collection, members, uuid, schemaId, ids);
+    return new CollectionDefinition(collection, members, uuid, schemaId, ids, filledFields);
+  }
+
+  /** This definition with the fields whose lenient source the node fills. */
+  public CollectionDefinition withFilledFields(List<String> fields) {
+    return new CollectionDefinition(
+        collection, members, uuid, schemaId, columnIds, fields.isEmpty() ? null : fields);
   }
 
   /** This definition with the identity of its schema. */
   public CollectionDefinition with(SchemaKey key) {
-    return new CollectionDefinition(collection, members, key.uuid(), key.id(), columnIds);
+    return new CollectionDefinition(
+        collection, members, key.uuid(), key.id(), columnIds, filledFields);
   }
 
   /** The identity of its schema, if the node has told it. */

@@ -78,7 +78,7 @@ public record CollectionDescription(
 
   /** All of it but the counts. */
   public CollectionDefinition definition() {
-    return new CollectionDefinition(collection, members, uuid, schemaId, columnIds);
+    return new CollectionDefinition(collection, members, uuid, schemaId, columnIds, null);
   }
 
   /** See {@link CollectionDocument#withoutNewSettings}. */

@@ -5,6 +5,7 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.ChangeCounts;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.PartOwner;
 import io.vicinal.api.RecordPatch;
@@ -16,6 +17,7 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.api.WriterClaim;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.request.RequestMeter;
+import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.cluster.admission.Remedy;
 import io.vicinal.protocol.Actions;
 import io.vicinal.protocol.CollectionCall;
@@ -209,6 +211,7 @@ final class FlightActions {
     TextIntake intake =
         new TextIntake(
             collection,
+            Optional::empty,
             input,
             field -> {
               // The write would refuse a reader too, but only after the model has run.
@@ -369,12 +372,23 @@ final class FlightActions {
   }
 
   private CollectionDefinition define(BatchCollection found) {
-    CollectionDefinition definition = shown(CollectionDefinition.of(found.collection()));
+    CollectionDefinition definition =
+        shown(CollectionDefinition.of(found.collection())).withFilledFields(filledFields(found));
     return found
         .schemaKey()
         .filter(key -> tellsSchemaIds)
         .map(key -> definition.with(key).withColumnIds(found.columnIds()))
         .orElse(definition);
+  }
+
+  private List<String> filledFields(BatchCollection found) {
+    if (!version.isAtLeast(ProtocolVersion.EXTENSIBLE)) {
+      return List.of();
+    }
+    return SourceProperties.lenient(found.collection().schema()).stream()
+        .filter(models::has)
+        .map(EmbeddingSource::field)
+        .toList();
   }
 
   private CollectionDefinition shown(CollectionDefinition definition) {

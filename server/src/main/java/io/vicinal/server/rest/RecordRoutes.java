@@ -14,6 +14,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.api.internal.rules.SourceProperties;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.admission.Remedy;
 import io.vicinal.core.access.Role;
 import io.vicinal.protocol.CountDocument;
@@ -34,6 +35,7 @@ import io.vicinal.server.text.DocumentModels;
 import io.vicinal.server.text.TextInput;
 import io.vicinal.server.text.TextIntake;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -46,10 +48,16 @@ final class RecordRoutes {
 
   private final Function<Caller, VectorDatabase> database;
   private final DocumentModels models;
+  private final Function<String, Optional<SchemaHistory>> schemas;
   private final int scanLimit;
 
-  RecordRoutes(Function<Caller, VectorDatabase> database, DocumentModels models, int scanLimit) {
+  RecordRoutes(
+      Function<Caller, VectorDatabase> database,
+      DocumentModels models,
+      Function<String, Optional<SchemaHistory>> schemas,
+      int scanLimit) {
     this.models = models;
+    this.schemas = schemas;
     this.database = database;
     this.scanLimit = scanLimit;
   }
@@ -110,6 +118,7 @@ final class RecordRoutes {
     }
     return new TextIntake(
         collection,
+        () -> schemas.apply(collection.name()),
         input,
         field -> models.of(database.apply(exchange.caller()), collection, field),
         RequestMeter.current()::requireWanted);

@@ -84,7 +84,8 @@ public final class RestService implements AutoCloseable, ReadinessWatch.Listener
       NodeMetrics metrics) {
     return Stream.of(
             new CollectionRoutes(served.database()).routes(),
-            new RecordRoutes(served.database(), served.models(), configuration.scanLimit())
+            new RecordRoutes(
+                    served.database(), served.models(), served.schemas(), configuration.scanLimit())
                 .routes(),
             new SearchRoutes(served.database()).routes(),
             new SnapshotRoutes(served.database()).routes(),

@@ -2,6 +2,7 @@ package io.vicinal.server.rest;
 
 import io.vicinal.api.ReadLevel;
 import io.vicinal.api.VectorDatabase;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.ClusterAdmin;
 import io.vicinal.cluster.admission.Admission;
 import io.vicinal.cluster.metadata.ApiKeys;
@@ -11,6 +12,7 @@ import io.vicinal.server.access.Gate;
 import io.vicinal.server.backfill.Backfills;
 import io.vicinal.server.model.ModelChanges;
 import io.vicinal.server.text.DocumentModels;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -28,6 +30,7 @@ import java.util.function.Supplier;
  * @param flightPort where Arrow Flight listens
  * @param admission to the memory for requests
  * @param models what embeds the texts of writes
+ * @param schemas the schemas that the collection of a name has had
  * @param backfills what embeds stored texts
  * @param modelChanges what moves a collection to another model
  */
@@ -41,5 +44,6 @@ public record Served(
     IntSupplier flightPort,
     Admission admission,
     DocumentModels models,
+    Function<String, Optional<SchemaHistory>> schemas,
     Supplier<Backfills> backfills,
     Supplier<ModelChanges> modelChanges) {}

@@ -1,6 +1,7 @@
 package io.vicinal.server.text;
 
 import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
@@ -24,4 +25,9 @@ public interface DocumentModels {
    *     ErrorCode#INVALID_CONFIGURATION} also if the node lacks the model
    */
   DocumentModel of(VectorDatabase database, VectorCollection collection, String field);
+
+  /** Whether the node has the model of a source. It loads no model. */
+  default boolean has(EmbeddingSource source) {
+    return false;
+  }
 }

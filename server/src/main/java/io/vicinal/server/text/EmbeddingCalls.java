@@ -6,12 +6,16 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.TokenCounter;
 import io.vicinal.api.internal.model.TextVectors;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Embeds any number of texts in short calls, and repeats those that meet an outage of an endpoint.
@@ -21,6 +25,7 @@ public final class EmbeddingCalls {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
   private static final long LOOK_NANOS = Duration.ofMillis(500).toNanos();
+  private static final Set<ErrorCode> OUTAGES = Set.of(ErrorCode.UNAVAILABLE, ErrorCode.OVERLOADED);
 
   private final DocumentModel model;
   private final Patience patience;
@@ -41,33 +46,80 @@ public final class EmbeddingCalls {
    * @param earlier the number of other vectors that a failure would lose
    */
   public TextVectors embed(Collection<String> texts, int earlier) {
-    // A model pads the texts of a call to the longest.
-    List<String> sorted =
-        texts.stream().distinct().sorted(Comparator.comparingInt(String::length)).toList();
     TextVectors result = new TextVectors();
-    for (int first = 0;
-        first < sorted.size() && result.refusals().isEmpty();
-        first += model.textsPerCall()) {
-      List<String> some =
-          sorted.subList(first, Math.min(sorted.size(), first + model.textsPerCall()));
-      result.addAll(call(some, earlier + first));
+    for (List<String> some : groups(texts)) {
+      result.addAll(
+          call(
+              some,
+              earlier + result.vectors().size(),
+              model.calls(),
+              OUTAGES,
+              failure -> {
+                throw failure;
+              }));
+      if (!result.refusals().isEmpty()) {
+        break;
+      }
     }
     return result;
   }
 
-  private TextVectors call(List<String> texts, int embedded) {
+  /**
+   * As {@link #embed}, for a write that must not fail. It goes on after a refused text, and waits
+   * only for a rate limit. After any other failure, the remaining texts count as refused.
+   */
+  TextVectors embedLeniently(Collection<String> texts, int earlier) {
+    TextVectors result = new TextVectors();
+    List<VicinalException> failures = new ArrayList<>();
+    for (List<String> some : groups(texts)) {
+      if (failures.isEmpty()) {
+        result.addAll(
+            call(
+                some,
+                earlier + result.vectors().size(),
+                model.lenientCalls(),
+                Set.of(ErrorCode.OVERLOADED),
+                failures::add));
+      }
+      if (!failures.isEmpty()) {
+        some.forEach(text -> result.refuse(text, String.valueOf(failures.get(0).getMessage())));
+      }
+    }
+    // A call also fails if its writer has gone, and then nothing is to be written.
+    patience.proceed();
+    return result;
+  }
+
+  /** The texts of each call. A model pads them to the longest, so they are sorted by length. */
+  private List<List<String>> groups(Collection<String> texts) {
+    List<String> sorted =
+        texts.stream().distinct().sorted(Comparator.comparingInt(String::length)).toList();
+    List<List<String>> groups = new ArrayList<>();
+    for (int first = 0; first < sorted.size(); first += model.textsPerCall()) {
+      groups.add(sorted.subList(first, Math.min(sorted.size(), first + model.textsPerCall())));
+    }
+    return groups;
+  }
+
+  /** Returns no vectors if the model fails and {@code onFailure} does not throw. */
+  private TextVectors call(
+      List<String> texts,
+      int embedded,
+      Function<List<String>, List<float[]>> calls,
+      Set<ErrorCode> retried,
+      Consumer<VicinalException> onFailure) {
     Duration waited = Duration.ZERO;
     while (true) {
       patience.proceed();
       try {
-        return TextVectors.of(texts, model.calls());
+        return TextVectors.of(texts, calls);
       } catch (VicinalException e) {
         Duration backoff = Collections.min(List.of(waited.plus(FIRST_PAUSE), LONGEST_PAUSE));
         Optional<Duration> told = RateLimitedException.retryAfter(e);
         waited = told.isPresent() ? waited : waited.plus(backoff);
-        boolean isOutage = e.code() == ErrorCode.UNAVAILABLE || e.code() == ErrorCode.OVERLOADED;
-        if (!isOutage || !patience.bears(e, waited, embedded)) {
-          throw e;
+        if (!retried.contains(e.code()) || !patience.bears(e, waited, embedded)) {
+          onFailure.accept(e);
+          return new TextVectors();
         }
         pause(told.orElse(backoff));
       }

@@ -1,6 +1,5 @@
 package io.vicinal.server.text;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.DocumentKey;
 import io.vicinal.api.EmbeddingSource;
@@ -11,14 +10,13 @@ import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.model.TextVectors;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.function.Supplier;
 
 /**
  * Finds the vectors that the stored chunks of documents have for their texts. It needs no digest: a
@@ -28,10 +26,12 @@ final class StoredVectors {
   private static final int DOCUMENTS_PER_SCAN = 256;
 
   private final VectorCollection collection;
+  private final Supplier<Optional<SchemaHistory>> schemas;
   private final Map<String, Optional<EmbeddingSource>> trusted = new HashMap<>();
 
-  StoredVectors(VectorCollection collection) {
+  StoredVectors(VectorCollection collection, Supplier<Optional<SchemaHistory>> schemas) {
     this.collection = collection;
+    this.schemas = schemas;
   }
 
   /** The vectors in a field of those texts that the replaced documents have already. */
@@ -71,37 +71,9 @@ final class StoredVectors {
     return EmbeddingSource.in(collection.schema(), field)
         .filter(
             source ->
-                IntStream.range(0, collection.schemaId())
-                    .noneMatch(id -> mayRedeclare(schema(id), schema(id + 1), source.model())));
-  }
-
-  private CollectionSchema schema(int id) {
-    return collection.atSchema(id).schema();
-  }
-
-  /**
-   * Whether a schema change may have given a source with this model to a field that had vectors
-   * already. It counts the fields, because their names may change too.
-   */
-  private static boolean mayRedeclare(
-      CollectionSchema before, CollectionSchema after, String model) {
-    Map<String, String> former = columnsByField(before, model);
-    Map<String, String> present = columnsByField(after, model);
-    int addedFields = Math.max(0, after.vectorFields().size() - before.vectorFields().size());
-    return present.size() - former.size() > addedFields
-        || present.keySet().stream()
-            .filter(field -> before.findVectorField(field).isPresent())
-            .anyMatch(
-                field ->
-                    !Objects.equals(former.get(field), present.get(field))
-                        && (!former.containsKey(field)
-                            || before.layout().order().contains(present.get(field))
-                            || after.layout().order().contains(former.get(field))));
-  }
-
-  private static Map<String, String> columnsByField(CollectionSchema schema, String model) {
-    return EmbeddingSource.allIn(schema).stream()
-        .filter(source -> source.hasModel(model))
-        .collect(Collectors.toMap(EmbeddingSource::field, EmbeddingSource::column));
+                schemas
+                    .get()
+                    .filter(all -> all.hasOriginalSource(collection.schemaId(), source))
+                    .isPresent());
   }
 }

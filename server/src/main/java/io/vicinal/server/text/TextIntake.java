@@ -5,6 +5,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.Printable;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.RecordPatch;
 import io.vicinal.api.VectorCollection;
@@ -13,6 +14,7 @@ import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.model.TextVectors;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.api.internal.rules.SourceProperties;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -22,7 +24,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Turns changes that bring text into those that a collection takes: it embeds the columns that the
@@ -30,6 +35,8 @@ import java.util.stream.Stream;
  * model is asked for when it is first needed. For one thread.
  */
 public final class TextIntake {
+  private static final Logger logger = LoggerFactory.getLogger(TextIntake.class);
+
   /** About what the objects of a chunk take of the heap, beside its text and its vectors. */
   private static final long CHUNK_OVERHEAD = 512;
 
@@ -54,11 +61,13 @@ public final class TextIntake {
   /**
    * The intake of one writer.
    *
+   * @param schemas those of the collection; without them, only a digest proves a stored vector
    * @param models finds that of a vector field
    * @throws VicinalException as {@link TextInput#schema} does
    */
   public TextIntake(
       VectorCollection collection,
+      Supplier<Optional<SchemaHistory>> schemas,
       TextInput input,
       Function<String, DocumentModel> models,
       Patience patience) {
@@ -72,7 +81,7 @@ public final class TextIntake {
             .filter(source -> !input.embed().containsKey(source.field()))
             .toList();
     this.patience = patience;
-    this.storedVectors = new StoredVectors(collection);
+    this.storedVectors = new StoredVectors(collection, schemas);
     input.embed().forEach((vector, text) -> columns.add(new EmbeddedColumn(schema, text, vector)));
   }
 
@@ -182,24 +191,42 @@ public final class TextIntake {
     return filled;
   }
 
-  /** Keeps the vectors that were sent. A text that an endpoint refuses gets no vector. */
+  /** Keeps the vectors that were sent. A text that the model fails on gets no vector. */
   private List<Mutation> fillMissing(EmbeddingSource source, List<Mutation> changes) {
     SentVectors sent = new SentVectors(collection, source);
     EmbeddedColumn column =
         new EmbeddedColumn(collection.schema(), source.column(), source.field());
     List<Mutation> own =
         changes.stream().map(each -> sent.tryWithoutInherited(each).orElse(each)).toList();
-    List<String> missing = new ArrayList<>(chargedTexts(column, own));
+    List<String> missing = chargedTexts(column, own);
     if (!missing.isEmpty() && !hasModel(source.field())) {
       return changes;
     }
-    TextVectors result = new TextVectors();
-    while (!missing.isEmpty()) {
-      result.addAll(embed(source.field(), own, missing));
-      missing.removeIf(
-          text -> result.vectors().containsKey(text) || result.refusals().containsKey(text));
+    TextVectors result =
+        missing.isEmpty()
+            ? new TextVectors()
+            : calls(source.field()).embedLeniently(missing, embedded);
+    embedded += result.vectors().size();
+    if (!result.refusals().isEmpty()) {
+      warnOfUnembedded(column, own, result.refusals());
     }
     return own.stream().map(change -> column.fill(change, result.vectors())).toList();
+  }
+
+  /** Each such batch is logged, because its writer gets no error. */
+  private void warnOfUnembedded(
+      EmbeddedColumn column, List<Mutation> changes, Map<String, String> reasons) {
+    List<Mutation> unembedded =
+        changes.stream().filter(each -> column.texts(each).anyMatch(reasons::containsKey)).toList();
+    logger.warn(
+        "collection '{}': {} of a batch's changes, from record {} on, get no '{}' for their '{}'."
+            + " Write them again, or start a backfill of the field. The cause: {}",
+        collection.name(),
+        unembedded.size(),
+        Printable.of(unembedded.get(0).id().toString()),
+        Printable.of(column.vector()),
+        Printable.of(column.text()),
+        Printable.of(reasons.values().iterator().next()));
   }
 
   private boolean hasModel(String field) {
@@ -270,7 +297,6 @@ public final class TextIntake {
   }
 
   private List<Mutation> chunk(List<Mutation> documents, long mostBytes) {
-
     DocumentBatch batch = new DocumentBatch(collection, calls(chunkField()).counter());
     RequestMeter meter = RequestMeter.current();
     // Holds the room of the write, which would else be refused after minutes of embedding.

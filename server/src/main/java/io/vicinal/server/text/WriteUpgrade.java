@@ -3,7 +3,6 @@ package io.vicinal.server.text;
 import io.vicinal.api.Chunking;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordPatch;
-import io.vicinal.api.VectorField;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterBinding;
 import io.vicinal.api.internal.rules.ReplaceRules;
@@ -102,15 +101,6 @@ public final class WriteUpgrade {
                 nameOf(field, names)
                     .ifPresent(name -> embed.put(name, nameOf(text, names).orElseThrow())));
     Map<String, String> models = new HashMap<>();
-    Map<String, String> declared = SourceProperties.models(current.schema());
-    for (VectorField field : known.schema().vectorFields()) {
-      // A writer from before the declaration knows the field's model, and goes on as it began.
-      if (!SourceProperties.models(known.schema()).containsKey(field.name())) {
-        nameOf(field.name(), names)
-            .filter(declared::containsKey)
-            .ifPresent(name -> models.put(name, declared.get(name)));
-      }
-    }
     sent.models()
         .forEach((field, model) -> nameOf(field, names).ifPresent(name -> models.put(name, model)));
     return new TextInput(sent.documents(), embed, Set.of(), models);

@@ -237,6 +237,7 @@ class OpenApiTest {
                     () -> 1,
                     new Admission(MemoryBudget.shared()),
                     DocumentModels.NONE,
+                    name -> Optional.empty(),
                     () -> {
                       throw new AssertionError("no backfill is expected");
                     },

@@ -55,6 +55,7 @@ class RestServiceTest {
               () -> 1,
               new Admission(MemoryBudget.shared()),
               DocumentModels.NONE,
+              name -> Optional.empty(),
               () -> {
                 throw new AssertionError("no backfill is expected");
               },

@@ -154,7 +154,11 @@ public final class ImportEmbedding implements AutoCloseable {
           }
         };
     return new TextIntake(
-        collection, input, field -> documents(collection.schema(), field, notes), endless);
+        collection,
+        Optional::empty,
+        input,
+        field -> documents(collection.schema(), field, notes),
+        endless);
   }
 
   /**

@@ -126,6 +126,11 @@ public final class ChunkingProperties {
         .map(any -> schema.layout().properties().get(TEXT));
   }
 
+  /** Whether a valid {@link Chunking} splits a column. */
+  static boolean isChunked(CollectionSchema schema, String column) {
+    return column.equals(schema.layout().properties().get(TEXT)) && isInUse(schema);
+  }
+
   /** Whether a collection has a valid {@link Chunking}. */
   public static boolean isInUse(CollectionSchema schema) {
     try {

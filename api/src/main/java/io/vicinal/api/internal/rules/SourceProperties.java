@@ -56,7 +56,7 @@ public final class SourceProperties {
       String field = each.name();
       lenientColumn(schema, field)
           .filter(column -> isText(schema, column))
-          .filter(column -> ChunkingProperties.textOf(schema, field).orElse(column).equals(column))
+          .filter(column -> fitsChunking(schema, field, column))
           .flatMap(
               column ->
                   EmbeddingModel.nameIn(schema, field)
@@ -64,6 +64,16 @@ public final class SourceProperties {
           .ifPresent(sources::add);
     }
     return sources;
+  }
+
+  /**
+   * Whether the field and the column are both those of the chunks, or neither is. No digest covers
+   * a former field of the chunks, so each edit of a document would embed all its chunks into it.
+   */
+  private static boolean fitsChunking(CollectionSchema schema, String field, String column) {
+    return ChunkingProperties.textOf(schema, field)
+        .map(column::equals)
+        .orElseGet(() -> !ChunkingProperties.isChunked(schema, column));
   }
 
   /** The column that a field's lenient source names, even if the source has lapsed. */
@@ -124,9 +134,10 @@ public final class SourceProperties {
   /** The schema in which no field has a source. The fields keep their models. */
   public static CollectionSchema removeAll(CollectionSchema schema) {
     Map<String, String> properties = new HashMap<>(schema.layout().properties());
-    schema
-        .vectorFields()
-        .forEach(field -> properties.remove(ColumnProperties.source(field.name())));
+    for (VectorField field : schema.vectorFields()) {
+      properties.remove(ColumnProperties.source(field.name()));
+      properties.remove(ColumnProperties.mode(field.name()));
+    }
     return schema.withLayout(schema.layout().withProperties(properties));
   }
 

@@ -1,6 +1,7 @@
 package io.vicinal.api.internal.schema;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Expiry;
 import io.vicinal.api.RestoreOptions;
@@ -118,6 +119,15 @@ public record SchemaHistory(List<SchemaVersion> versions) {
         .filter(later -> takesBack(later, own))
         .findFirst()
         .orElse(own);
+  }
+
+  /** Whether a version has a source, and the source's field has had it since it was added. */
+  public boolean hasOriginalSource(int id, EmbeddingSource source) {
+    return has(id)
+        && EmbeddingSource.allIn(version(id).schema()).contains(source)
+        && versions.stream()
+            .limit(id)
+            .noneMatch(each -> version(id).isRedeclaredSince(each, source));
   }
 
   /** Whether a version is the revert of additions, some of which an earlier version has. */

@@ -2,7 +2,6 @@ package io.vicinal.api.internal.schema;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Expiry;
@@ -163,21 +162,28 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
     }
   }
 
+  /** Whether an earlier version has the field of a source, but not with this column and model. */
+  boolean isRedeclaredSince(SchemaVersion earlier, EmbeddingSource source) {
+    Optional<String> field = nameIn(earlier.schema, earlier.ids, source.field());
+    Optional<String> column = nameIn(earlier.schema, earlier.ids, source.column());
+    return field.isPresent()
+        && EmbeddingSource.in(earlier.schema, field.get())
+            .filter(
+                known ->
+                    source.hasModel(known.model()) && column.equals(Optional.of(known.column())))
+            .isEmpty();
+  }
+
   /**
    * Refuses a writer who knows an earlier version, if one of its vector fields has got another
-   * source or model since. A first source with the model that the writer knows is no such change.
+   * source or model since. A first source counts too: until then, the model may change within a
+   * version, so the writer may know another.
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT}
    */
   void requireSourcesOf(SchemaVersion earlier) {
     for (EmbeddingSource source : EmbeddingSource.allIn(schema)) {
-      Optional<String> field = nameIn(earlier.schema, earlier.ids, source.field());
-      Optional<String> column = nameIn(earlier.schema, earlier.ids, source.column());
-      if (field.isPresent()
-          && (EmbeddingModel.nameIn(earlier.schema, field.get()).filter(source::hasModel).isEmpty()
-              || EmbeddingSource.in(earlier.schema, field.get())
-                  .filter(known -> !column.equals(Optional.of(known.column())))
-                  .isPresent())) {
+      if (isRedeclaredSince(earlier, source)) {
         throw new VicinalException(
             ErrorCode.INVALID_ARGUMENT,
             Printable.of(

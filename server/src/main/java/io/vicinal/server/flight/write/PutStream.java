@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  * has succeeded. So no batch overtakes another, whatever is retried and whoever leads.
  */
 final class PutStream implements Runnable {
-
   private final WriterFences.Fence fence;
   private final ClientBatches batches;
   private final StreamListener<PutResult> acknowledgements;
@@ -52,7 +51,6 @@ final class PutStream implements Runnable {
       BatchIntake intake,
       StreamListener<PutResult> acknowledgements,
       FlightLimits limits) {
-
     this.fence = fence;
     this.batches = batches;
     this.acknowledgements = acknowledgements;

@@ -92,7 +92,11 @@ public final class WriteStreams {
         input,
         (collection, taken) ->
             new TextIntake(
-                collection, taken, field -> model(database, collection, field), heartbeats),
+                collection,
+                target::schemas,
+                taken,
+                field -> model(database, collection, field),
+                heartbeats),
         sent,
         limits);
   }
