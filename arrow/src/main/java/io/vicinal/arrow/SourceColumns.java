@@ -14,6 +14,11 @@ import org.apache.arrow.vector.complex.FixedSizeListVector;
 
 /** Fills the vectors of a source in a batch of writes, in place. For one thread. */
 public record SourceColumns(VectorSchemaRoot batch, EmbeddingSource source) {
+  /** The number of rows that have a vector. */
+  public int vectorCount() {
+    return batch.getRowCount() - vectors().getNullCount();
+  }
+
   /** Removes the vectors that the rows bring, which may be those of a former text. */
   public void clear() {
     IntStream.range(0, batch.getRowCount()).forEach(vectors()::setNull);

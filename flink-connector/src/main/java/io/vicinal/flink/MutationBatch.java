@@ -25,6 +25,7 @@ final class MutationBatch implements AutoCloseable {
   private long bytes;
   private long firstMillis;
   private long sentNanos;
+  private long addedRowBytes;
   private @Nullable StagedPart part;
 
   private MutationBatch(WriteBatches layout, VectorSchemaRoot root) {
@@ -122,6 +123,11 @@ final class MutationBatch implements AutoCloseable {
     sentNanos = nanos;
   }
 
+  /** Notes the bytes that the node has added to each row, before {@link #markStaged}. */
+  void markGrown(long rowBytes) {
+    addedRowBytes = rowBytes;
+  }
+
   /** Written by its channel, before the batch is acknowledged. */
   void markStaged(StagedPart receipt) {
     part = receipt;
@@ -134,7 +140,7 @@ final class MutationBatch implements AutoCloseable {
     }
     // A deletion takes the room of a vector, too.
     long size = root.getFieldVectors().stream().mapToLong(FieldVector::getBufferSize).sum();
-    return Optional.of(new StagedBatch(part, rows, size, firstMillis));
+    return Optional.of(new StagedBatch(part, rows, size + rows * addedRowBytes, firstMillis));
   }
 
   @Override

@@ -20,6 +20,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.PartOwner;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
@@ -34,6 +35,7 @@ import io.vicinal.embedding.SentenceEmbedder;
 import io.vicinal.flink.connection.CollectionWatch;
 import io.vicinal.flink.connection.KnownCollection;
 import io.vicinal.flink.documents.DocumentOptions;
+import io.vicinal.flink.transaction.StagedBatch;
 import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -444,7 +446,11 @@ final class DocumentWriterTest {
     String before = node.embeddedTexts();
 
     MutationWriter<Mutation> embedding = open(sink);
-    write(embedding, new Mutation.Delete(RecordId.of("b")), new Mutation.Upsert(own));
+    try (Warnings warnings = Warnings.of("io.vicinal.flink")) {
+      write(embedding, new Mutation.Delete(RecordId.of("b")), new Mutation.Upsert(own));
+      write(embedding, new Mutation.Upsert(own));
+      assertThat(warnings.containing("sink.vector-models")).hasSize(1);
+    }
     assertThat(stored.get()).isNotCloseTo(pump.toArray()[0], within(1e-5f));
     write(
         embedding, patch("a", "title", "A pump"), new Mutation.Patch(own.withAttributes(Map.of())));
@@ -456,6 +462,44 @@ final class DocumentWriterTest {
     assertThat(node.embeddedTexts()).isEqualTo(before);
     assertThatThrownBy(() -> open(sink.setVectorModels(Map.of("v", "other"))))
         .hasMessageContaining("not of 'other'");
+  }
+
+  @Test
+  void countsTheVectorsThatTheNodeAddsToAStagedBatch() throws Exception {
+    node.create(
+        CollectionSpec.of(
+            "growing",
+            new CollectionSchema(
+                IdType.STRING,
+                List.of(VectorField.of("v", 2, Metric.DOT).asNullable()),
+                List.of(new Attribute("title", ScalarType.STRING)))));
+    VicinalSink<Mutation> sink = sink().setCollection("growing").build();
+    CollectionWatch watch =
+        new CollectionWatch(sink.target(), List.of(), CollectionWatch.Reaction.WARN, "");
+    MutationWriter<Mutation> writer =
+        sink.open(
+            task.services(),
+            watch,
+            allocator ->
+                new StagingTransport(
+                    sink.options(), Duration.ofMinutes(5), new PartOwner("job"), watch, allocator));
+    writers.add(writer);
+    write(writer, patch("a", "title", "Up"), patch("b", "title", "Ran"));
+    long before = writer.takeStaged().stream().mapToLong(StagedBatch::bytes).sum();
+
+    node.database()
+        .alterCollection(
+            "growing",
+            schema ->
+                new EmbeddingSource("w", "title", EmbeddingSource.BUILT_IN_MODEL)
+                    .applyTo(
+                        schema.withColumns(
+                            List.of(VectorField.of("w", 384, Metric.COSINE).asNullable()))));
+    write(writer, patch("a", "title", "Up"), patch("b", "title", "Ran"));
+
+    assertThat(writer.takeStaged())
+        .extracting(StagedBatch::bytes)
+        .containsExactly(before + 2 * 384 * Float.BYTES);
   }
 
   @Test

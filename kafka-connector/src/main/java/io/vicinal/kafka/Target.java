@@ -150,7 +150,7 @@ final class Target<M> implements AutoCloseable {
       decoding =
           DocumentMessages.of(present.columns(), chunks, embedding)
               .map(documents -> ofDocuments(documents, collection))
-              .orElseGet(() -> new SchemaChoice<>(candidates(present), records));
+              .orElseGet(() -> new SchemaChoice<>(candidates(collection), records));
       decodedFor = present;
     }
     boolean altered =
@@ -164,7 +164,7 @@ final class Target<M> implements AutoCloseable {
     Decoding<M> only =
         documents.decoding(feed, keys, past.aliasesOf(present.ids()), past.dropped().values());
     return new SchemaChoice<>(
-        List.of(new SchemaChoice.Candidate<>(present, only, change -> true)),
+        List.of(new SchemaChoice.Candidate<>(present, only, change -> true, 0)),
         () -> documents.changes(destination.name(), new ChunkReader(destination, present)));
   }
 
@@ -173,7 +173,8 @@ final class Target<M> implements AutoCloseable {
    * that have both a dropped attribute and a new column. If a computed vector was renamed, only the
    * schemas with its former name are of use.
    */
-  private List<SchemaChoice.Candidate<M>> candidates(KnownSchema present) {
+  private List<SchemaChoice.Candidate<M>> candidates(RemoteCollection collection) {
+    KnownSchema present = KnownSchema.of(collection);
     List<KnownSchema> schemas = new ArrayList<>(past.withFormerNames(destination.collection()));
     schemas.add(0, present);
     schemas.removeIf(schema -> !embedding.hasFieldsIn(schema.columns()));
@@ -193,16 +194,21 @@ final class Target<M> implements AutoCloseable {
           new SchemaChoice.Candidate<>(
               schema,
               decoding(schema.columns(), Set.of()),
-              change -> otherKey || former.firstIn(change, schema.columns()).isPresent()));
+              change -> otherKey || former.firstIn(change, schema.columns()).isPresent(),
+              schema.addedVectorBytes(collection)));
     }
     // Made last, so that its fields decide how texts are embedded.
     candidates.add(
         0,
-        new SchemaChoice.Candidate<>(first, decoding(first.columns(), Set.of()), change -> true));
+        new SchemaChoice.Candidate<>(
+            first,
+            decoding(first.columns(), Set.of()),
+            change -> true,
+            first.addedVectorBytes(collection)));
     if (first.equals(present) && !past.dropped().isEmpty()) {
       candidates.add(
           new SchemaChoice.Candidate<>(
-              first, decoding(first.columns(), past.dropped().keySet()), change -> true));
+              first, decoding(first.columns(), past.dropped().keySet()), change -> true, 0));
     }
     return candidates;
   }

@@ -1,6 +1,7 @@
 package io.vicinal.client.internal;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.client.RemoteCollection;
 import java.util.HashMap;
 import java.util.List;
@@ -42,6 +43,21 @@ public record KnownSchema(
       }
     }
     return found;
+  }
+
+  /**
+   * The bytes of the vectors that a node adds to each row in this schema. They count toward the
+   * limit of a commit. A node adds all later vector fields if either schema has a source.
+   */
+  public long addedVectorBytes(RemoteCollection present) {
+    if (!SourceProperties.hasAny(present.schema()) && !SourceProperties.hasAny(columns)) {
+      return 0;
+    }
+    Map<String, String> known = namesIn(present);
+    return present.schema().vectorFields().stream()
+        .filter(field -> !known.containsValue(field.name()))
+        .mapToLong(field -> (long) Float.BYTES * field.dimension())
+        .sum();
   }
 
   /** Whether changes for the two can share a batch. */

@@ -39,6 +39,7 @@ public final class SourceEmbedder implements AutoCloseable {
   private final Function<CollectionSchema, ChunkStore> connect;
   private final List<Field> fields = new ArrayList<>();
   private final Map<String, String> models = new HashMap<>();
+  private final Set<String> reported = new HashSet<>();
   private @Nullable ChunkStore store;
   private boolean isOpened;
 
@@ -129,13 +130,14 @@ public final class SourceEmbedder implements AutoCloseable {
     if (store == null) {
       return List.of();
     }
-    Set<String> remaining = store.remainingColumns();
     List<Runnable> steps = new ArrayList<>();
     for (Field field : fields) {
       SourceColumns columns = new SourceColumns(batch, field.source());
-      columns.clear();
-      List<String> texts =
-          remaining.contains(field.source().field()) ? columns.missingTexts() : List.of();
+      discardVectors(columns);
+      List<String> texts = columns.missingTexts();
+      if (texts.isEmpty() || !store.remainingColumns().contains(field.source().field())) {
+        continue;
+      }
       TextVectors result = new TextVectors();
       int size = field.embedder().batchSize();
       for (int first = 0; first < texts.size(); first += size) {
@@ -145,6 +147,18 @@ public final class SourceEmbedder implements AutoCloseable {
       steps.add(() -> columns.fill(result.vectors()));
     }
     return steps;
+  }
+
+  private void discardVectors(SourceColumns columns) {
+    EmbeddingSource source = columns.source();
+    if (columns.vectorCount() > 0 && reported.add(source.field())) {
+      LOG.warn(
+          "Rows bring vectors for '{}' of an unnamed model, so '{}' is embedded in their place."
+              + " Leave the vectors out, or name their model in 'sink.vector-models'",
+          Printable.of(source.field()),
+          Printable.of(source.column()));
+    }
+    columns.clear();
   }
 
   @Override

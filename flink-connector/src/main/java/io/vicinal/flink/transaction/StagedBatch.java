@@ -7,7 +7,7 @@ import io.vicinal.api.StagedPart;
  *
  * @param part the node's receipt
  * @param changes how many it holds
- * @param bytes of its columns
+ * @param bytes of its columns, with the vectors that the node has added
  * @param firstMillis when the first of them came to the sink, in ms since 1970
  */
 public record StagedBatch(StagedPart part, int changes, long bytes, long firstMillis) {}

@@ -16,7 +16,11 @@ import java.util.function.Function;
 /** Decodes messages into changes for one schema of a collection, and estimates their sizes. */
 public final class Decoding<M> {
   /** A change, and the bytes that it takes in a batch. */
-  public record Decoded(Unembedded change, long bytes) {}
+  public record Decoded(Unembedded change, long bytes) {
+    Decoded grownBy(long added) {
+      return added == 0 ? this : new Decoded(change, bytes + added);
+    }
+  }
 
   private final CollectionSchema schema;
   private final Function<Arrival<M>, Optional<Mutation>> decoder;

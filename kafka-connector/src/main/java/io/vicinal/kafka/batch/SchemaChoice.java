@@ -27,9 +27,14 @@ public final class SchemaChoice<M> {
    * One way to read a message.
    *
    * @param applies whether a change says something that the first candidate could not
+   * @param addedBytes see {@link KnownSchema#addedVectorBytes}
    */
   public record Candidate<M>(
-      KnownSchema schema, Decoding<M> decoding, Predicate<Mutation> applies) {}
+      KnownSchema schema, Decoding<M> decoding, Predicate<Mutation> applies, long addedBytes) {
+    Optional<Decoding.Decoded> decode(Arrival<M> arrival) {
+      return decoding.decode(arrival).map(change -> change.grownBy(addedBytes));
+    }
+  }
 
   private final List<Candidate<M>> candidates;
   private final Supplier<Changes> kind;
@@ -49,7 +54,7 @@ public final class SchemaChoice<M> {
     VicinalException refusal = null;
     for (Candidate<M> candidate : candidates) {
       try {
-        Optional<Decoding.Decoded> decoded = candidate.decoding().decode(arrival);
+        Optional<Decoding.Decoded> decoded = candidate.decode(arrival);
         if (refusal == null
             || decoded
                 .filter(found -> candidate.applies().test(found.change().change()))
@@ -93,7 +98,7 @@ public final class SchemaChoice<M> {
   /** Empty also if the message does not fit the candidate. */
   private Optional<Decoding.Decoded> attempt(Candidate<M> candidate, Arrival<M> arrival) {
     try {
-      return candidate.decoding().decode(arrival);
+      return candidate.decode(arrival);
     } catch (VicinalException e) {
       if (!Decoding.blamesMessage(e)) {
         throw e;

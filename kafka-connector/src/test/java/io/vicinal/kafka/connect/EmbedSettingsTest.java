@@ -220,6 +220,27 @@ class EmbedSettingsTest {
     platform.dropCollections();
   }
 
+  @Test
+  void countsTheVectorsThatTheNodeAddsToMessagesWithFormerNames(Platform platform) {
+    Books books = Texts.books(platform, VectorField.of("v", 3, Metric.COSINE).asNullable());
+    platform
+        .database()
+        .updateSchema(books.name(), List.of(new SchemaChange.Rename(List.of("title"), "name")));
+    books.alter(
+        schema ->
+            new EmbeddingSource("meaning", "name", EmbeddingSource.BUILT_IN_MODEL)
+                .applyTo(schema.withColumns(List.of(MEANING.asNullable()))));
+
+    try (FakeWorker worker = new FakeWorker(books, Map.of("vicinal.batch.bytes", "3000"), 0)) {
+      worker.puts();
+      List.of("a", "b", "c").forEach(key -> worker.reads(key, Map.of("title", MEAL)));
+      worker.putsAfter(Duration.ZERO);
+
+      assertThat(books.records()).containsOnlyKeys("a", "b");
+    }
+    platform.dropCollections();
+  }
+
   private static FakeWorker worker(Books books, Path model) {
     return new FakeWorker(
         books, Map.of("vicinal.embed", "title=v", "vicinal.embed.model", model.toString()), 0);
