@@ -11,6 +11,7 @@ import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.connection.CollectionNames;
 import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.connection.Connections;
+import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.directory.DirectoryLoad;
 import io.vicinal.spark.functions.SystemFunctions;
 import io.vicinal.spark.table.ChangesTable;
@@ -107,6 +108,7 @@ public final class VicinalCatalog extends Spark42Catalog
     SparkSetup.check();
     try {
       this.connection = ConnectionSettings.of(given);
+      refuseVectorModels(given);
     } catch (VicinalException e) {
       throw new VicinalException(
           e.code(), "catalog spark.sql.catalog." + catalog + ": " + e.getMessage(), e);
@@ -114,6 +116,15 @@ public final class VicinalCatalog extends Spark42Catalog
     this.name = catalog;
     this.options = given;
     new ForeignOptions("catalog spark.sql.catalog." + catalog).warn(given);
+  }
+
+  private static void refuseVectorModels(CaseInsensitiveStringMap given) {
+    if (TableOption.VECTOR_MODELS.find(given).isPresent()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_CONFIGURATION,
+          "the option '%s' describes the rows of one write; give it to that write instead"
+              .formatted(TableOption.VECTOR_MODELS.key()));
+    }
   }
 
   @Override

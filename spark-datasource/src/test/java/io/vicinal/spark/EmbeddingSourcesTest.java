@@ -9,6 +9,7 @@ import io.vicinal.api.TextQuery;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.spark.functions.FolderModel;
+import io.vicinal.spark.write.SourceVectors;
 import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -87,6 +89,29 @@ final class EmbeddingSourcesTest {
         .hasStackTraceContaining("not of 'other'");
     assertThatThrownBy(() -> rows.writeTo("vec.own_vectors").option("vector-models", "v").append())
         .hasStackTraceContaining("expected FIELD=MODEL");
+  }
+
+  @Test
+  void namesNoModelForTheVectorsThatAnUpdateReadsBack() {
+    create("read_back");
+    spark.sql("INSERT INTO vec.read_back VALUES (1, 'A pump', NULL)");
+    spark.sql(
+        """
+        CREATE TEMPORARY VIEW named_models USING vicinal
+        OPTIONS (uri '%s', collection 'read_back', `vector-models` 'v=all-MiniLM-L6-v2')"""
+            .formatted(spark.uri()));
+
+    try (Warnings warnings = Warnings.of(SourceVectors.class)) {
+      spark.sql("UPDATE named_models SET title = 'Stocks fell'");
+      assertThat(warnings.messages()).singleElement().asString().contains("'title' is embedded");
+    } finally {
+      spark.sql("DROP VIEW named_models");
+    }
+
+    assertEmbedded("read_back", Map.of("Stocks fell", 1L));
+    var options = new CaseInsensitiveStringMap(Map.of("uri", spark.uri(), "vector-models", "v=m"));
+    assertThatThrownBy(() -> new VicinalCatalog().initialize("naming", options))
+        .hasMessageContaining("'vector-models' describes the rows of one write");
   }
 
   @Test

@@ -65,7 +65,11 @@ record RowChanges(
         WriteDestination destination = new WriteDestination(table.collection());
         AtomicWrite write =
             AtomicWrite.of(
-                destination, table.writeSettings(info), info, table.defaults(), Replacement.NONE);
+                destination,
+                table.writeSettings(info).withoutSentModels(),
+                info,
+                table.defaults(),
+                Replacement.NONE);
         return PreparedWrite.ofChanges(
             () -> preparation.apply(destination),
             command == Command.DELETE ? write.asDelete() : write);

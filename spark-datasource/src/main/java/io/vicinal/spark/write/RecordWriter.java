@@ -98,7 +98,7 @@ final class RecordWriter implements DataWriter<InternalRow> {
 
   private void send() {
     VectorSchemaRoot batch = current.finish();
-    settings.sources().fill(batch, collection.schema());
+    settings.sources().fill(batch, collection);
     sent.add(new Sent(current, open().append(batch)));
   }
 

@@ -5,6 +5,7 @@ import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.model.ReportedFields;
 import io.vicinal.api.internal.model.VectorModels;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.arrow.SourceColumns;
@@ -30,6 +31,7 @@ public record SourceVectors(FolderModel model, Map<String, String> sentModels)
     implements Serializable {
   private static final long serialVersionUID = 1L;
   private static final Logger LOG = LoggerFactory.getLogger(SourceVectors.class);
+  private static final ReportedFields REPORTED = new ReportedFields();
 
   static SourceVectors of(CaseInsensitiveStringMap options) {
     return new SourceVectors(
@@ -50,12 +52,13 @@ public record SourceVectors(FolderModel model, Map<String, String> sentModels)
   }
 
   /** Also replaces the vectors of an unnamed model, as a node does. */
-  void fill(VectorSchemaRoot batch, CollectionSchema schema) {
+  void fill(VectorSchemaRoot batch, RemoteCollection collection) {
+    CollectionSchema schema = collection.schema();
     for (EmbeddingSource source : EmbeddingSource.allIn(schema)) {
       if (hasModel(source)) {
         SourceColumns columns = new SourceColumns(batch, source);
         if (!sentModels.containsKey(source.field())) {
-          columns.clearUnproven(schema);
+          discardUnproven(columns, collection);
         }
         embed(columns);
       }
@@ -68,6 +71,21 @@ public record SourceVectors(FolderModel model, Map<String, String> sentModels)
     return EmbeddingSource.allIn(schema).stream()
         .allMatch(
             source -> isNamed(source) && new SourceColumns(batch, source).missingTexts().isEmpty());
+  }
+
+  private static void discardUnproven(SourceColumns columns, RemoteCollection collection) {
+    int sent = columns.vectorCount();
+    columns.clearUnproven(collection.schema());
+    EmbeddingSource source = columns.source();
+    if (columns.vectorCount() < sent && REPORTED.add(collection.name(), source.field())) {
+      LOG.warn(
+          "collection '{}': rows bring vectors for '{}' of an unnamed model, so '{}' is embedded"
+              + " in their place. To keep the vectors of an insert, set the option '{}'",
+          collection.name(),
+          Printable.of(source.field()),
+          Printable.of(source.column()),
+          TableOption.VECTOR_MODELS.key());
+    }
   }
 
   private void fillLenient(VectorSchemaRoot batch, CollectionSchema schema) {

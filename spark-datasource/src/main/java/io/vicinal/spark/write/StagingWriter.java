@@ -175,7 +175,7 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
   }
 
   private void embed() {
-    rows.batches().forEach(batch -> settings.sources().fill(batch, collection.schema()));
+    rows.batches().forEach(batch -> settings.sources().fill(batch, collection));
   }
 
   private void stagePlain() {

@@ -60,6 +60,15 @@ public record WriteSettings(
   public WriteSettings withVectorsOf(EmbeddingSource source) {
     Map<String, String> models = new HashMap<>(sources.sentModels());
     models.put(source.field(), source.model());
+    return withSentModels(models);
+  }
+
+  /** The same for rows that were read from the table, whose vectors may be of former texts. */
+  public WriteSettings withoutSentModels() {
+    return withSentModels(Map.of());
+  }
+
+  private WriteSettings withSentModels(Map<String, String> models) {
     return new WriteSettings(
         isDirect,
         batchRows,
