@@ -95,17 +95,10 @@ final class EmbeddingSourcesTest {
   void namesNoModelForTheVectorsThatAnUpdateReadsBack() {
     create("read_back");
     spark.sql("INSERT INTO vec.read_back VALUES (1, 'A pump', NULL)");
-    spark.sql(
-        """
-        CREATE TEMPORARY VIEW named_models USING vicinal
-        OPTIONS (uri '%s', collection 'read_back', `vector-models` 'v=all-MiniLM-L6-v2')"""
-            .formatted(spark.uri()));
 
     try (Warnings warnings = Warnings.of(SourceVectors.class)) {
-      spark.sql("UPDATE named_models SET title = 'Stocks fell'");
+      spark.sql("UPDATE vec.read_back SET title = 'Stocks fell'");
       assertThat(warnings.messages()).singleElement().asString().contains("'title' is embedded");
-    } finally {
-      spark.sql("DROP VIEW named_models");
     }
 
     assertEmbedded("read_back", Map.of("Stocks fell", 1L));

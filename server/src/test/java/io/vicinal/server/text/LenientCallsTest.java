@@ -1,11 +1,11 @@
 package io.vicinal.server.text;
 
-import io.vicinal.api.internal.document.TokenCounter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.document.TokenCounter;
 import io.vicinal.api.internal.model.TextVectors;
 import java.time.Duration;
 import java.util.ArrayList;
