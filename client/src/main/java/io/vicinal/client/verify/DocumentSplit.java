@@ -67,10 +67,14 @@ public final class DocumentSplit {
     return added;
   }
 
-  /** For each chunk of a text, the added columns and the text column, which is absent if null. */
-  public List<Map<String, Object>> columnsOfChunks(@Nullable String text) {
+  /**
+   * For each chunk of a text, the added columns and the text column, which is absent if null.
+   *
+   * @param document its key, for the error if no writer would take so long a text
+   */
+  public List<Map<String, Object>> columnsOfChunks(Object document, @Nullable String text) {
     List<Map<String, Object>> all = new ArrayList<>();
-    for (Chunk chunk : chunker.stored(text, schema.vectorField(chunking.vector()))) {
+    for (Chunk chunk : chunker.stored(document, text, schema.vectorField(chunking.vector()))) {
       Map<String, Object> values = new HashMap<>();
       put(values, key.chunkColumn(), all.size());
       chunking.start().ifPresent(name -> put(values, schema.attribute(name), chunk.start()));
@@ -87,7 +91,7 @@ public final class DocumentSplit {
   public List<VectorRecord> chunks(VectorRecord document) {
     List<VectorRecord> chunks = new ArrayList<>();
     for (Map<String, Object> own :
-        columnsOfChunks((String) document.attributes().get(chunking.text()))) {
+        columnsOfChunks(document.id(), (String) document.attributes().get(chunking.text()))) {
       RecordId id = key.chunk(document.id(), chunks.size());
       Map<String, Object> attributes = new HashMap<>(document.attributes());
       attributes.putAll(own);

@@ -46,7 +46,6 @@ public record RepairGuard(
    * given, and its repair fails by itself beside another writer.
    */
   public void checkAnyTarget(RepairPlan plan) {
-
     long extra = plan.count(Difference.EXTRA);
     if (extra > maxDeletes.orElse(plan.records() / 2)) {
       throw refusal(

@@ -12,6 +12,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
+import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.api.internal.rules.TombstoneRules;
 import io.vicinal.api.internal.size.WireSize;
@@ -48,9 +49,11 @@ public final class RepairWriter {
   private final ComparedColumns columns;
   private final RepairVectors.Embedder embedder;
   private final Router router;
+  private final boolean hasDocuments;
   private final List<Repair> batch = new ArrayList<>();
   private final List<RecordId> inserted = new ArrayList<>();
   private long bytes;
+  private long documentBytes;
   private long repaired;
   private long deleted;
 
@@ -86,6 +89,7 @@ public final class RepairWriter {
     this.columns = columns;
     this.embedder = embedder;
     this.router = router;
+    this.hasDocuments = Chunking.in(schema).isPresent();
   }
 
   /**
@@ -94,17 +98,38 @@ public final class RepairWriter {
    *
    * @param row null to delete the record
    * @param compared the record as it was compared; null if it was missing
+   * @throws VicinalException {@link ErrorCode#TOO_LARGE} if the chunks do not fit one write
    */
   public void add(RecordId id, @Nullable VectorRecord row, @Nullable RecordHash compared) {
-    if ((batch.size() >= BATCH_RECORDS || bytes >= BATCH_BYTES) && !continuesDocument(id)) {
-      flush();
+    if (!continuesDocument(id)) {
+      documentBytes = 0;
+      if (batch.size() >= BATCH_RECORDS || bytes >= BATCH_BYTES) {
+        flush();
+      }
+    }
+    if (hasDocuments && row != null) {
+      countChunk(row);
     }
     batch.add(new Repair(id, row, compared));
     bytes += MutationSize.ofVectors(schema) + (row == null ? 0 : WireSize.VALUES.ofFields(row));
   }
 
+  private void countChunk(VectorRecord chunk) {
+    WireSize size = WireSize.WITH_OFFSETS;
+    documentBytes += WireSize.ofVectors(schema) + size.ofId(chunk.id()) + size.ofFields(chunk);
+    if (documentBytes > DocumentBatch.MAX_DOCUMENT_BYTES) {
+      throw new VicinalException(
+          ErrorCode.TOO_LARGE,
+          ("Cannot repair document %s: its chunks have more than %d bytes with their vectors and"
+                  + " columns; divide the document, or leave it out of the source")
+              .formatted(
+                  DocumentKey.of(schema).document(chunk.id()), DocumentBatch.MAX_DOCUMENT_BYTES));
+    }
+  }
+
   private boolean continuesDocument(RecordId id) {
-    return Chunking.in(schema).isPresent()
+    return hasDocuments
+        && !batch.isEmpty()
         && DocumentKey.first(id).equals(DocumentKey.first(batch.get(batch.size() - 1).id()));
   }
 

@@ -3,6 +3,7 @@ package io.vicinal.spark.verify;
 import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.DocumentKey;
 import io.vicinal.client.verify.DocumentSplit;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.connection.SerialSpec;
@@ -55,12 +56,22 @@ record ChunkRows(SerialSpec spec, StructType documents, StructType chunks, Folde
     CollectionSchema schema = spec.read().schema();
     DocumentSplit split = new DocumentSplit(schema, model.tokenCounter());
     int text = documents.fieldIndex(Chunking.in(schema).orElseThrow().text());
+    List<Integer> key =
+        DocumentKey.of(schema).ofDocuments().names().stream().map(documents::fieldIndex).toList();
     return new FlatIterator<>(
         rows,
         row ->
-            split.columnsOfChunks(row.isNullAt(text) ? null : row.getString(text)).stream()
+            split
+                .columnsOfChunks(values(row, key), row.isNullAt(text) ? null : row.getString(text))
+                .stream()
                 .map(own -> chunk(row, own))
                 .iterator());
+  }
+
+  private List<String> values(InternalRow row, List<Integer> columns) {
+    return columns.stream()
+        .map(i -> String.valueOf(row.get(i, documents.fields()[i].dataType())))
+        .toList();
   }
 
   private InternalRow chunk(InternalRow document, Map<String, Object> own) {

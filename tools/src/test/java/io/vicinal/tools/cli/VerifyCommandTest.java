@@ -15,6 +15,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.server.Node;
@@ -330,6 +331,43 @@ class VerifyCommandTest {
       assertThat(run(0, verify + edited).out()).contains("no differences");
       assertThat(run(1, verify + file("keys.csv", "doc\na\n")).err())
           .contains("expected documents with 'body'");
+    }
+  }
+
+  @Test
+  void refusesAnUnsafeRepairOfDocumentsBeforeItEmbeds() throws IOException {
+    try (MockEndpoint endpoint = MockEndpoint.start()) {
+      String model = " --embed-model=" + endpoint.folder(folder.resolve("refusing"));
+      String kept = "{'doc': 'a', 'body': 'Kept.', 'note': 'x', 'n': 1}\n";
+      Path first = json("guides", kept);
+      run(0, "import --key=doc --chunk=body --chunk-tokens=16 " + first + model);
+      try (RemoteDatabase database = RemoteDatabase.connect(node.flightUri())) {
+        CollectionSchema schema = database.collection("guides").schema();
+        database.createCollection(CollectionSpec.of("revised", schema.withVersionField("n")));
+      }
+      int requests = endpoint.requests().size();
+      String repair = "collections verify guides --repair" + model + " ";
+      String versioned = repair.replace("guides", "revised");
+      String added = kept + "{'doc': 'b', 'body': '%s', 'note': '%s', 'n': 1}";
+      Path small = json("small", added.formatted("New.", "x"));
+      Path tooLong =
+          json("long", added.formatted("x".repeat(DocumentBatch.MAX_TEXT_LENGTH + 1), "x"));
+      Path tooWide =
+          json(
+              "wide",
+              added.formatted(
+                  "The pump must be primed before its first start. ".repeat(64),
+                  "x".repeat(1 << 20)));
+
+      assertThat(run(1, versioned + small).err()).contains("add a chunk", "writers-stopped");
+      assertThat(run(1, repair + small + " --ignore=note").err())
+          .contains("need the columns [note]");
+      assertThat(run(1, repair + tooLong).err()).contains("document b: 'body' has 16777217");
+      assertThat(run(1, repair + tooWide).err()).contains("document b: its chunks have more");
+
+      assertThat(endpoint.requests()).hasSize(requests);
+      assertThat(run(0, repair + first).out()).contains("no differences");
+      assertThat(run(0, versioned + small + " --writers-stopped").out()).contains("2 missing");
     }
   }
 

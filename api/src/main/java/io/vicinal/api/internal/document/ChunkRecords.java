@@ -86,14 +86,7 @@ final class ChunkRecords {
   Draft split(RecordId first, VectorRecord document) {
     refuseOwnVector(document);
     String text = (String) document.attributes().get(chunking.text());
-    if (text != null && text.length() > DocumentBatch.MAX_TEXT_LENGTH) {
-      throw refusal(
-          ErrorCode.TOO_LARGE,
-          document.id(),
-          "'%s' has %d characters; expected at most %d, so divide the document"
-              .formatted(chunking.text(), text.length(), DocumentBatch.MAX_TEXT_LENGTH));
-    }
-    List<Chunk> chunks = chunker.stored(text, schema.vectorField(chunking.vector()));
+    List<Chunk> chunks = chunker.stored(document.id(), text, schema.vectorField(chunking.vector()));
     if (chunks.isEmpty()) {
       return removal(first, ReplaceRules.version(documents, document));
     }

@@ -1,7 +1,9 @@
 package io.vicinal.api.internal.document;
 
 import io.vicinal.api.Chunking;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.Gap.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -28,12 +30,14 @@ public final class Chunker {
   private static final int HEADING_SHARE = 16;
 
   private final TokenCounter counter;
+  private final String column;
   private final int size;
   private final int overlap;
 
   /** A chunker with the sizes of a collection, as far as its model reads them. */
   public Chunker(Chunking chunking, TokenCounter counter) {
     this.counter = counter;
+    this.column = chunking.text();
     this.size = Math.max(1, Math.min(chunking.tokens(), counter.limit()));
     this.overlap = Math.min(chunking.overlap().orElse(size / 8), size / 2);
   }
@@ -239,8 +243,20 @@ public final class Chunker {
     return order > 0 || (order == 0 && piece.hash() <= other.hash());
   }
 
-  /** The chunks that are stored of a document whose embeddings go to a field. */
-  public List<Chunk> stored(@Nullable String text, VectorField field) {
+  /**
+   * The chunks that are stored of a document whose embeddings go to a field.
+   *
+   * @param document its key, for the error
+   * @throws VicinalException {@link ErrorCode#TOO_LARGE} if the text is too long
+   */
+  public List<Chunk> stored(Object document, @Nullable String text, VectorField field) {
+    if (text != null && text.length() > DocumentBatch.MAX_TEXT_LENGTH) {
+      throw new VicinalException(
+          ErrorCode.TOO_LARGE,
+          ("Cannot write document %s: '%s' has %d characters; expected at most %d, so divide the"
+                  + " document")
+              .formatted(document, column, text.length(), DocumentBatch.MAX_TEXT_LENGTH));
+    }
     List<Chunk> chunks = text == null ? List.of() : split(text);
     // A document without a text keeps its other columns in one chunk that has no vector.
     return chunks.isEmpty() && field.nullable() ? List.of(new Chunk("", 0, 0)) : chunks;
