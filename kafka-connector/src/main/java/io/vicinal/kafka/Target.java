@@ -56,7 +56,7 @@ final class Target<M> implements AutoCloseable {
   private final boolean namedByPattern;
   private final Set<String> topics = new TreeSet<>();
   private final WriterSession session = new WriterSession();
-  private NameHistory past = new NameHistory();
+  private final NameHistory past = new NameHistory();
   private @Nullable KnownSchema decodedFor;
   private @Nullable SchemaChoice<M> decoding;
 
@@ -140,8 +140,7 @@ final class Target<M> implements AutoCloseable {
     KnownSchema present = KnownSchema.of(collection);
     keys.refresh();
     if (decoding == null || !present.equals(decodedFor)) {
-      past = new NameHistory();
-      past.follow(collection);
+      past.followOrRestart(collection);
       embedding.follow(past.columns());
       embedding.warnOfIdleThreads(collection.name(), present.columns());
       if (!namedByPattern) {

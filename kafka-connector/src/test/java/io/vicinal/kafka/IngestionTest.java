@@ -8,13 +8,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.Attribute;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.Staging;
 import io.vicinal.api.TransactionId;
+import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriterClaim;
+import io.vicinal.client.internal.NameHistory;
+import io.vicinal.client.internal.WriterSession;
 import io.vicinal.kafka.options.BatchLimits;
 import io.vicinal.kafka.options.StartPosition;
 import java.io.IOException;
@@ -28,6 +34,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
@@ -116,6 +124,47 @@ class IngestionTest {
     assertThat(books.titles()).containsOnlyKeys("a");
     assertThat(books.collection().lastCommit(books.writer(GROUP, 0)).properties()).isEmpty();
     assertThat(owner().position).isEqualTo(1);
+  }
+
+  @Test
+  void aSessionResendsOnlyTheFirstCommitWhosePropertiesDoNotFit() {
+    WriterSession session = new WriterSession();
+    List<Long> sent = new ArrayList<>();
+    Consumer<TransactionId> node =
+        id -> {
+          sent.add(id.number());
+          if (!id.properties().isEmpty() || id.number() == 3) {
+            throw new VicinalException(ErrorCode.TOO_LARGE, "no room");
+          }
+        };
+    LongConsumer commit =
+        number ->
+            session.commit(
+                books.collection(), new TransactionId("w", number, Map.of("k", "v")), node);
+
+    commit.accept(1);
+    commit.accept(2);
+
+    assertThatThrownBy(() -> commit.accept(3)).hasMessageContaining("no room");
+    assertThat(sent).containsExactly(1L, 1L, 2L, 3L);
+  }
+
+  @Test
+  void theHistoryOfNamesKeepsItsSchemasUntilTheCollectionIsReplaced() {
+    CollectionSpec spec = books.collection().spec();
+    NameHistory history = new NameHistory();
+    history.followOrRestart(books.collection());
+    CollectionSchema first = history.columns().get(0);
+
+    platform.database().updateSchema(spec.name(), List.of(new SchemaChange.Drop("title")));
+    history.followOrRestart(books.collection());
+    assertThat(history.columns()).hasSize(2).first().isSameAs(first);
+    assertThat(history.dropped()).containsOnlyKeys("title");
+
+    platform.database().dropCollection(spec.name());
+    history.followOrRestart(platform.database().createCollection(spec));
+    assertThat(history.columns()).hasSize(1);
+    assertThat(history.dropped()).isEmpty();
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.vicinal.client.internal;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Staging;
 import io.vicinal.api.VicinalException;
@@ -30,6 +31,7 @@ public final class NameHistory {
 
   private final Map<Name, Integer> owners = new HashMap<>();
   private final List<KnownSchema> schemas = new ArrayList<>();
+  private final Map<Integer, Boolean> writable = new HashMap<>();
 
   /** Asks the node for the schemas up to a handle's. It can be repeated after a failure. */
   public void follow(RemoteCollection current) {
@@ -37,6 +39,28 @@ public final class NameHistory {
       KnownSchema next = KnownSchema.of(id == current.schemaId() ? current : current.atSchema(id));
       next.ids().forEach((path, column) -> owners.put(name(path, next.ids()), column));
       schemas.add(next);
+    }
+  }
+
+  /** As {@link #follow}, but starts over if the collection was replaced or rolled back. */
+  public void followOrRestart(RemoteCollection current) {
+    if (!schemas.isEmpty()) {
+      forgetOutdated(schemas.get(schemas.size() - 1), KnownSchema.of(current));
+    }
+    follow(current);
+  }
+
+  private void forgetOutdated(KnownSchema last, KnownSchema present) {
+    if (present.hasIdOf(last) && present.ids().equals(last.ids())) {
+      // Its properties may have changed.
+      schemas.set(last.id(), present);
+    } else if (!present.uuid().equals(last.uuid()) || present.id() <= last.id()) {
+      schemas.clear();
+      owners.clear();
+      writable.clear();
+    }
+    if (!EmbeddingSource.allIn(last.columns()).equals(EmbeddingSource.allIn(present.columns()))) {
+      writable.clear();
     }
   }
 
@@ -50,7 +74,7 @@ public final class NameHistory {
     return IntStream.iterate(schemas.size() - 2, id -> id >= 0, id -> id - 1)
         .mapToObj(schemas::get)
         .filter(each -> !schemas.get(each.id() + 1).ids().keySet().containsAll(each.ids().keySet()))
-        .filter(each -> isWritable(each.in(current)))
+        .filter(each -> writable.computeIfAbsent(each.id(), id -> isWritable(each.in(current))))
         .toList();
   }
 

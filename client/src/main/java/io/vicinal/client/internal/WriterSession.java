@@ -12,12 +12,16 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Remembers the UUID of a stream's collection and the last commits of its writers, and so detects a
  * replacement or a rollback. A session spans connections, so each call takes a handle. Thread safe.
  */
 public final class WriterSession {
+  private static final Logger LOG = LoggerFactory.getLogger(WriterSession.class);
+
   private final Map<String, Long> lastCommits;
   private volatile Optional<UUID> uuid;
   private volatile @Nullable Boolean keepsProperties;
@@ -86,20 +90,26 @@ public final class WriterSession {
 
   /**
    * Sends a commit and remembers its number. The properties only describe that number, so they are
-   * left out if the node is too old for them, or the collection has no room.
+   * left out if the node is too old for them, or once the collection has had no room.
    */
   public void commit(RemoteCollection collection, TransactionId id, Consumer<TransactionId> send) {
     if (keepsProperties == null) {
       keepsProperties = collection.keepsCommitProperties();
     }
     TransactionId bare = new TransactionId(id.writer(), id.number());
+    TransactionId first = keepsProperties ? id : bare;
     try {
-      send.accept(keepsProperties ? id : bare);
+      send.accept(first);
     } catch (VicinalException e) {
-      if (e.code() != ErrorCode.TOO_LARGE) {
+      if (e.code() != ErrorCode.TOO_LARGE || first.properties().isEmpty()) {
         throw e;
       }
       send.accept(bare);
+      keepsProperties = false;
+      LOG.warn(
+          "commits to collection {} leave out their properties until this writer restarts: {}",
+          collection.name(),
+          e.getMessage());
     }
     lastCommits.put(id.writer(), id.number());
   }
