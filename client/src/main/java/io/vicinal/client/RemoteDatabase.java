@@ -333,7 +333,8 @@ public final class RemoteDatabase implements VectorDatabase {
 
   /**
    * Returns the name of the hidden collection in which a connector keeps the embeddings for a
-   * collection until it commits them. The number of shards and the time apply if it is created.
+   * collection until it commits them. The number of shards and the time apply if it is created. One
+   * that would stay for longer than that time is replaced.
    */
   public String openEmbeddingCheckpoint(String collection, int shards, Duration keep) {
     byte[] answer =

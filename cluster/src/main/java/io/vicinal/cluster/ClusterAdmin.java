@@ -62,6 +62,16 @@ public final class ClusterAdmin {
     parts.lifecycle().catchUp();
   }
 
+  /** As {@link ShardedCollection#uuid}, by this node's catalog; empty for an unknown name. */
+  public Optional<UUID> uuidOf(String collection) {
+    return parts.lifecycle().entry(collection).map(CatalogEntry::firstUuid);
+  }
+
+  /** Runs a short task periodically until the database is closed. */
+  public void addMaintenance(Runnable task) {
+    parts.threads().repeat(task);
+  }
+
   /** The embedding checkpoint of a collection. Neither has to exist. */
   public EmbeddingCheckpoint embeddingCheckpoint(String collection) {
     return new EmbeddingCheckpoint(parts.staged(), collection);

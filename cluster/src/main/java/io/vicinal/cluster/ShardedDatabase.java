@@ -215,6 +215,7 @@ public final class ShardedDatabase implements VectorDatabase {
   @Override
   public ShardedCollection renameCollection(String name, String newName) {
     alterations.rename(name, newName);
+    admin.embeddingCheckpoint(name).dropKnown();
     return changed(newName);
   }
 
@@ -313,11 +314,13 @@ public final class ShardedDatabase implements VectorDatabase {
   @Override
   public void dropCollection(String name) {
     lifecycle.drop(name);
+    admin.embeddingCheckpoint(name).dropKnown();
   }
 
   @Override
   public void dropCollectionPermanently(String name) {
     lifecycle.dropPermanently(name);
+    admin.embeddingCheckpoint(name).dropKnown();
   }
 
   @Override

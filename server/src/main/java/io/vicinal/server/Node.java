@@ -57,6 +57,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -85,7 +86,7 @@ public final class Node implements AutoCloseable {
   private final Admission admission;
   private final Readiness readiness = new Readiness();
   private final RemoteClusters remotes;
-  private final TextModels models = new TextModels();
+  private final TextModels models = new TextModels(this::uuidOf);
   private final NodeMetrics metrics;
   private final WarmUp warmUp;
   private final AtomicBoolean stopping = new AtomicBoolean();
@@ -261,6 +262,7 @@ public final class Node implements AutoCloseable {
     configuration.keys().key().ifPresent(place -> watch(place, encryption));
     requireNotStopping();
     opened.admin().jobs().local().offerModels(models.names());
+    opened.admin().addMaintenance(models::evictExpired);
     attach(opened);
     backfills = new Backfills(opened, models, this::mayBeSearched);
     modelChanges = new ModelChanges(opened, models, started(backfills));
@@ -291,6 +293,10 @@ public final class Node implements AutoCloseable {
             List.of(started(rest), started(flight)));
     NodeConfiguration.Scrubbing scrub = configuration.engine().scrub();
     scrub.period().ifPresent(period -> opened.scrub().start(period, scrub.bytesPerSecond()));
+  }
+
+  private Optional<UUID> uuidOf(String collection) {
+    return started(database).admin().uuidOf(collection);
   }
 
   /** A node does not know of the searches that other nodes answer. */

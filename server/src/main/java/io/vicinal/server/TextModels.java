@@ -11,7 +11,6 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.SystemFiles;
 import io.vicinal.api.internal.document.TokenCounter;
-import io.vicinal.api.internal.model.EmbeddingCache;
 import io.vicinal.api.internal.model.RecentEmbeddings;
 import io.vicinal.api.internal.model.TextVectors;
 import io.vicinal.api.internal.request.RequestMeter;
@@ -28,8 +27,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
@@ -60,11 +61,17 @@ final class TextModels implements ModelLookup, DocumentModels, AutoCloseable {
   private final Semaphore turnsOfWrites = new Semaphore(Math.max(1, concurrentCalls() / 2), true);
 
   /** What endpoints have returned for writes, which their clients may retry. */
-  private final EmbeddingCache paid = RecentEmbeddings.ofProcess();
+  private final RecentEmbeddings paid = RecentEmbeddings.ofProcess();
 
   private final LongAdder written = new LongAdder();
   private final List<SentenceEmbedder> loaded = new ArrayList<>();
+  private final Function<String, Optional<UUID>> uuids;
   private boolean closed;
+
+  /** The function finds the UUID of a collection by its name. */
+  TextModels(Function<String, Optional<UUID>> uuids) {
+    this.uuids = uuids;
+  }
 
   /** Loads each folder of a directory, or throws {@link ErrorCode#INVALID_CONFIGURATION}. */
   synchronized void loadAll(Path directory) {
@@ -154,7 +161,8 @@ final class TextModels implements ModelLookup, DocumentModels, AutoCloseable {
       return new DocumentModel(embedder.tokenCounter(), TEXTS_PER_TURN, calls);
     }
     // With a wider scope, the time of a write would tell what other collections have been sent.
-    String scope = String.join("/", collection.name(), field, embedder.model().name());
+    String owner = uuids.apply(collection.name()).map(UUID::toString).orElse(collection.name());
+    String scope = String.join("/", owner, field, embedder.model().name());
     return new DocumentModel(
             embedder.tokenCounter(),
             model.textsPerRequest().orElseThrow(),
@@ -200,6 +208,11 @@ final class TextModels implements ModelLookup, DocumentModels, AutoCloseable {
     return find(EmbeddingModel.nameIn(schema, field).orElseThrow())
         .forField(schema, field)
         .tokenCounter();
+  }
+
+  /** Forgets the vectors that no retry will ask for any more. */
+  void evictExpired() {
+    paid.evict();
   }
 
   /** The number of texts that were embedded for writes. */

@@ -17,13 +17,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares with the first component that sentence-transformers' encode_query gives. */
 class TextModelsTest {
+  private final Map<String, UUID> uuids = new HashMap<>();
+
   @Test
   void promptsQueriesByTheModelsAtTheRootOfAVolume(@TempDir Path volume) throws IOException {
     Files.createDirectory(volume.resolve("lost+found"));
@@ -33,7 +38,7 @@ class TextModelsTest {
     BuiltInFolder.create(volume.resolve("..data/prompted")).addPrompts();
     Files.createSymbolicLink(volume.resolve("prompted"), Path.of("..data/prompted"));
 
-    try (TextModels models = new TextModels()) {
+    try (TextModels models = new TextModels(this::uuidOf)) {
       models.loadAll(volume);
 
       assertThat(TextModels.estimateMemory(volume) >> 20).isEqualTo(173);
@@ -47,7 +52,7 @@ class TextModelsTest {
   void asksOnlyAnEndpointOfItsOwnDirectoryAndOnlyOnce(@TempDir Path volume) throws IOException {
     List<TextQuery> queries = Collections.nCopies(20, new TextQuery("tides"));
     try (MockEndpoint endpoint = MockEndpoint.start();
-        TextModels models = new TextModels()) {
+        TextModels models = new TextModels(this::uuidOf)) {
       Path folder = endpoint.folder(volume.resolve("hosted"));
       models.loadAll(volume);
       assertThat(TextModels.estimateMemory(volume)).isZero();
@@ -70,7 +75,7 @@ class TextModelsTest {
   @Test
   void aRetriedWriteSendsOnlyTheTextsThatWereNotEmbedded(@TempDir Path volume) throws IOException {
     try (MockEndpoint endpoint = MockEndpoint.start();
-        TextModels models = new TextModels();
+        TextModels models = new TextModels(this::uuidOf);
         VectorDatabase database = new ExactDatabase()) {
       endpoint.folder(volume.resolve("hosted"));
       models.loadAll(volume);
@@ -84,7 +89,15 @@ class TextModelsTest {
       assertThat(models.of(database, other, "v").calls().apply(List.of("a"))).hasSize(1);
 
       assertThat(endpoint.inputs()).containsExactly(List.of("a"), List.of("b"), List.of("a"));
+
+      uuids.put("books", UUID.randomUUID());
+      assertThat(models.of(database, books, "v").calls().apply(List.of("a"))).hasSize(1);
+      assertThat(endpoint.inputs()).as("after the collection was recreated").hasSize(4);
     }
+  }
+
+  private Optional<UUID> uuidOf(String collection) {
+    return Optional.of(uuids.computeIfAbsent(collection, any -> UUID.randomUUID()));
   }
 
   private static void assertFirstComponent(TextModels models, String name, float expected) {

@@ -21,6 +21,8 @@ import io.vicinal.cluster.raft.SimulatedReplicatedLogs;
 import io.vicinal.core.engine.SettableClock;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,6 +105,41 @@ class StagedCollectionsTest {
           () -> database.admin().aliases().set("live", staged.name()));
       database.dropCollection(staged.name());
       assertThat(database.collectionNames()).isEmpty();
+    }
+  }
+
+  @Test
+  void aCheckpointGoesWhenItsCollectionGivesUpTheName() {
+    try (ShardedDatabase database = open()) {
+      for (Consumer<String> removal :
+          List.<Consumer<String>>of(
+              database::dropCollection,
+              database::dropCollectionPermanently,
+              name -> database.renameCollection(name, "renamed"))) {
+        database.createCollection(OLD);
+        String hidden = database.admin().embeddingCheckpoint("points").open(1, HOUR);
+        assertRefused(ErrorCode.INVALID_ARGUMENT, () -> database.renameCollection("points", "a b"));
+        assertThat(database.collection(hidden).name()).isEqualTo(hidden);
+
+        removal.accept("points");
+
+        assertRefused(ErrorCode.UNKNOWN_COLLECTION, () -> database.collection(hidden));
+      }
+    }
+  }
+
+  @Test
+  void replacesOnlyACheckpointThatWouldStayTooLong() {
+    try (ShardedDatabase database = open()) {
+      EmbeddingCheckpoint checkpoint = database.admin().embeddingCheckpoint("points");
+      String ofADay = checkpoint.open(1, Duration.ofDays(1));
+      assertThat(checkpoint.open(1, Duration.ofDays(1))).isEqualTo(ofADay);
+
+      String ofAnHour = checkpoint.open(1, HOUR);
+
+      assertRefused(ErrorCode.UNKNOWN_COLLECTION, () -> database.collection(ofADay));
+      assertRefused(ErrorCode.INVALID_ARGUMENT, () -> checkpoint.open(1, Duration.ZERO));
+      assertThat(checkpoint.open(1, Duration.ofDays(1))).isEqualTo(ofAnHour);
     }
   }
 

@@ -63,7 +63,8 @@ public final class RecentEmbeddings implements EmbeddingCache {
     evict();
   }
 
-  private void evict() {
+  /** Forgets what is too old or too much. A process that may be idle calls it periodically. */
+  public synchronized void evict() {
     long now = nanoTime.getAsLong();
     for (Iterator<Saved> entries = oldestFirst.values().iterator(); entries.hasNext(); ) {
       Saved oldest = entries.next();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class RecentEmbeddingsTest {
   private final AtomicLong now = new AtomicLong();
-  private final EmbeddingCache ofTwo = new RecentEmbeddings(500, now::get);
+  private final RecentEmbeddings ofTwo = new RecentEmbeddings(500, now::get);
   private final List<String> sent = new ArrayList<>();
 
   @Test
@@ -20,6 +20,17 @@ class RecentEmbeddingsTest {
     embed("3");
 
     assertThat(sent).containsExactly("1", "2", "3", "1", "3");
+  }
+
+  @Test
+  void evictsWithoutALookup() {
+    embed("1");
+    now.set(Duration.ofMinutes(15).toNanos());
+    ofTwo.evict();
+    // At this time, the lookup itself would evict nothing.
+    now.set(0);
+    embed("1");
+    assertThat(sent).containsExactly("1", "1");
   }
 
   @Test
