@@ -26,7 +26,9 @@ import io.vicinal.testkit.MockEndpoint;
 import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -42,6 +44,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.RowFactory;
@@ -54,6 +57,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A collection or a directory that has the chunks of a table of documents. */
@@ -373,12 +377,113 @@ final class DocumentSyncTest {
                   assertThat(row.<Float>getList(1).get(2))
                       .isEqualTo(MockEndpoint.vector(row.getString(0))[2]));
     }
-    if (kind == Target.DIRECTORY) {
-      assertThat(Path.of(path(), "_vicinal-embeddings")).doesNotExist();
-    } else {
-      assertThat(spark.database().collection(name).purge().stagedCollections())
-          .noneMatch(staged -> staged.startsWith(name + "~"));
+    assertThat(hasCheckpoint()).isFalse();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void withoutACheckpointItSavesNothingAndDiscardsAnEarlierOne(Target kind) throws IOException {
+    target = kind;
+    prepareEightTexts();
+    assertThat(failSecondRequest("embed-checkpoint", "false")).isEqualTo(8);
+    assertThat(failSecondRequest()).isEqualTo(8);
+
+    load("embed-checkpoint", "false");
+
+    assertThat(embeddedTexts()).isEqualTo(3 * 8);
+    assertThat(hasCheckpoint()).isFalse();
+  }
+
+  @Test
+  void aReloadOrAnotherDeploymentTakesNoVectorsOfAFailedSync() throws IOException {
+    prepareEightTexts();
+    assertThat(failSecondRequest()).isEqualTo(8);
+    assertThat(failSecondRequest("reload", "true")).isEqualTo(8);
+    model =
+        endpoint
+            .folder(folder.resolve("shorter/small"), "'max_texts': 4", "'max_text_bytes': 999")
+            .toString();
+    assertThat(failSecondRequest()).isEqualTo(8);
+
+    try (MockEndpoint other = MockEndpoint.start()) {
+      model = other.folder(folder.resolve("moved/small")).toString();
+      load();
+      assertThat(other.inputs().stream().flatMap(List::stream))
+          .filteredOn(text -> text.startsWith("Text"))
+          .hasSize(8);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PT4M, 4", "P1D, 8"})
+  void aTaskReplacesALostCheckpointOnlyIfThatWasDueToExpire(String within, int sentByRetry)
+      throws IOException {
+    prepareEightTexts();
+    load();
+    spark.sql(
+        "ALTER TABLE vec.%s SET TBLPROPERTIES ('vicinal.purge-within' = '%s')"
+            .formatted(name, within));
+    AtomicInteger requests = new AtomicInteger();
+    endpoint.refuses(
+        texts -> {
+          if (requests.incrementAndGet() == 1) {
+            spark.database().dropEmbeddingCheckpoint(name);
+          }
+          return requests.get() == 2;
+        },
+        404,
+        "{}");
+    assertThatThrownBy(() -> load("write-tasks", "1", "reload", "true"))
+        .hasMessageContaining("404");
+
+    load("reload", "true");
+
+    assertThat(embeddedTexts()).isEqualTo(2 * 8 + sentByRetry);
+  }
+
+  private void prepareEightTexts() throws IOException {
+    model = endpoint.folder(folder.resolve("small"), "'max_texts': 4").toString();
+    session.conf().set("spark.sql.shuffle.partitions", 1);
+    lake.commit(
+        session.sql("SELECT string(id) AS Doc, 'Text ' || id AS body FROM range(0, 8, 1, 1)"));
+  }
+
+  /** Returns the number of texts that the failed load has sent. */
+  private long failSecondRequest(String... options) {
+    long before = embeddedTexts();
+    endpoint.thenEmbeds().thenResponds(404, "{}", Map.of());
+    String[] all =
+        Stream.concat(Stream.of("write-tasks", "1"), Stream.of(options)).toArray(String[]::new);
+    assertThatThrownBy(() -> load(all)).hasMessageContaining("404");
+    return embeddedTexts() - before;
+  }
+
+  @Test
+  @Tag("slow") // Loads the built-in model.
+  void anUpdateWithALocalModelUsesACheckpointOnlyOnRequest() {
+    model = FolderModel.BUILT_IN.folder();
+    put("a", "First.");
+    commit();
+    load();
+    // A sync that uses this checkpoint also drops it.
+    spark.database().openEmbeddingCheckpoint(name, 1, Duration.ofHours(1));
+
+    put("a", "Second.");
+    commit();
+    assertThat(sync().action()).isEqualTo("update");
+    assertThat(hasCheckpoint()).isTrue();
+
+    put("a", "Third.");
+    commit();
+    sync("embed-checkpoint", "true");
+    assertThat(hasCheckpoint()).isFalse();
+  }
+
+  private boolean hasCheckpoint() {
+    return target == Target.DIRECTORY
+        ? Files.exists(Path.of(path(), "_vicinal-embeddings"))
+        : spark.database().collection(name).purge().stagedCollections().stream()
+            .anyMatch(staged -> staged.startsWith(name + "~"));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.vicinal.api.internal;
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.internal.document.TokenCounter;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Opens the folder of an embedding model, for connectors whose jars lack the module that reads it.
@@ -25,6 +26,9 @@ public interface ModelLoader {
 
     /** The most documents of a call that is to be retried as a whole. */
     int batchSize();
+
+    /** The settings of an endpoint that affect vectors but not the model's name; empty if local. */
+    Optional<String> deployment();
   }
 
   /** Loads a model, or throws {@link io.vicinal.api.ErrorCode#INVALID_CONFIGURATION}. */

@@ -4,11 +4,15 @@ import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.internal.ModelLoader;
 import io.vicinal.api.internal.document.TokenCounter;
 import io.vicinal.embedding.SentenceEmbedder;
+import io.vicinal.embedding.endpoint.Endpoint;
+import io.vicinal.embedding.endpoint.EndpointFile;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** Offers {@link SentenceEmbedder} as a service. It computes on the threads that call it. */
 public final class FolderLoader implements ModelLoader {
-  private record Opened(SentenceEmbedder embedder) implements Loaded {
+  private record Opened(SentenceEmbedder embedder, Optional<String> deployment) implements Loaded {
     @Override
     public EmbeddingModel model() {
       return embedder.forNewField().model();
@@ -40,6 +44,11 @@ public final class FolderLoader implements ModelLoader {
 
   @Override
   public Loaded load(String folder) {
-    return new Opened(SentenceEmbedder.open(folder, 1));
+    SentenceEmbedder embedder = SentenceEmbedder.open(folder, 1);
+    if (embedder.textsPerRequest().isEmpty()) {
+      return new Opened(embedder, Optional.empty());
+    }
+    Endpoint endpoint = EndpointFile.read(Path.of(folder));
+    return new Opened(embedder, Optional.of(endpoint.url() + " " + endpoint.limits().textBytes()));
   }
 }

@@ -46,7 +46,8 @@ public record Embed() implements SystemFunction<ArrayData> {
     return this;
   }
 
-  private static synchronized TextEmbedding model() {
+  /** Loads the model on the first call. */
+  public static synchronized TextEmbedding model() {
     if (loaded == null) {
       try {
         loaded = provider().get();

@@ -11,6 +11,7 @@ import java.io.Serializable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
@@ -47,6 +48,11 @@ public record FolderModel(String folder) implements Serializable {
   /** Name and dimension of the vectors of {@link #embedDocuments}. Asks no endpoint. */
   public EmbeddingModel model() {
     return loaded().model();
+  }
+
+  /** See {@link ModelLoader.Loaded#deployment}. */
+  public Optional<String> deployment() {
+    return loaded().deployment();
   }
 
   /** Measures the texts of {@link #embedDocuments}. */

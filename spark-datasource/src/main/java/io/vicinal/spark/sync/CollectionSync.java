@@ -160,12 +160,8 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
     Dataset<Row> changes =
         run.embeddingStage()
             .prepareUpdate(source.changes(since), target.collection().spec().withSchema(schema));
-    // Updates are frequent and small, so their checkpoints get one shard.
     RecordBatches.Settings tasks =
-        run.tasks(
-            new CollectionSpec(collection, schema, 1),
-            new Earlier.InCollection(connection, collection),
-            null);
+        run.tasksOfUpdate(schema, new Earlier.InCollection(connection, collection));
     SyncPosition next = next(target, target.position().commit() + 1);
     WriteResult result =
         claim(target, schema)

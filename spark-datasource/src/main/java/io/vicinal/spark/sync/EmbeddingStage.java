@@ -106,6 +106,7 @@ record EmbeddingStage(SourceRows source, SyncOptions options) {
         source.model(options).forDryRun(dimensionIn(spec)),
         SparkSession.active().sparkContext().longAccumulator(),
         null,
-        null);
+        null,
+        /* reloads= */ false);
   }
 }

@@ -56,6 +56,7 @@ final class RecordBatches implements SyncTask {
    * @param embedded counts the records that get a new embedding
    * @param growth for a directory: counts inserts less deletes
    * @param checkpoint keeps new embeddings until the sync has committed
+   * @param reloads whether the user has asked to embed all rows again
    */
   record Settings(
       Earlier earlier,
@@ -65,7 +66,8 @@ final class RecordBatches implements SyncTask {
       SyncModel model,
       LongAccumulator embedded,
       @Nullable LongAccumulator growth,
-      SyncCheckpoint.@Nullable Tasks checkpoint)
+      SyncCheckpoint.@Nullable Tasks checkpoint,
+      boolean reloads)
       implements Serializable {
     private static final long serialVersionUID = 1L;
 
@@ -87,7 +89,13 @@ final class RecordBatches implements SyncTask {
         return calls;
       }
       EmbeddingCache cache = checkpoint.open();
-      return texts -> cache.embed(mapping.model(), texts, model.textsPerCall(), calls);
+      return texts -> cache.embed(scope(), texts, model.textsPerCall(), calls);
+    }
+
+    /** Keeps the vectors of a failed sync from one that is meant to correct them. */
+    private String scope() {
+      return String.join(
+          "\n", mapping.model(), model.deployment().orElse(""), reloads ? "reload" : "");
     }
 
     Optional<RemoteCollection> openEarlier() {

@@ -12,7 +12,7 @@ import java.io.Serializable;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import org.apache.spark.unsafe.types.UTF8String;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +54,11 @@ record SyncModel(@Nullable FolderModel folder, int standIn) implements Serializa
         EmbeddingCache.VECTORS_PER_SAVE, folder == null ? Integer.MAX_VALUE : folder.batchSize());
   }
 
+  /** Empty unless the model runs behind an endpoint. */
+  Optional<String> deployment() {
+    return folder == null ? Optional.empty() : folder.deployment();
+  }
+
   int dimension() {
     return folder == null ? ModelProbe.dimension() : folder.model().dimension();
   }
@@ -89,7 +94,8 @@ record SyncModel(@Nullable FolderModel folder, int standIn) implements Serializa
       return TextVectors.of(texts, all -> Collections.nCopies(all.size(), unit));
     }
     if (folder == null) {
-      return TextVectors.of(texts, all -> all.stream().map(SyncModel::embedByDefault).toList());
+      return TextVectors.of(
+          texts, all -> all.stream().map(text -> Embed.model().embed(text)).toList());
     }
     if (!folder.model().isNamed(identity)) {
       throw new VicinalException(
@@ -99,9 +105,5 @@ record SyncModel(@Nullable FolderModel folder, int standIn) implements Serializa
               .formatted(folder.model().name(), folder.folder(), identity));
     }
     return folder.embedDocuments(texts);
-  }
-
-  private static float[] embedByDefault(String text) {
-    return Objects.requireNonNull(Embed.invoke(UTF8String.fromString(text))).toFloatArray();
   }
 }

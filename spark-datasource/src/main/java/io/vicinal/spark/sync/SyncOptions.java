@@ -111,7 +111,7 @@ public record SyncOptions(CaseInsensitiveStringMap given, WriteSettings write, b
   }
 
   /** Whether new embeddings are kept in a {@link SyncCheckpoint}. */
-  boolean checkpoints() {
-    return given.getBoolean(EMBED_CHECKPOINT, true);
+  boolean checkpoints(boolean byDefault) {
+    return given.getBoolean(EMBED_CHECKPOINT, byDefault);
   }
 }

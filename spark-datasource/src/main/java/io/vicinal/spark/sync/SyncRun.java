@@ -79,8 +79,9 @@ final class SyncRun {
     try (LakeTable table = latest.get()) {
       target.ifPresent(found -> found.check(table, options));
       SyncRun run = new SyncRun(options, SourceRows.of(table, target, options), checkpoint);
+      boolean discards = !options.checkpoints(true);
       SyncOutcome outcome = work.apply(run);
-      if (run.hasCheckpoint || !checkpoint.expires()) {
+      if (run.hasCheckpoint || !checkpoint.expires() || discards) {
         SyncCheckpoint.drop(checkpoint);
       }
       return outcome;
@@ -134,8 +135,16 @@ final class SyncRun {
   /** What the tasks need; see {@link RecordBatches.Settings}. */
   RecordBatches.Settings tasks(
       CollectionSpec spec, Earlier earlier, @Nullable LongAccumulator growth) {
+    return tasks(spec, earlier, growth, true);
+  }
+
+  private RecordBatches.Settings tasks(
+      CollectionSpec spec,
+      Earlier earlier,
+      @Nullable LongAccumulator growth,
+      boolean checkpointsByDefault) {
     Optional<SyncCheckpoint.Tasks> opened =
-        source.mapping().embeds() && options.checkpoints()
+        source.mapping().embeds() && options.checkpoints(checkpointsByDefault)
             ? SyncCheckpoint.open(checkpoint, spec, embeddingStage().dimensionIn(spec))
             : Optional.empty();
     hasCheckpoint |= opened.isPresent();
@@ -147,7 +156,18 @@ final class SyncRun {
         source.model(options),
         embedded,
         growth,
-        opened.orElse(null));
+        opened.orElse(null),
+        options.reloads());
+  }
+
+  /**
+   * Updates of a collection are frequent and small, and each checkpoint takes a Raft group. So it
+   * has one shard, and by default only an endpoint gets one.
+   */
+  RecordBatches.Settings tasksOfUpdate(CollectionSchema schema, Earlier.InCollection target) {
+    boolean hasEndpoint =
+        source.mapping().embeds() && source.model(options).deployment().isPresent();
+    return tasks(new CollectionSpec(target.collection(), schema, 1), target, null, hasEndpoint);
   }
 
   /** Takes the number of rows that an update has left out, before it commits. */
