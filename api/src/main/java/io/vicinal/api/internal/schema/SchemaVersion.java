@@ -2,6 +2,7 @@ package io.vicinal.api.internal.schema;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Expiry;
