@@ -182,7 +182,8 @@ public final class ChunkingProperties {
       throw staleVectors(
           EmbeddingModel.property(field.get()),
           model.get(),
-          "run 'vicinal collections change-model'");
+          "run 'vicinal collections change-model', or add a vector field and name it in '%s'"
+              .formatted(VECTOR));
     }
     String former = before.layout().properties().getOrDefault(TEXT, "");
     String text = next.layout().properties().getOrDefault(TEXT, "");
