@@ -343,10 +343,19 @@ final class SyncTest {
           Map.of("embed-model", folder, "reload", "true", "vector.embedding.metric", "dot");
       assertThatThrownBy(() -> sync(replacing)).hasMessageContaining("discard its change of model");
 
+      MemoryLake large = new MemoryLake(session);
+      large.commit(spark.sql("SELECT int(id) AS id, 'a cat' AS body FROM range(350000)"));
+      Map<String, String> reload = Map.of("embed-model", folder, "reload", "true");
+      assertThatThrownBy(() -> run(large::open, reload))
+          .hasMessageContaining("too large to be reloaded");
+
       spark.sql("ALTER TABLE vec." + name + " DROP COLUMN embedding");
       assertThatThrownBy(() -> spark.rows(search)).hasMessageContaining("model was changed");
       commit("id, body", "(1, 'a cat'), (2, 'a boat'), (3, 'a pump')");
       assertThatThrownBy(() -> sync(old)).hasMessageContaining("was changed to the model");
+      assertThatThrownBy(() -> sync(reload)).hasMessageContaining("not 'body' with 'hosted@");
+      assertThatThrownBy(() -> sync(Map.of("embed", "id", "embed-model", "all-MiniLM-L6-v2")))
+          .hasMessageContainingAll("not 'id'", "vicinal.embedding.embedding_2.source");
       assertThat(sync(Map.of("embed-model", "all-MiniLM-L6-v2"))).isEqualTo("update +1 -0");
       assertThat(spark.rows("SELECT id FROM vec." + name + " WHERE size(embedding_2) = 384"))
           .hasSize(3);

@@ -62,6 +62,7 @@ record SourceRows(
     ColumnMapping mapping =
         chunks.map(cut -> earlier.with(options, cut)).orElseGet(() -> earlier.with(options));
     target.ifPresent(found -> found.requireChangedModel(mapping, options));
+    target.ifPresent(found -> found.requireDeclaredSource(mapping, sourceNames));
     StructType copied = mapping.copied(table);
     Predicate<String> isCopied = name -> ColumnNames.find(copied, name).isPresent();
     Optional<String> kept =

@@ -2,11 +2,13 @@ package io.vicinal.spark.sync;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.spark.table.definition.Dimensions;
 import io.vicinal.spark.table.definition.WantedTable;
@@ -109,6 +111,32 @@ interface SyncTarget {
           "was changed to the model '%s'; pass it in the option '%s', and leave out '%s'"
               .formatted(
                   Printable.of(own.model()), SyncOptions.EMBED_MODEL, SyncOptions.EMBED_INTO));
+    }
+  }
+
+  /**
+   * Refuses embeddings that would be discarded for those of the field's strict source. A sync of
+   * chunks declares its model itself.
+   */
+  default void requireDeclaredSource(ColumnMapping wanted, Map<String, String> sourceNames) {
+    String model =
+        ModelProbe.isIdentity(wanted.model()) ? EmbeddingSource.BUILT_IN_MODEL : wanted.model();
+    for (EmbeddingSource declared : EmbeddingSource.allIn(schema())) {
+      String text = sourceNames.getOrDefault(declared.column(), declared.column());
+      boolean agrees =
+          text.equalsIgnoreCase(wanted.text()) && (wanted.hasChunks() || declared.hasModel(model));
+      if (wanted.embeds() && declared.field().equalsIgnoreCase(wanted.vector()) && !agrees) {
+        throw refusal(
+            Printable.of(
+                ("embeds '%s' with the model '%s', not '%s' with '%s'; correct the options,"
+                        + " run 'vicinal collections change-model', or unset the property '%s'")
+                    .formatted(
+                        text,
+                        declared.model(),
+                        wanted.text(),
+                        model,
+                        ColumnProperties.source(declared.field()))));
+      }
     }
   }
 

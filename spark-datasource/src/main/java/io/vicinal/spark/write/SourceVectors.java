@@ -113,7 +113,8 @@ public record SourceVectors(FolderModel model, Map<String, String> sentModels)
     return sentModels.containsKey(source.field()) || hasModel(source);
   }
 
-  private boolean hasModel(EmbeddingSource source) {
+  /** Whether the tasks can embed the texts of a source. */
+  public boolean hasModel(EmbeddingSource source) {
     return model.equals(FolderModel.BUILT_IN)
         ? source.hasModel(EmbeddingSource.BUILT_IN_MODEL) && FolderModel.isAvailable()
         : source.hasModel(model.model().name());

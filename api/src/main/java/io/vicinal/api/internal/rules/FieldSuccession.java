@@ -2,6 +2,7 @@ package io.vicinal.api.internal.rules;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorField;
@@ -53,6 +54,11 @@ public record FieldSuccession(String former, String successor, boolean switched)
     return properties.containsKey(ColumnProperties.replaces(field));
   }
 
+  /** Whether a field has a strict source and is in a change, so a tool may lack its model. */
+  public static boolean mayLeaveToNode(CollectionSchema schema, String field) {
+    return of(schema, field).isPresent() && SourceProperties.read(schema, field).isPresent();
+  }
+
   /** The one of the two fields that searches by text use. */
   public String active() {
     return switched ? successor : former;
@@ -88,6 +94,10 @@ public record FieldSuccession(String former, String successor, boolean switched)
       properties.put(ColumnProperties.SYNC_VECTOR, successor);
       EmbeddingModel.nameIn(schema, successor)
           .ifPresent(model -> properties.replace(ColumnProperties.SYNC_MODEL, model));
+      SourceProperties.read(schema, successor)
+          .map(EmbeddingSource::column)
+          .filter(text -> !text.equalsIgnoreCase(properties.get(ColumnProperties.SYNC_TEXT)))
+          .ifPresent(text -> properties.replace(ColumnProperties.SYNC_TEXT, text));
     }
   }
 }
