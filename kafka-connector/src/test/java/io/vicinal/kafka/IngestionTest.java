@@ -127,6 +127,19 @@ class IngestionTest {
   }
 
   @Test
+  void offsetsLeaveOtherWritersAllTheirRoomForProperties() {
+    owner().reads(book("a", "first")).flushes();
+
+    Map<String, String> most = Map.of("k", "v".repeat(TransactionId.MAX_PROPERTY_CHARACTERS - 1));
+    for (int other = 0; other < 64; other++) {
+      books.collection().commit(new TransactionId("w" + other, 1, most), List.of());
+    }
+
+    assertThat(books.collection().lastCommit("w63").properties()).isEqualTo(most);
+    assertThat(books.collection().lastCommit(books.writer(GROUP, 0)).properties()).isNotEmpty();
+  }
+
+  @Test
   void aSessionResendsOnlyTheFirstCommitWhosePropertiesDoNotFit() {
     WriterSession session = new WriterSession();
     List<Long> sent = new ArrayList<>();

@@ -30,10 +30,19 @@ record WriterLimit(String shard, GroupCommit writes, Supplier<FeatureGate> featu
   /** Leaves room for new writers whose entries are queued, and so are not counted yet. */
   private static final int THRESHOLD = TransactionId.MAX_WRITERS * 3 / 4;
 
+  /**
+   * Kafka readers had no properties before 0.4.0, so theirs must not take the room that other
+   * writers rely on. The entry also doubles that room.
+   */
+  private static boolean isCrowdedByOffsets(Writers writers) {
+    return writers.propertyCharacters() >= TransactionId.MAX_COLLECTION_PROPERTY_CHARACTERS * 3L / 4
+        && writers.haveProperties("kafka:");
+  }
+
   /** Queues the entry ahead of a claim or a commit, if the writers are near their limit. */
   void raiseIfNear(Writers writers) {
-    if (writers.size() < THRESHOLD
-        || writers.limit() >= RAISED
+    if (writers.limit() >= RAISED
+        || (writers.size() < THRESHOLD && !isCrowdedByOffsets(writers))
         || !features.get().allows(Feature.WRITER_ENTRIES)) {
       return;
     }

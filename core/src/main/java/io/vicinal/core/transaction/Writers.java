@@ -64,6 +64,19 @@ public final class Writers {
     return limit;
   }
 
+  /** The size of all writers' commit properties. */
+  public long propertyCharacters() {
+    return table.propertyCharacters();
+  }
+
+  /** Whether any writer whose id has a prefix holds commit properties. It visits all writers. */
+  public boolean haveProperties(String prefix) {
+    return table.buckets().stream()
+        .flatMap(bucket -> bucket.entrySet().stream())
+        .anyMatch(
+            each -> each.getKey().startsWith(prefix) && each.getValue().propertyCharacters() > 0);
+  }
+
   DeletedWriters deleted() {
     return deleted;
   }
