@@ -10,6 +10,7 @@ import io.vicinal.cluster.collection.OpenCollection;
 import io.vicinal.cluster.job.Jobs;
 import io.vicinal.cluster.job.Purges;
 import io.vicinal.cluster.metadata.Aliases;
+import io.vicinal.cluster.peer.FeatureGate;
 import io.vicinal.cluster.raft.LogMember;
 import io.vicinal.cluster.rebalance.BalancePolicy;
 import io.vicinal.cluster.rebalance.Rebalancer;
@@ -60,6 +61,11 @@ public final class ClusterAdmin {
   /** Returns when this node knows every acknowledged change of nodes and shards. */
   public void catchUp() {
     parts.lifecycle().catchUp();
+  }
+
+  /** Tells which features the nodes have agreed to use. */
+  public FeatureGate features() {
+    return parts.lifecycle().peers().features();
   }
 
   /** As {@link ShardedCollection#uuid}, by this node's catalog; empty for an unknown name. */

@@ -264,7 +264,7 @@ public final class Node implements AutoCloseable {
     opened.admin().jobs().local().offerModels(models.names());
     opened.admin().addMaintenance(models::evictExpired);
     attach(opened);
-    backfills = new Backfills(opened, models, this::mayBeSearched);
+    backfills = new Backfills(opened, opened.admin().features(), models, this::mayBeSearched);
     modelChanges = new ModelChanges(opened, models, started(backfills));
     ShardedBatches sharded =
         new ShardedBatches(
@@ -285,7 +285,7 @@ public final class Node implements AutoCloseable {
     requireNotStopping();
     readiness.serving();
     opened.admin().enterService();
-    backfillWatch = BackfillWatch.start(opened, started(backfills));
+    backfillWatch = BackfillWatch.start(opened, started(backfills), models.gaps());
     readinessWatch =
         ReadinessWatch.start(
             readiness,

@@ -21,6 +21,7 @@ import io.vicinal.server.config.Options;
 import io.vicinal.server.model.ModelLookup;
 import io.vicinal.server.text.DocumentModel;
 import io.vicinal.server.text.DocumentModels;
+import io.vicinal.server.text.VectorGaps;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,6 +64,7 @@ final class TextModels implements ModelLookup, DocumentModels, AutoCloseable {
   /** What endpoints have returned for writes, which their clients may retry. */
   private final RecentEmbeddings paid = RecentEmbeddings.ofProcess();
 
+  private final VectorGaps gaps = new VectorGaps();
   private final LongAdder written = new LongAdder();
   private final List<SentenceEmbedder> loaded = new ArrayList<>();
   private final Function<String, Optional<UUID>> uuids;
@@ -160,8 +162,9 @@ final class TextModels implements ModelLookup, DocumentModels, AutoCloseable {
     if (isLocal) {
       return new DocumentModel(embedder.tokenCounter(), TEXTS_PER_TURN, calls);
     }
+    Optional<UUID> uuid = uuids.apply(collection.name());
     // With a wider scope, the time of a write would tell what other collections have been sent.
-    String owner = uuids.apply(collection.name()).map(UUID::toString).orElse(collection.name());
+    String owner = uuid.map(UUID::toString).orElse(collection.name());
     String scope = String.join("/", owner, field, embedder.model().name());
     return new DocumentModel(
             embedder.tokenCounter(),
@@ -169,7 +172,12 @@ final class TextModels implements ModelLookup, DocumentModels, AutoCloseable {
             texts ->
                 paid.embed(scope, texts, texts.size(), missing -> TextVectors.of(missing, calls))
                     .inOrder(texts))
-        .withLenientTimeout(LENIENT_TIMEOUT);
+        .withLenientTimeout(LENIENT_TIMEOUT)
+        .withGapListener(() -> uuid.ifPresent(found -> gaps.add(found, field)));
+  }
+
+  VectorGaps gaps() {
+    return gaps;
   }
 
   @Override

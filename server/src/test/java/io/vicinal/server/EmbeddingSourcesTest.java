@@ -346,6 +346,7 @@ class EmbeddingSourcesTest {
   @Test
   void aLenientSourceLogsEachBatchThatItsEndpointFails() {
     create("outage");
+    setProperty("outage", "vicinal.embedding.v.backfill", "manual");
     setProperty("outage", "vicinal.embedding.v.mode", "lenient");
     RemoteCollection films = database.collection("outage");
     films.upsert(List.of(film(1, "Up")));

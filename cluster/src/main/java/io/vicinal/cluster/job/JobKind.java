@@ -10,7 +10,8 @@ public enum JobKind {
   DELETE,
   PURGE,
   BACKFILL,
-  CHANGE_MODEL;
+  CHANGE_MODEL,
+  ESTIMATE;
 
   /** Its name in documents and metrics. */
   public String text() {

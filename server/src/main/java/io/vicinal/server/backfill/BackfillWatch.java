@@ -10,6 +10,7 @@ import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.job.JobKind;
 import io.vicinal.cluster.node.DatabaseThreads;
 import io.vicinal.protocol.cluster.JobDocument;
+import io.vicinal.server.text.VectorGaps;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * <p>It also checks complete fields. A write, a staged transaction or a segment from before a field
  * had its source can arrive at any later time, and brings texts without vectors. That check runs
  * only after writes, and takes a bounded share of one thread. A lenient source is backfilled only
- * on request.
+ * on request, or by a node on which it has {@link VectorGaps}.
  */
 public final class BackfillWatch implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(BackfillWatch.class);
@@ -45,6 +46,7 @@ public final class BackfillWatch implements AutoCloseable {
 
   private final ShardedDatabase database;
   private final Backfills backfills;
+  private final VectorGaps gaps;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(DatabaseThreads.named("backfill-watch"));
 
@@ -62,14 +64,16 @@ public final class BackfillWatch implements AutoCloseable {
     long nextResume = System.nanoTime();
   }
 
-  private BackfillWatch(ShardedDatabase database, Backfills backfills) {
+  private BackfillWatch(ShardedDatabase database, Backfills backfills, VectorGaps gaps) {
     this.database = database;
     this.backfills = backfills;
+    this.gaps = gaps;
   }
 
   /** Begins to watch. */
-  public static BackfillWatch start(ShardedDatabase database, Backfills backfills) {
-    BackfillWatch watch = new BackfillWatch(database, backfills);
+  public static BackfillWatch start(
+      ShardedDatabase database, Backfills backfills, VectorGaps gaps) {
+    BackfillWatch watch = new BackfillWatch(database, backfills, gaps);
     Future<?> unused =
         watch.thread.scheduleWithFixedDelay(
             DatabaseThreads.guarded(watch::visitAll), 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
@@ -83,19 +87,32 @@ public final class BackfillWatch implements AutoCloseable {
     for (CollectionSpec spec :
         database.ledHere().filter(each -> !StagedName.is(each.name())).toList()) {
       for (EmbeddingSource source : BackfillProperties.sourcesIn(spec.schema())) {
-        try {
-          ShardedCollection collection = database.collection(spec.name());
-          Backfills.FieldKey key = new Backfills.FieldKey(collection.uuid(), source);
-          seen.add(key);
-          visit(collection, key, isCheckDue);
-        } catch (VicinalException e) {
-          // The node's health reports an unavailable collection, and the next round tries again.
-          logger.debug("cannot check collection '{}' for missing vectors", spec.name(), e);
+        visitOnce(spec.name(), source.field(), seen, isCheckDue);
+      }
+    }
+    if (!gaps.isEmpty()) {
+      for (String name : database.collectionNames()) {
+        for (String field : database.admin().uuidOf(name).map(gaps::fieldsOf).orElse(Set.of())) {
+          visitOnce(name, field, seen, isCheckDue);
         }
       }
     }
     fields.keySet().retainAll(seen);
     backfills.retainRefused(seen);
+  }
+
+  private void visitOnce(
+      String name, String field, Set<Backfills.FieldKey> seen, boolean isCheckDue) {
+    try {
+      ShardedCollection collection = database.collection(name);
+      Backfills.FieldKey key = Backfills.key(collection, field);
+      if (seen.add(key)) {
+        visit(collection, key, isCheckDue);
+      }
+    } catch (VicinalException e) {
+      // The node's health reports an unavailable collection, and the next round tries again.
+      logger.debug("cannot check collection '{}' for missing vectors", name, e);
+    }
   }
 
   private void visit(ShardedCollection collection, Backfills.FieldKey key, boolean isCheckDue) {
@@ -109,7 +126,8 @@ public final class BackfillWatch implements AutoCloseable {
     }
     state.backoff = new ResumeBackoff();
     if (runner.isPresent()
-        || EmbeddingSource.in(collection.schema(), key.source().field()).isEmpty()) {
+        || (EmbeddingSource.in(collection.schema(), key.source().field()).isEmpty()
+            && !hasGaps(key))) {
       return;
     }
     boolean isComplete = isComplete(collection, key);
@@ -144,7 +162,7 @@ public final class BackfillWatch implements AutoCloseable {
     }
     state.nextCheck = System.nanoTime() + state.checkPauseNanos;
     state.checkPauseNanos = Math.min(2 * state.checkPauseNanos, LONGEST_CHECK_PAUSE.toNanos());
-    if (isComplete(collection, key) && hasAlwaysHad(collection, key.source())) {
+    if (isComplete(collection, key) && !hasGaps(key) && hasAlwaysHad(collection, key.source())) {
       return false;
     }
     long sequence = collection.statistics().sequenceNumber();
@@ -162,6 +180,11 @@ public final class BackfillWatch implements AutoCloseable {
     }
     state.checkedSequence = sequence;
     return false;
+  }
+
+  private boolean hasGaps(Backfills.FieldKey key) {
+    return gaps.fieldsOf(key.collection()).contains(key.source().field())
+        && backfills.mayStartUnasked();
   }
 
   private static boolean hasAlwaysHad(ShardedCollection collection, EmbeddingSource source) {

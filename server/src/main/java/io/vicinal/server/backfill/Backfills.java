@@ -11,6 +11,8 @@ import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.job.Job;
 import io.vicinal.cluster.job.JobKind;
+import io.vicinal.cluster.peer.Feature;
+import io.vicinal.cluster.peer.FeatureGate;
 import io.vicinal.protocol.backfill.BackfillEstimate;
 import io.vicinal.protocol.backfill.BackfillRequest;
 import io.vicinal.protocol.backfill.BackfillResult;
@@ -36,6 +38,7 @@ public final class Backfills {
   private static final Duration POLL = Duration.ofMillis(100);
 
   private final ShardedDatabase database;
+  private final FeatureGate features;
   private final DocumentModels models;
   private final BooleanSupplier mayBeSearched;
 
@@ -53,8 +56,13 @@ public final class Backfills {
    *
    * @param mayBeSearched false while a backfill without a rate need not leave room for searches
    */
-  public Backfills(ShardedDatabase database, DocumentModels models, BooleanSupplier mayBeSearched) {
+  public Backfills(
+      ShardedDatabase database,
+      FeatureGate features,
+      DocumentModels models,
+      BooleanSupplier mayBeSearched) {
     this.database = database;
+    this.features = features;
     this.models = models;
     this.mayBeSearched = mayBeSearched;
   }
@@ -220,6 +228,11 @@ public final class Backfills {
     }
   }
 
+  /** False while a backfill would be refused, or would prevent the rollback of an upgrade. */
+  boolean mayStartUnasked() {
+    return features.isInUse(Feature.EMBEDDING_SOURCES);
+  }
+
   RefusedTexts refusedOf(FieldKey key) {
     return refused.getOrDefault(key, new RefusedTexts());
   }
@@ -232,10 +245,14 @@ public final class Backfills {
   private ShardedCollection open(String name) {
     SnapshotAddress.requireCollection(name);
     database.admin().catchUp();
+    // Only the first write marks the feature as in use. Spark estimates before it claims a field.
+    if (!features.allows(Feature.EMBEDDING_SOURCES)) {
+      features.require(Feature.EMBEDDING_SOURCES, "a backfill");
+    }
     return database.collection(name);
   }
 
-  private static FieldKey key(ShardedCollection collection, String field) {
+  static FieldKey key(ShardedCollection collection, String field) {
     return new FieldKey(
         collection.uuid(), new BackfillProperties(field).source(collection.schema()));
   }

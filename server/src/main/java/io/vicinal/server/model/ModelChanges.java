@@ -59,7 +59,7 @@ public final class ModelChanges {
    * Validates a request, and starts a job whose result is a {@link ModelChangeReport}. A repeated
    * request gets the job that this node is running for it.
    *
-   * @throws VicinalException {@link ErrorCode#CONDITION_FAILED} during another job of this kind for
+   * @throws VicinalException {@link ErrorCode#CONDITION_FAILED} during another change or undo for
    *     the collection, unless the request is for an estimate
    */
   public synchronized Job start(String name, ModelChangeRequest request) {
@@ -76,7 +76,7 @@ public final class ModelChanges {
     LocalJobs jobs = database.admin().jobs().local();
     if (request.mode() == Mode.ESTIMATE) {
       return jobs.submit(
-          JobKind.CHANGE_MODEL, name, "", ChangeRun.validated(this, collection, request)::run);
+          JobKind.ESTIMATE, name, "", ChangeRun.validated(this, collection, request)::run);
     }
     requireNoJobFor(name);
     if (request.mode() == Mode.UNDO) {

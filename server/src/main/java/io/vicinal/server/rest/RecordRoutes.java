@@ -11,6 +11,7 @@ import io.vicinal.api.RecordPage;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.WriteResult;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.api.internal.rules.SourceProperties;
@@ -90,8 +91,10 @@ final class RecordRoutes {
         upsert.decode(new RecordCodec(intake.schema())).stream()
             .<Mutation>map(Mutation.Upsert::new)
             .toList();
-    exchange.answer(
-        200, collection.write(intake.complete(changes, DocumentBatch.MAX_DOCUMENT_BYTES)));
+    answerWrite(
+        exchange,
+        intake,
+        collection.write(intake.complete(changes, DocumentBatch.MAX_DOCUMENT_BYTES)));
   }
 
   private void write(Exchange exchange, boolean ofDocuments) {
@@ -104,11 +107,17 @@ final class RecordRoutes {
     List<Mutation> changes =
         intake.complete(write.decode(intake.schema()), DocumentBatch.MAX_DOCUMENT_BYTES);
     TransactionDocument transaction = write.transaction();
-    exchange.answer(
-        200,
+    answerWrite(
+        exchange,
+        intake,
         transaction == null
             ? collection.write(changes)
             : collection.commit(transaction.toId(), changes));
+  }
+
+  private static void answerWrite(Exchange exchange, TextIntake intake, WriteResult result) {
+    intake.warning().ifPresent(exchange::warn);
+    exchange.answer(200, result);
   }
 
   private TextIntake intake(Exchange exchange, VectorCollection collection, TextInput input) {
@@ -185,8 +194,9 @@ final class RecordRoutes {
     VectorCollection collection = collection(exchange);
     TextIntake intake = intake(exchange, collection, TextInput.NONE);
     PatchDocument patch = exchange.body(PatchDocument.class);
-    exchange.answer(
-        200,
+    answerWrite(
+        exchange,
+        intake,
         collection.patchWhere(
             patch.toFilter(), intake.complete(patch.toPatch(collection.schema()))));
   }

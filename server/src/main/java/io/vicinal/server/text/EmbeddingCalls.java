@@ -27,6 +27,9 @@ public final class EmbeddingCalls {
   private static final long LOOK_NANOS = Duration.ofMillis(500).toNanos();
   private static final Set<ErrorCode> OUTAGES = Set.of(ErrorCode.UNAVAILABLE, ErrorCode.OVERLOADED);
 
+  /** A lenient write waits this long for a rate limit, well within a client's timeout. */
+  private static final Duration LENIENT_WAIT = Duration.ofSeconds(10);
+
   private final DocumentModel model;
   private final Patience patience;
 
@@ -54,6 +57,7 @@ public final class EmbeddingCalls {
               earlier + result.vectors().size(),
               model.calls(),
               OUTAGES,
+              Duration.ZERO,
               failure -> {
                 throw failure;
               }));
@@ -79,6 +83,7 @@ public final class EmbeddingCalls {
                 earlier + result.vectors().size(),
                 model.lenientCalls(),
                 Set.of(ErrorCode.OVERLOADED),
+                LENIENT_WAIT,
                 failures::add));
       }
       if (!failures.isEmpty()) {
@@ -87,6 +92,9 @@ public final class EmbeddingCalls {
     }
     // A call also fails if its writer has gone, and then nothing is to be written.
     patience.proceed();
+    if (!failures.isEmpty()) {
+      model.onGap().run();
+    }
     return result;
   }
 
@@ -101,13 +109,19 @@ public final class EmbeddingCalls {
     return groups;
   }
 
-  /** Returns no vectors if the model fails and {@code onFailure} does not throw. */
+  /**
+   * Returns no vectors if the model fails and {@code onFailure} does not throw.
+   *
+   * @param grace how long it retries even if the writer would not
+   */
   private TextVectors call(
       List<String> texts,
       int embedded,
       Function<List<String>, List<float[]>> calls,
       Set<ErrorCode> retried,
+      Duration grace,
       Consumer<VicinalException> onFailure) {
+    long graceEnd = System.nanoTime() + grace.toNanos();
     Duration waited = Duration.ZERO;
     while (true) {
       patience.proceed();
@@ -117,11 +131,13 @@ public final class EmbeddingCalls {
         Duration backoff = Collections.min(List.of(waited.plus(FIRST_PAUSE), LONGEST_PAUSE));
         Optional<Duration> told = RateLimitedException.retryAfter(e);
         waited = told.isPresent() ? waited : waited.plus(backoff);
-        if (!retried.contains(e.code()) || !patience.bears(e, waited, embedded)) {
+        Duration pause = told.orElse(backoff);
+        boolean isInGrace = pause.compareTo(Duration.ofNanos(graceEnd - System.nanoTime())) < 0;
+        if (!retried.contains(e.code()) || !(patience.bears(e, waited, embedded) || isInGrace)) {
           onFailure.accept(e);
           return new TextVectors();
         }
-        pause(told.orElse(backoff));
+        pause(pause);
       }
     }
   }

@@ -8,8 +8,10 @@ import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorRecord;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.model.TextVectors;
+import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import java.util.HashMap;
 import java.util.List;
@@ -19,11 +21,12 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Finds the vectors that the stored chunks of documents have for their texts. It needs no digest: a
- * field that has had its source from the start holds only embeddings of its texts. For one thread.
+ * Finds the vectors that stored records have for their texts. It needs no digest: a field that has
+ * had its source from the start holds only embeddings of its texts. For one thread.
  */
 final class StoredVectors {
   private static final int DOCUMENTS_PER_SCAN = 256;
+  private static final int RECORDS_PER_GET = 256;
 
   private final VectorCollection collection;
   private final Supplier<Optional<SchemaHistory>> schemas;
@@ -34,7 +37,7 @@ final class StoredVectors {
     this.schemas = schemas;
   }
 
-  /** The vectors in a field of those texts that the replaced documents have already. */
+  /** The vectors in a field of those texts that the replaced records have already. */
   TextVectors find(String field, List<? extends Mutation> changes, List<String> texts) {
     TextVectors found = new TextVectors();
     List<RecordId> documents =
@@ -44,7 +47,30 @@ final class StoredVectors {
           .computeIfAbsent(field, this::trustedSource)
           .ifPresent(source -> read(source, documents, Set.copyOf(texts), found));
     }
+    // A writer from before a change of model keeps only the former field's vectors by itself.
+    if (!texts.isEmpty()
+        && FieldSuccession.allIn(collection.schema()).stream()
+            .anyMatch(change -> change.successor().equals(field))) {
+      trusted
+          .computeIfAbsent(field, this::trustedSource)
+          .ifPresent(source -> readUpserted(source, changes, Set.copyOf(texts), found));
+    }
     return found;
+  }
+
+  private void readUpserted(
+      EmbeddingSource source,
+      List<? extends Mutation> changes,
+      Set<String> texts,
+      TextVectors found) {
+    List<RecordId> ids =
+        changes.stream().filter(Mutation.Upsert.class::isInstance).map(Mutation::id).toList();
+    Projection fields = Projection.of(source.column(), source.field());
+    for (int first = 0; first < ids.size(); first += RECORDS_PER_GET) {
+      collection
+          .get(ids.subList(first, Math.min(ids.size(), first + RECORDS_PER_GET)), fields)
+          .forEach(record -> keep(source, record, texts, found));
+    }
   }
 
   private void read(
@@ -56,14 +82,17 @@ final class StoredVectors {
       DocumentBatch.StoredChunks.of(collection)
           .scan(
               all.where(key.around(documents.subList(first, end))),
-              chunk -> {
-                DenseVector vector = chunk.vectors().get(source.field());
-                if (vector != null
-                    && chunk.attributes().get(source.column()) instanceof String text
-                    && texts.contains(text)) {
-                  found.put(text, vector.toArray());
-                }
-              });
+              chunk -> keep(source, chunk, texts, found));
+    }
+  }
+
+  private static void keep(
+      EmbeddingSource source, VectorRecord record, Set<String> texts, TextVectors found) {
+    DenseVector vector = record.vectors().get(source.field());
+    if (vector != null
+        && record.attributes().get(source.column()) instanceof String text
+        && texts.contains(text)) {
+      found.put(text, vector.toArray());
     }
   }
 

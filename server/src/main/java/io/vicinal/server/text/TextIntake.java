@@ -13,6 +13,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.model.TextVectors;
 import io.vicinal.api.internal.request.RequestMeter;
+import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import java.util.ArrayList;
@@ -21,7 +22,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -51,12 +54,15 @@ public final class TextIntake {
   private final List<EmbeddingSource> sources;
   private final List<EmbeddingSource> lenient;
   private final Map<String, String> lapsed = new TreeMap<>();
+  private final Set<String> unfilled = new TreeSet<>();
   private final Patience patience;
   private final StoredVectors storedVectors;
   private final Map<String, EmbeddingCalls> calls = new HashMap<>();
 
   /** The number of vectors that the present call of {@link #complete} has got so far. */
   private int embedded;
+
+  private boolean isClient;
 
   /**
    * The intake of one writer.
@@ -105,9 +111,25 @@ public final class TextIntake {
             .allMatch(sentFields);
   }
 
-  /** For each field with a lenient source that it could not fill, why the model is unavailable. */
+  /** For each field that it could not fill, why the model is unavailable. */
   public Map<String, String> lapsed() {
     return Collections.unmodifiableMap(lapsed);
+  }
+
+  /** Tells the writer of the lenient sources for which some of its texts got no vector. */
+  public Optional<String> warning() {
+    return unfilled.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            Printable.of(
+                ("Some texts were stored without a new vector in %s, because the model failed or"
+                        + " is missing; see the node's log. Write them again, or run a backfill")
+                    .formatted(unfilled)));
+  }
+
+  /** For a client: skips a field of a change of model if it lacks that field's model. */
+  public void leaveMissingModelsToNode() {
+    isClient = true;
   }
 
   /** Throws what {@link #complete} would for the faults of a change, and embeds nothing. */
@@ -183,12 +205,22 @@ public final class TextIntake {
       if (!isVouchedFor(source)) {
         filled = filled.stream().map(sent::withoutUnproven).toList();
       }
-      filled = embed(new EmbeddedColumn(schema, source.column(), source.field()), filled);
+      EmbeddedColumn column = new EmbeddedColumn(schema, source.column(), source.field());
+      if (!isLeftToNode(column, filled)) {
+        filled = embed(column, filled);
+      }
     }
     for (EmbeddingSource source : lenient) {
       filled = fillMissing(source, filled);
     }
     return filled;
+  }
+
+  private boolean isLeftToNode(EmbeddedColumn column, List<Mutation> changes) {
+    return isClient
+        && FieldSuccession.mayLeaveToNode(collection.schema(), column.vector())
+        && changes.stream().flatMap(column::texts).findAny().isPresent()
+        && !hasModel(column.vector());
   }
 
   /** Keeps the vectors that were sent. A text that the model fails on gets no vector. */
@@ -200,6 +232,7 @@ public final class TextIntake {
         changes.stream().map(each -> sent.tryWithoutInherited(each).orElse(each)).toList();
     List<String> missing = chargedTexts(column, own);
     if (!missing.isEmpty() && !hasModel(source.field())) {
+      unfilled.add(source.field());
       return changes;
     }
     TextVectors result =
@@ -208,6 +241,7 @@ public final class TextIntake {
             : calls(source.field()).embedLeniently(missing, embedded);
     embedded += result.vectors().size();
     if (!result.refusals().isEmpty()) {
+      unfilled.add(source.field());
       warnOfUnembedded(column, own, result.refusals());
     }
     return own.stream().map(change -> column.fill(change, result.vectors())).toList();

@@ -21,9 +21,13 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.backfill.VectorFill;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
+import io.vicinal.cluster.ShardedDatabase;
+import io.vicinal.cluster.node.ShardedOptions;
+import io.vicinal.protocol.backfill.BackfillRequest;
 import io.vicinal.protocol.backfill.BackfillResult;
 import io.vicinal.protocol.backfill.FillDocument;
 import io.vicinal.server.TestNode;
+import io.vicinal.server.text.DocumentModels;
 import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -234,6 +238,25 @@ class BackfillTest {
   }
 
   @Test
+  void aLenientWriteWaitsOutARateLimitAndIsBackfilledAfterAnOutage() {
+    Films films = films("limited").create("", 0, id -> "");
+    films.addField();
+    films.set("mode", "lenient");
+    String path = "/v1/collections/limited/records";
+    String write =
+        "{'records': [{'id': 1, 'vectors': {'v': [1, 2]}, 'attributes': {'title': '%s'}}]}";
+
+    endpoint.thenResponds(429, "{}", Map.of("retry-after-ms", "10"));
+    assertThat(node.post(path, write.formatted("Up")).header("x-vicinal-warning")).isEmpty();
+    films.assertFilled();
+
+    endpoint.thenResponds(503, "{}", Map.of());
+    assertThat(node.post(path, write.formatted("Heat")).header("x-vicinal-warning"))
+        .contains("without a new vector in [w]");
+    eventually(films::assertFilled);
+  }
+
+  @Test
   void aFieldThatHadItsModelServesTextsWhileItIsFilled() {
     Films films = withUnfilledField("serving").set("backfill", "manual").set("source", "title");
 
@@ -249,6 +272,21 @@ class BackfillTest {
     assertThat(EmbeddingSource.isComplete(films.open().schema(), "x")).isFalse();
     assertThat(films.post("schema", "{'changes': [{'op': 'drop', 'path': ['title']}]}").toString())
         .doesNotContain("incomplete");
+  }
+
+  @Test
+  void refusesAtOnceUntilAllNodesAreUpgraded(@TempDir Path data) {
+    try (ShardedDatabase mixed = ShardedDatabase.open(data, ShardedOptions.DEFAULT)) {
+      Backfills backfills =
+          new Backfills(mixed, feature -> feature.version() < 17, DocumentModels.NONE, () -> false);
+      BackfillRequest request = new BackfillRequest("w", null, null);
+
+      assertThatThrownBy(() -> backfills.start("films", request))
+          .hasMessageContaining("needs format version 17");
+      assertThatThrownBy(() -> backfills.estimate("films", "w"))
+          .hasMessageContaining("needs format version 17");
+      assertThat(backfills.mayStartUnasked()).isFalse();
+    }
   }
 
   @Test

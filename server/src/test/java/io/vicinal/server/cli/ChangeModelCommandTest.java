@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.EmbeddingSource;
@@ -12,8 +13,10 @@ import io.vicinal.api.FusedRequest;
 import io.vicinal.api.MatchQuery;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.Projection;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.ScalarType;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SearchRequest;
@@ -111,6 +114,53 @@ class ChangeModelCommandTest {
 
     assertThat(done("change-model films " + first)).contains("use 'v_3'");
     assertSearchesWith("", films);
+  }
+
+  @Test
+  void anUpsertKeepsTheNewVectorOfAnUnchangedText() {
+    create("unchanged");
+    done("change-model unchanged " + second);
+    RemoteCollection films = database.collection("unchanged");
+    // The node's cache of recent texts cannot supply this vector.
+    DenseVector stored = DenseVector.of(7, 8, 9);
+    films
+        .withModels(Map.of("v_2", second))
+        .upsert(
+            List.of(
+                new VectorRecord(RecordId.of(0), Map.of("v_2", stored), Map.of("title", "Up"))));
+
+    films.upsert(List.of(film(0, "Up"), film(1, "Ran")));
+
+    assertThat(films.get(List.of(RecordId.of(0), RecordId.of(1)), Projection.ALL))
+        .map(film -> film.vectors().get("v_2"))
+        .containsExactly(stored, DenseVector.of(MockEndpoint.vector(PROMPT + "Ran")));
+  }
+
+  @Test
+  void aSyncTakesTheSourceOfTheNewField() {
+    create("synced");
+    database.updateSchema(
+        "synced",
+        List.of(
+            new SchemaChange.Add(new Attribute("body", ScalarType.STRING)),
+            new SchemaChange.SetProperty("sync.embed", Optional.of("title")),
+            new SchemaChange.SetProperty("sync.embed-into", Optional.of("v"))));
+
+    done("change-model synced --source body " + second);
+    done("alter synced --drop v --yes");
+
+    assertThat(database.collection("synced").schema().layout().properties())
+        .containsEntry("sync.embed", "body");
+  }
+
+  @Test
+  void anEstimateIsNoJobOfTheKindThatBlocksAChange() {
+    create("estimated");
+    String request = "{'mode': 'estimate', 'model': '" + second + "'}";
+
+    assertThat(post("estimated/change-model?wait=false", request).json().get("kind").asText())
+        .isEqualTo("estimate");
+    done("change-model estimated " + second);
   }
 
   @Test

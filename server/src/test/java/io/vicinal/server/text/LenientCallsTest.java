@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.RateLimitedException;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.TokenCounter;
 import io.vicinal.api.internal.model.TextVectors;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** The calls of a model for a write that must not fail with the model. */
@@ -34,6 +36,24 @@ class LenientCallsTest {
     assertThat(result.vectors()).containsOnlyKeys("a");
     assertThat(result.refusals()).containsOnlyKeys("b", "c").containsValue("down");
     assertThat(sent).containsExactly("a", "b");
+  }
+
+  @Test
+  void reportsAGapInsteadOfWaitingForALongRateLimit() {
+    AtomicInteger gaps = new AtomicInteger();
+    DocumentModel limited =
+        new DocumentModel(
+                failing.counter(),
+                1,
+                texts -> {
+                  throw new RateLimitedException("later", Duration.ofMinutes(1));
+                })
+            .withGapListener(gaps::incrementAndGet);
+
+    TextVectors result = new EmbeddingCalls(limited, () -> {}).embedLeniently(List.of("a"), 0);
+
+    assertThat(result.refusals()).containsEntry("a", "later");
+    assertThat(gaps).hasValue(1);
   }
 
   @Test
