@@ -27,6 +27,7 @@ public final class RepairVectors {
 
   /** Computes the vectors of texts, in their order, with the model of a vector field. */
   public interface Embedder {
+    /** Returns no vectors if the node is to embed the texts. */
     List<float[]> embed(String field, List<String> texts);
   }
 
@@ -61,7 +62,7 @@ public final class RepairVectors {
               .distinct()
               .toList();
       List<float[]> vectors = texts.isEmpty() ? List.of() : embedder.embed(field, texts);
-      for (int i = 0; i < texts.size(); i++) {
+      for (int i = 0; i < vectors.size(); i++) {
         embedded.put(new FieldText(field, texts.get(i)), DenseVector.of(vectors.get(i)));
       }
     }

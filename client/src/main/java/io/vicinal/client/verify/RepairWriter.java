@@ -13,6 +13,7 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.internal.document.DocumentBatch;
+import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.api.internal.rules.TombstoneRules;
 import io.vicinal.api.internal.size.WireSize;
@@ -141,7 +142,7 @@ public final class RepairWriter {
 
   private void flush() {
     RepairMutations mutations =
-        new RepairMutations(schema, columns, new RepairVectors(schema, columns, embedder));
+        new RepairMutations(schema, columns, new RepairVectors(schema, columns, this::embed));
     for (int attempt = 0; !batch.isEmpty(); attempt++) {
       Map<RecordId, VectorRecord> present = read(mutations.neededFields());
       dropChanged(present);
@@ -155,6 +156,19 @@ public final class RepairWriter {
       }
     }
     bytes = 0;
+  }
+
+  /** A repair has one model, so during a change of model the node embeds for the other. */
+  private List<float[]> embed(String field, List<String> texts) {
+    try {
+      return embedder.embed(field, texts);
+    } catch (VicinalException e) {
+      if (e.code() != ErrorCode.INVALID_CONFIGURATION
+          || !FieldSuccession.mayLeaveToNode(schema, field)) {
+        throw e;
+      }
+      return List.of();
+    }
   }
 
   private Map<RecordId, VectorRecord> read(Projection fields) {

@@ -1,6 +1,8 @@
 package io.vicinal.tools.load;
 
 import io.vicinal.api.CommitMode;
+import io.vicinal.api.EmbeddingSource;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.PartOwner;
 import io.vicinal.api.StagedPart;
@@ -8,6 +10,7 @@ import io.vicinal.api.Staging;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
+import io.vicinal.arrow.SourceColumns;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteStaging;
@@ -30,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One transaction on a collection that exists. A few records are staged as they are, and the commit
  * indexes them. More are staged as sealed segments: a commit holds up the other writes of a shard
- * while it indexes, and takes only {@link Staging#MAX_CHANGE_BYTES} that are no segments.
+ * while it indexes, and takes only {@link Staging#MAX_CHANGE_BYTES} that are no segments. A node
+ * embeds nothing for a segment, so texts that are left to it are always staged as they are.
  *
  * <p>Staged parts keep a collection from being split. So segments wait on the local disk until all
  * rows are read, and parts expire soon after their upload should have ended: an import that is
@@ -61,6 +65,7 @@ final class AppendTransaction implements Destination {
   private long bufferedBytes;
   private long totalBytes;
   private boolean ended;
+  private boolean nodeEmbeds;
   private OptionalLong written = OptionalLong.empty();
 
   AppendTransaction(RemoteCollection collection) {
@@ -79,6 +84,9 @@ final class AppendTransaction implements Destination {
     upserts.forEach(upsert -> upsert.check(collection.schema()));
     VectorSchemaRoot batch = writes.encode(upserts, collection.allocator());
     buffer.add(batch);
+    for (EmbeddingSource source : EmbeddingSource.allIn(collection.schema())) {
+      nodeEmbeds |= !new SourceColumns(batch, source).missingTexts().isEmpty();
+    }
     long bytes =
         batch.getFieldVectors().stream().mapToLong(FieldVector::getBufferSize).sum()
             + (long) ROW_OVERHEAD * upserts.size();
@@ -91,18 +99,27 @@ final class AppendTransaction implements Destination {
 
   @Override
   public void commit() {
-    if (bufferedBytes > MOST_PLAIN_BYTES
-        || buffer.stream().mapToInt(VectorSchemaRoot::getRowCount).sum() > MOST_PLAIN_RECORDS) {
+    boolean isLarge =
+        bufferedBytes > MOST_PLAIN_BYTES
+            || buffer.stream().mapToInt(VectorSchemaRoot::getRowCount).sum() > MOST_PLAIN_RECORDS;
+    if (isLarge && !nodeEmbeds) {
       buildSegments();
     }
     Duration upload = LEAST_KEEP.plusSeconds(totalBytes / SLOWEST_UPLOAD_BYTES_PER_SECOND);
-    Duration keep = upload.compareTo(KEEP) < 0 ? upload : KEEP;
+    Duration keep = upload.compareTo(KEEP) < 0 && !nodeEmbeds ? upload : KEEP;
     segments.forEach(segment -> stage(owned -> owned.stageSegment(segment, keep)));
     buffer.forEach(batch -> stage(owned -> owned.stageBatch(batch, keep)));
     commitParts();
   }
 
   private void buildSegments() {
+    if (nodeEmbeds) {
+      throw new VicinalException(
+          ErrorCode.TOO_LARGE,
+          ("Cannot import more than %d MiB at once into '%s' during its change of model;"
+                  + " import fewer rows at a time, or first finish the change")
+              .formatted(bufferLimit >> 20, collection.name()));
+    }
     int threads = Runtime.getRuntime().availableProcessors();
     for (ShardRows rows : ShardRows.of(collection.spec(), buffer)) {
       segments.add(rows.seal(folder(), threads, collection.allocator()));

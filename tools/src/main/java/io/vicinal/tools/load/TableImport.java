@@ -11,6 +11,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.MissingDigests;
+import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.arrow.Faults;
 import io.vicinal.client.RemoteCollection;
@@ -259,6 +260,7 @@ public final class TableImport {
     try (target) {
       TextIntake intake =
           embedding.intake(target.collection(), texts.input().withModels(models), notes);
+      intake.leaveMissingModelsToNode();
       if (!intake.isIdle()) {
         prepare(intake, sources);
       }
@@ -274,13 +276,7 @@ public final class TableImport {
               },
               notes);
       batches.flush();
-      intake
-          .lapsed()
-          .forEach(
-              (field, why) ->
-                  notes.accept(
-                      "no search by '%s' will find these records, unless the node embeds them: %s"
-                          .formatted(field, why)));
+      noteLapsed(intake, notes);
       target.commit();
     } finally {
       abort(target, notes);
@@ -300,6 +296,16 @@ public final class TableImport {
               .formatted(outdated, collection.name()));
     }
     return rows - repeated;
+  }
+
+  private void noteLapsed(TextIntake intake, Consumer<String> notes) {
+    for (Map.Entry<String, String> lapsed : intake.lapsed().entrySet()) {
+      if (!FieldSuccession.mayLeaveToNode(collection.schema(), lapsed.getKey())) {
+        notes.accept(
+            "no search by '%s' will find these records, unless the node embeds them: %s"
+                .formatted(lapsed.getKey(), lapsed.getValue()));
+      }
+    }
   }
 
   /** Finds all faults before the model spends hours, and only then names it in the collection. */

@@ -7,6 +7,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.TextAnalyzer;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.ChunkingProperties;
+import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.api.internal.rules.TextProperties;
 import io.vicinal.arrow.ColumnNames;
 import io.vicinal.server.text.TextInput;
@@ -57,7 +58,7 @@ record TextColumns(TextInput input, Map<String, String> sources, Set<String> fie
       sources.put(chunking.get().text(), documentText(data, chunking.get(), columns, named, text));
       fields.add(chunking.get().vector());
     }
-    if (fields.isEmpty() && text.model().isPresent()) {
+    if (fields.isEmpty() && text.model().isPresent() && !SourceProperties.hasAny(schema)) {
       throw invalid("--embed-model has no effect; expected it with --embed, or for documents");
     }
     Set<String> unstored = new HashSet<>();

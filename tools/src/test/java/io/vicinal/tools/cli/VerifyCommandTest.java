@@ -119,6 +119,39 @@ class VerifyCommandTest {
   }
 
   @Test
+  void aRepairAndAnImportLeaveTheOtherModelOfAChangeToTheNode() throws IOException {
+    try (MockEndpoint endpoint = MockEndpoint.start()) {
+      Path models = folder.resolve("both");
+      String old = " --embed-model=" + endpoint.folder(models.resolve("old"));
+      endpoint.folder(models.resolve("young"), "'document_prompt': 'new '");
+      try (Node both = LocalNode.start(folder.resolve("changing"), "embedding.models=" + models);
+          RemoteDatabase database = RemoteDatabase.connect(both.flightUri())) {
+        run(both, 0, "import --embed=body=v " + file("moving.csv", "id,body\na,x\n") + old);
+        run(both, 0, "collections change-model moving young");
+
+        Path edited = file("moving.csv", "id,body\na,yy\nb,zzz\n");
+        run(both, 0, "collections verify moving --repair " + edited + old);
+        // So many rows would otherwise go into a segment.
+        Path added = file("moving.csv", "id,body\n" + "c,\n".repeat(20_000) + "d,wwww\n");
+        assertThat(run(both, 0, "import " + added + old).err()).doesNotContain("no search by");
+
+        List<RecordId> ids = List.of(RecordId.of("a"), RecordId.of("b"), RecordId.of("d"));
+        assertThat(database.collection("moving").get(ids, Projection.ALL))
+            .map(VectorRecord::vectors)
+            .containsExactly(ofBothModels("yy"), ofBothModels("zzz"), ofBothModels("wwww"));
+      }
+    }
+  }
+
+  private static Map<String, DenseVector> ofBothModels(String text) {
+    return Map.of(
+        "v",
+        DenseVector.of(MockEndpoint.vector(text)),
+        "v_2",
+        DenseVector.of(MockEndpoint.vector("new " + text)));
+  }
+
+  @Test
   void embedsTheTextOfADeclaredFieldOnceAndRefusesOtherVectors() throws IOException {
     try (MockEndpoint endpoint = MockEndpoint.start()) {
       Path model = endpoint.folder(folder.resolve("models/declared"));
