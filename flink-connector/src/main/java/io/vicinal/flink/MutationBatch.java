@@ -123,7 +123,7 @@ final class MutationBatch implements AutoCloseable {
     sentNanos = nanos;
   }
 
-  /** Notes the bytes that the node has added to each row, before {@link #markStaged}. */
+  /** Notes the bytes that the node has added to each row, before the batch is acknowledged. */
   void markGrown(long rowBytes) {
     addedRowBytes = rowBytes;
   }

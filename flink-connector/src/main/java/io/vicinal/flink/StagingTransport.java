@@ -1,7 +1,6 @@
 package io.vicinal.flink;
 
 import io.vicinal.api.PartOwner;
-import io.vicinal.api.StagedPart;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteStaging;
 import io.vicinal.client.internal.KnownSchema;
@@ -54,13 +53,8 @@ final class StagingTransport implements Transport {
     AtomicLong added = new AtomicLong(known.addedVectorBytes(current));
     return new StagingChannel(
         collection.schema(),
-        batch -> {
-          StagedPart part = staging.stageBatch(batch.root(), keepFor);
-          // Asked afterwards: a field may have been added while the batch was on its way.
-          batch.markGrown(
-              added.accumulateAndGet(known.addedVectorBytes(current.reopen()), Math::max));
-          return part;
-        },
+        batch -> staging.stageBatch(batch.root(), keepFor),
+        () -> added.accumulateAndGet(known.addedVectorBytes(current.reopen()), Math::max),
         client::close);
   }
 }

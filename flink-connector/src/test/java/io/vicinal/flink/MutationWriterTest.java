@@ -144,7 +144,7 @@ final class MutationWriterTest {
           calls.release();
           return part;
         };
-    MutationWriter<Long> writer = open(() -> new StagingChannel(SCHEMA, stage, () -> {}));
+    MutationWriter<Long> writer = open(() -> new StagingChannel(SCHEMA, stage, () -> 0, () -> {}));
     write(writer, 1, 3);
     calls.acquire();
 

@@ -72,6 +72,26 @@ final class StagingChannelTest {
   }
 
   @Test
+  void keepsTheReceiptOfABatchThatItCannotMeasure() {
+    VicinalException away = new VicinalException(ErrorCode.UNAVAILABLE, "away");
+    StagingChannel failing =
+        new StagingChannel(
+            KeyedChanges.SCHEMA,
+            batch -> PART,
+            () -> {
+              throw away;
+            },
+            () -> {});
+    assertThatThrownBy(failing.append(first)::join).cause().isSameAs(away);
+    failing.abort();
+    assertThat(first.staged().orElseThrow().part()).isEqualTo(PART);
+
+    channel.append(first).join();
+
+    assertThat(calls).isEmpty();
+  }
+
+  @Test
   void disconnectsOnlyWhenNoThreadReadsABatch() {
     CompletableFuture<?> answer = channel.append(first);
     assertThat(callOf(first)).isNotDone();
@@ -84,7 +104,8 @@ final class StagingChannelTest {
   }
 
   private StagingChannel connect() {
-    return new StagingChannel(KeyedChanges.SCHEMA, this::stage, () -> events.add("disconnected"));
+    return new StagingChannel(
+        KeyedChanges.SCHEMA, this::stage, () -> 0, () -> events.add("disconnected"));
   }
 
   private StagedPart stage(MutationBatch batch) {
