@@ -159,13 +159,18 @@ class Definition:
 
     def text_vector(self) -> str | None:
         """The column that the node chooses for a search by text, if there is exactly one."""
-        idle = {name for name in self.vectors if self._setting(name, "incomplete") == "true"}
+        idle = {name for name in self.vectors if self.is_incomplete(name)}
         for name in self.vectors:
             if former := self._replaced_by(name):
                 is_switched = self._setting(name, "switched") == "true"
                 idle.add(former if is_switched else name)
         active = [name for name in self.vectors if name not in idle and self.model(name)]
         return active[0] if len(active) == 1 else None
+
+    def is_incomplete(self, vector: str) -> bool:
+        """Whether a column awaits the backfill of its strict source."""
+        marked = self._setting(vector, "incomplete") == "true"
+        return marked and self._setting(vector, "mode") != "lenient"
 
     def model(self, vector: str) -> str | None:
         return self.properties.get(f"embedding.{vector}.model")

@@ -168,6 +168,12 @@ class Search:
         """A batch of texts is sent as vectors, for which the node may choose another column."""
         definition = Definition.fetch(self._connection, self._collection)
         field = definition.text_vector()
+        incomplete = list(filter(definition.is_incomplete, definition.original_vectors()))
+        if not field and incomplete:
+            raise InvalidInputError(
+                f"Cannot choose a vector column: {incomplete[0]!r} is not complete; run its"
+                " backfill, or name it to search the records that have a vector"
+            )
         if field and definition.original_vectors() != [field]:
             self._search["field"] = field
 
