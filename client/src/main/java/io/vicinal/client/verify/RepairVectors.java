@@ -4,9 +4,11 @@ import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.internal.rules.ChunkDigest;
+import io.vicinal.api.internal.rules.FieldSuccession;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,9 +76,15 @@ public final class RepairVectors {
     DenseVector vector = chunk.vectors().get(field);
     if (vector != null && chunk.attributes().get(Chunking.DIGEST) instanceof Long stored) {
       text(field, chunk)
-          .filter(text -> digest.of(text, vector.toArray()) == stored)
+          .filter(text -> isFromModelChange(field) || digest.of(text, vector.toArray()) == stored)
           .ifPresent(text -> embedded.put(new FieldText(field, text), vector));
     }
+  }
+
+  /** Such a field has always followed its text, but the stored digests are the old field's. */
+  private boolean isFromModelChange(String field) {
+    return FieldSuccession.isSuccessor(schema.layout().properties(), field)
+        && EmbeddingSource.in(schema, field).isPresent();
   }
 
   /** Whether the repair computes the column {@value Chunking#DIGEST}. */
