@@ -141,7 +141,8 @@ final class BackfillRun implements VectorFiller.Calls, Patience {
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,
           ("Cannot go on with the backfill of '%s': the field or its source has"
-                  + " changed. If the field still has a source, a new job continues")
+                  + " changed. If the field still has a source, a new job fills it. To finish"
+                  + " a change of model, repeat its command")
               .formatted(source.field()));
     }
     claim.properties().requireRunner(schema, BackfillClaim.runnerOf(job));

@@ -3,9 +3,13 @@ package io.vicinal.server.model;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Printable;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.filter.FieldReference;
+import io.vicinal.api.filter.Filter;
+import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
@@ -20,6 +24,7 @@ import io.vicinal.server.backfill.Backfills;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -103,6 +108,7 @@ public final class ModelChanges {
   }
 
   private ModelChangeReport undo(String name, FieldSuccession fields) {
+    requireNoGaps(database.collection(name), fields);
     CollectionSchema schema =
         database
             .updateSchema(
@@ -115,5 +121,34 @@ public final class ModelChanges {
     String model = EmbeddingModel.nameIn(schema, fields.successor()).orElse("");
     return new ModelChangeReport(
         fields.former(), fields.successor(), model, fields.former(), 0, 0, 0, null);
+  }
+
+  /** An old field without a strict source may have missed writes, whose records no search finds. */
+  private static void requireNoGaps(ShardedCollection collection, FieldSuccession fields) {
+    if (fields.active().equals(fields.former())) {
+      return;
+    }
+    collection.awaitLatest();
+    Filter onlyInSuccessor =
+        new Filter.And(
+            List.of(isNull(fields.former()), new Filter.Not(isNull(fields.successor()))));
+    long gaps = collection.count(Optional.of(onlyInSuccessor));
+    if (gaps > 0) {
+      throw new VicinalException(
+          ErrorCode.CONDITION_FAILED,
+          Printable.of(
+              ("Cannot switch '%s' back to the field '%s': it has no vector for %d of the"
+                      + " records that searches find now. Backfill that field first, or unset"
+                      + " the property '%s' to switch without those records")
+                  .formatted(
+                      collection.name(),
+                      fields.former(),
+                      gaps,
+                      ColumnProperties.switched(fields.successor()))));
+    }
+  }
+
+  private static Filter isNull(String field) {
+    return new Filter.IsNull(new FieldReference(field, List.of()));
   }
 }

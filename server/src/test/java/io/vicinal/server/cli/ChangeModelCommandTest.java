@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vicinal.api.Attribute;
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.EmbeddingSource;
@@ -24,6 +25,7 @@ import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.internal.model.ModelChange;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.embedding.SentenceEmbedder;
@@ -114,6 +116,39 @@ class ChangeModelCommandTest {
 
     assertThat(done("change-model films " + first)).contains("use 'v_3'");
     assertSearchesWith("", films);
+  }
+
+  @Test
+  void anUndoWaitsForTheVectorsThatTheOldFieldHasMissed() {
+    create("gaps");
+    done("change-model gaps " + second);
+    setProperty("gaps", "vicinal.embedding.v.source", Optional.empty());
+    database.collection("gaps").upsert(List.of(film(9, "Ran")));
+
+    assertThat(run("change-model gaps --undo").err()).contains("no vector for 1 of", "Backfill");
+
+    setProperty("gaps", "vicinal.embedding.v.source", Optional.of("title"));
+    done("backfill gaps v");
+    done("change-model gaps --undo");
+    assertSearchesWith("", database.collection("gaps"));
+  }
+
+  @Test
+  void aSwapOfNamesIsNoChangeOfModel() {
+    create("swapped");
+    done("change-model swapped " + second);
+    CollectionSchema before = database.collection("swapped").schema();
+
+    RemoteCollection swapped =
+        database.updateSchema(
+            "swapped",
+            List.of(
+                new SchemaChange.Rename(List.of("v"), "x"),
+                new SchemaChange.Rename(List.of("v_2"), "v"),
+                new SchemaChange.Rename(List.of("x"), "v_2")));
+
+    assertThat(ModelChange.warning(before, swapped)).isEmpty();
+    assertSearchesWith(PROMPT, swapped);
   }
 
   @Test
@@ -415,6 +450,10 @@ class ChangeModelCommandTest {
     RemoteCollection films = database.collection(name);
     films.upsert(TITLES.stream().map(title -> film(TITLES.indexOf(title), title)).toList());
     return films;
+  }
+
+  private static void setProperty(String collection, String key, Optional<String> value) {
+    database.updateSchema(collection, List.of(new SchemaChange.SetProperty(key, value)));
   }
 
   private static VectorRecord film(long id, String title) {

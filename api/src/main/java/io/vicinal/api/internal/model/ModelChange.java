@@ -6,6 +6,7 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -20,6 +21,7 @@ public final class ModelChange {
    */
   public static Optional<String> warning(CollectionSchema before, VectorCollection altered) {
     return changedField(before, altered.schema())
+        .filter(field -> !modelsInOrder(before).equals(modelsInOrder(altered.schema())))
         .filter(field -> mayHaveRecords(altered))
         .map(
             field ->
@@ -49,6 +51,13 @@ public final class ModelChange {
       }
     }
     return Optional.empty();
+  }
+
+  /** Fields that swap their names keep their positions and their models. */
+  private static List<Optional<String>> modelsInOrder(CollectionSchema schema) {
+    return schema.vectorFields().stream()
+        .map(field -> EmbeddingModel.nameIn(schema, field.name()))
+        .toList();
   }
 
   /** The alteration is made, so a shard that is unavailable must not fail it. */
