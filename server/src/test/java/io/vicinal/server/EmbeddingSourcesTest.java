@@ -3,6 +3,7 @@ package io.vicinal.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -353,6 +354,8 @@ class EmbeddingSourcesTest {
     Logger logger = (Logger) LoggerFactory.getLogger(TextIntake.class);
     ListAppender<ILoggingEvent> events = new ListAppender<>();
     events.start();
+    // An earlier test may have configured another level for the whole process.
+    logger.setLevel(Level.WARN);
     logger.addAppender(events);
 
     try (BatchWriter stream = films.openWriter()) {
@@ -366,6 +369,7 @@ class EmbeddingSourcesTest {
           .join();
     } finally {
       logger.detachAppender(events);
+      logger.setLevel(null);
     }
 
     assertEmbedded("outage", "title", "v", "M", "Ran");
