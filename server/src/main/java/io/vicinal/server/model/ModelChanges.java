@@ -125,7 +125,8 @@ public final class ModelChanges {
 
   /** An old field without a strict source may have missed writes, whose records no search finds. */
   private static void requireNoGaps(ShardedCollection collection, FieldSuccession fields) {
-    if (fields.active().equals(fields.former())) {
+    if (fields.active().equals(fields.former())
+        || !collection.schema().vectorField(fields.former()).nullable()) {
       return;
     }
     collection.awaitLatest();
