@@ -180,11 +180,11 @@ class EmbedSettingsTest {
         .database()
         .updateSchema(books.name(), List.of(new SchemaChange.Rename(List.of("title"), "name")));
     NameHistory past = new NameHistory();
-    past.follow(books.collection());
+    past.followOrRestart(books.collection());
     assertThat(past.withFormerNames(books.collection())).hasSize(1);
 
     books.alter(new EmbeddingSource("meaning", "name", EmbeddingSource.BUILT_IN_MODEL)::applyTo);
-    past.follow(books.collection());
+    past.followOrRestart(books.collection());
     try (FakeWorker worker = new FakeWorker(books, Map.of(), 0)) {
       worker.puts();
       worker.reads("a", Map.of("name", MEAL)).puts();
