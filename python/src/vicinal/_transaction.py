@@ -39,13 +39,13 @@ class Transaction:
         identity: tuple[str, int, dict[str, str]] | None,
         mode: str,
         keep_for: timedelta,
-        models: Mapping[str, str],
+        models: Mapping[str, str] | None = None,
     ) -> None:
         self._connection = connection
         self._collection = collection
         self._mode = mode
         self._keep_for = _json.duration(keep_for)
-        self._definition = Definition.fetch(connection, collection).with_models(models)
+        self._definition = Definition.fetch(connection, collection).with_models(models or {})
         self._claim: dict[str, Any] | None = None
         if identity:
             writer, number, properties = identity
