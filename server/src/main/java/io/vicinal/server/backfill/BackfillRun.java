@@ -8,10 +8,10 @@ import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.backfill.BackfillProperties;
 import io.vicinal.api.internal.backfill.VectorFill;
 import io.vicinal.api.internal.backfill.VectorFiller;
 import io.vicinal.api.internal.model.TextVectors;
+import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.job.Job;
 import io.vicinal.protocol.backfill.BackfillResult;
@@ -137,7 +137,7 @@ final class BackfillRun implements VectorFiller.Calls, Patience {
     ShardedCollection present = claim.database().collection(claim.collection());
     CollectionSchema schema = present.schema();
     if (!present.uuid().equals(collection.uuid())
-        || !BackfillProperties.sourcesIn(schema).contains(source)) {
+        || !SourceProperties.all(schema).contains(source)) {
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,
           ("Cannot go on with the backfill of '%s': the field or its source has"

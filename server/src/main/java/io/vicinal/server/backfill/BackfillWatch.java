@@ -4,7 +4,7 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.StagedName;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.backfill.BackfillProperties;
+import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.job.JobKind;
@@ -86,7 +86,7 @@ public final class BackfillWatch implements AutoCloseable {
     Set<Backfills.FieldKey> seen = new HashSet<>();
     for (CollectionSpec spec :
         database.ledHere().filter(each -> !StagedName.is(each.name())).toList()) {
-      for (EmbeddingSource source : BackfillProperties.sourcesIn(spec.schema())) {
+      for (EmbeddingSource source : SourceProperties.all(spec.schema())) {
         visitOnce(spec.name(), source.field(), seen, isCheckDue);
       }
     }

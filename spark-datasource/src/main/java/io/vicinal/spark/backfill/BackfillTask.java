@@ -77,7 +77,7 @@ record BackfillTask(
     CollectionSchema schema = calls.collection.schema();
     // An executor may have another model in that folder than the driver has.
     model.model().check(schema, field);
-    new VectorFiller(schema.vectorField(field), calls.source.column(), model.textsPerCall(), calls)
+    new VectorFiller(schema.vectorField(field), calls.source.column(), model.batchSize(), calls)
         .fill(
             new FlatIterator<>(
                 idsByText,

@@ -60,11 +60,6 @@ public record FolderModel(String folder) implements Serializable {
     return loaded().tokenCounter();
   }
 
-  /** The most texts that {@link #embedDocuments} passes to the model at a time. */
-  public int textsPerCall() {
-    return loaded().batchSize();
-  }
-
   float[] embed(String text) {
     return StageEmbeddings.embed(folder, text, same -> retried(() -> loaded().embed(text)));
   }

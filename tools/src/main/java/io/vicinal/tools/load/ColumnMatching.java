@@ -4,7 +4,6 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
-import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.TypeText;
@@ -23,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Which column of the files feeds which of a collection: that of the same name, in any letter case,
@@ -178,8 +176,7 @@ final class ColumnMatching {
   private boolean hasSourceOf(TableColumn column) {
     CollectionSchema schema = collection.schema();
     return column.nullable()
-        && Stream.concat(
-                EmbeddingSource.allIn(schema).stream(), SourceProperties.lenient(schema).stream())
+        && SourceProperties.all(schema).stream()
             .anyMatch(
                 source ->
                     source.field().equals(column.name()) && sources.containsKey(source.column()));

@@ -12,7 +12,6 @@ import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.api.internal.rules.SourceProperties;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Reads and changes the properties that control the backfill of a vector field. The property {@link
@@ -25,13 +24,6 @@ public record BackfillProperties(String field) {
   /** Begins the name of a runner that is a job of a node. The id of the job follows. */
   public static final String JOB = "job:";
 
-  /** The sources that can be backfilled, both strict and lenient. */
-  public static List<EmbeddingSource> sourcesIn(CollectionSchema schema) {
-    return Stream.concat(
-            EmbeddingSource.allIn(schema).stream(), SourceProperties.lenient(schema).stream())
-        .toList();
-  }
-
   /**
    * The field's source, which may be lenient.
    *
@@ -40,7 +32,7 @@ public record BackfillProperties(String field) {
    */
   public EmbeddingSource source(CollectionSchema schema) {
     String name = schema.vectorField(field).name();
-    return sourcesIn(schema).stream()
+    return SourceProperties.all(schema).stream()
         .filter(source -> source.field().equals(name))
         .findFirst()
         .orElseThrow(

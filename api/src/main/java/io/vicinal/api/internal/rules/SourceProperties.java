@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reads and validates the properties of an {@link EmbeddingSource}. Earlier releases kept any
@@ -79,6 +80,11 @@ public final class SourceProperties {
   /** The column that a field's lenient source names, even if the source has lapsed. */
   public static Optional<String> lenientColumn(CollectionSchema schema, String field) {
     return namedColumn(schema, field).filter(any -> mode(schema, field).equals(LENIENT));
+  }
+
+  /** The strict sources, and then the lenient ones. */
+  public static List<EmbeddingSource> all(CollectionSchema schema) {
+    return Stream.concat(EmbeddingSource.allIn(schema).stream(), lenient(schema).stream()).toList();
   }
 
   /** Whether any field has a source, in either mode. */
