@@ -320,17 +320,24 @@ public record VectorField(
   }
 
   private @Nullable String fault(float[] components, int offset) {
-    boolean zero = true;
     for (int i = 0; i < dimension; i++) {
       float component = components[offset + i];
       if (!Float.isFinite(component)) {
         return "component " + i + " is " + component + "; expected a finite number";
       }
-      zero &= component == 0;
     }
-    return zero && metric == Metric.COSINE
+    return metric == Metric.COSINE && isZero(components, offset)
         ? "the zero vector has no direction; expected a non-zero vector under cosine"
         : null;
+  }
+
+  private boolean isZero(float[] components, int offset) {
+    for (int i = 0; i < dimension; i++) {
+      if (components[offset + i] != 0) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /**

@@ -1,15 +1,14 @@
 package io.vicinal.spark.functions;
 
 import io.vicinal.spark.columns.MllibVectors;
+import io.vicinal.spark.columns.SparkArrays;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.InternalRow;
-import org.apache.spark.sql.catalyst.expressions.UnsafeArrayData;
 import org.apache.spark.sql.catalyst.util.ArrayData;
 import org.apache.spark.sql.types.ArrayType;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DoubleType;
 import org.apache.spark.sql.types.FloatType;
-import org.apache.spark.unsafe.bitset.BitSetMethods;
 import org.jspecify.annotations.Nullable;
 
 /** The types that Spark has vectors in. Distances are computed in float32 from each. */
@@ -46,32 +45,9 @@ public enum VectorType {
       return MllibVectors.components((InternalRow) vector);
     }
     ArrayData array = (ArrayData) vector;
-    if (hasNull(array)) {
+    if (SparkArrays.hasNull(array)) {
       return null;
     }
-    return this == FLOATS ? array.toFloatArray() : rounded(array);
-  }
-
-  private static boolean hasNull(ArrayData array) {
-    if (array instanceof UnsafeArrayData binary) {
-      // Its length is followed by a bit for each element.
-      long words = (array.numElements() + Long.SIZE - 1L) / Long.SIZE;
-      return BitSetMethods.anySet(
-          binary.getBaseObject(), binary.getBaseOffset() + Long.BYTES, words);
-    }
-    for (int i = 0; i < array.numElements(); i++) {
-      if (array.isNullAt(i)) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  private static float[] rounded(ArrayData doubles) {
-    float[] floats = new float[doubles.numElements()];
-    for (int i = 0; i < floats.length; i++) {
-      floats[i] = (float) doubles.getDouble(i);
-    }
-    return floats;
+    return this == FLOATS ? array.toFloatArray() : SparkArrays.rounded(array);
   }
 }

@@ -14,6 +14,7 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.PlaceholderProperty;
 import io.vicinal.spark.columns.MllibVectors;
+import io.vicinal.spark.columns.SparkArrays;
 import io.vicinal.spark.columns.SparkValues;
 import io.vicinal.spark.columns.SparseVectors;
 import java.io.CharConversionException;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.util.ArrayData;
 import org.apache.spark.sql.types.ArrayType;
@@ -220,13 +222,14 @@ public final class RowCheck {
     float[] components;
     if (columns.at(ordinal).dataType() instanceof ArrayType type) {
       ArrayData array = row.getArray(ordinal);
-      for (int i = 0; i < array.numElements(); i++) {
-        if (array.isNullAt(i)) {
-          throw field.nullComponent(i, id);
-        }
+      if (SparkArrays.hasNull(array)) {
+        IntStream nulls = IntStream.range(0, array.numElements()).filter(array::isNullAt);
+        throw field.nullComponent(nulls.findFirst().orElseThrow(), id);
       }
       components =
-          type.elementType().equals(DataTypes.FloatType) ? array.toFloatArray() : rounded(array);
+          type.elementType().equals(DataTypes.FloatType)
+              ? array.toFloatArray()
+              : SparkArrays.rounded(array);
     } else {
       // First, since a sparse vector of any dimension is short.
       int dimension = MllibVectors.dimension(row, ordinal);
@@ -247,14 +250,6 @@ public final class RowCheck {
       throw new VicinalException(
           e.code(), "record %s, column '%s': %s".formatted(id, column.name(), e.getMessage()), e);
     }
-  }
-
-  private static float[] rounded(ArrayData doubles) {
-    float[] components = new float[doubles.numElements()];
-    for (int i = 0; i < components.length; i++) {
-      components[i] = (float) doubles.getDouble(i);
-    }
-    return components;
   }
 
   private RefusedRowException unreadable(String id, int ordinal, CharConversionException cause) {
