@@ -35,8 +35,6 @@ SOURCES = {
 }
 DIMENSION = 128
 WARM_UP_ROWS = 25_000
-# What an idle node may spend between two looks at it.
-IDLE_SECONDS = 0.03
 
 
 def parser() -> commandline.Parser:
@@ -118,13 +116,7 @@ class Trial:
         outcome = self.spark.sql(call).first()
         if (outcome.action, outcome.upserted) != (action, upserted):
             raise Refused(f"the sync returned {outcome}; expected the {action} of {upserted} rows")
-        seen = [0.0]
-
-        def is_idle() -> bool:
-            seen.append(Cost.so_far(self.node.process).without_jit)
-            return seen[-1] - seen[-2] <= IDLE_SECONDS
-
-        processes.wait("the node to index the rows", is_idle, pause=0.5)
+        processes.wait_until_idle(self.node)
         after = Cost.so_far(*jvms)
         cost = Cost(after.without_jit - before.without_jit, after.total - before.total)
         say(f"{action} of {upserted:,} rows: {cost.without_jit:.2f} s")

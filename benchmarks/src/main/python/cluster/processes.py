@@ -22,6 +22,7 @@ JAVA_OPTIONS = "-Xmx1g -XX:-UseDynamicNumberOfCompilerThreads"
 # Without this option a node has no warm-up, whose searches would count as the measured work.
 USUAL_WARM_UP = "--set=search.warm-up=30s"
 REPLICAS = 3
+IDLE_SECONDS = 0.03  # What an idle node may spend between two looks at it.
 PATIENCE_SECONDS = 300
 _HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
@@ -46,6 +47,17 @@ def compiler_seconds(process):
             stat = pathlib.Path(f"/proc/{process.pid}/task/{thread}/stat").read_text()
             total += _seconds(stat) if " CompilerThre" in stat else 0
     return total
+
+
+def wait_until_idle(node: "Node") -> None:
+    """Waits until a node computes nothing, apart from the JVM's compilers."""
+    seen = [0.0]
+
+    def is_idle() -> bool:
+        seen.append(cpu_seconds(node.process) - compiler_seconds(node.process))
+        return seen[-1] - seen[-2] <= IDLE_SECONDS
+
+    wait("the node to index the rows", is_idle, pause=0.5)
 
 
 def _seconds(stat):
