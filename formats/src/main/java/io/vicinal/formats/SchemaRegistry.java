@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.size.LruCache;
 import io.vicinal.formats.encoding.AvroValues;
 import io.vicinal.formats.encoding.ConnectJson;
 import io.vicinal.formats.encoding.Datum;
@@ -46,9 +47,7 @@ final class SchemaRegistry {
   }
 
   private final RegistryClient client;
-
-  /** The least recently used first. */
-  private final Map<SchemaId, Reader> readers = new LinkedHashMap<>(16, 0.75f, true);
+  private final LruCache<SchemaId, Reader> readers = new LruCache<>(KEPT_SCHEMAS);
 
   SchemaRegistry(RegistryOptions options) {
     this.client = new RegistryClient(options);
@@ -72,9 +71,6 @@ final class SchemaRegistry {
       throw Refusal.at(id.toString(), e);
     }
     readers.put(id, reader);
-    if (readers.size() > KEPT_SCHEMAS) {
-      readers.remove(readers.keySet().iterator().next());
-    }
     return reader;
   }
 

@@ -2,6 +2,7 @@ package io.vicinal.cluster.search;
 
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.SearchRequest;
+import io.vicinal.api.internal.size.LruCache;
 import io.vicinal.cluster.shard.SearchTrace;
 import io.vicinal.core.engine.search.Hits;
 import io.vicinal.core.engine.search.QueryShare;
@@ -9,9 +10,6 @@ import io.vicinal.core.engine.search.ShardSearcher;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.memory.Reservation;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.Predicate;
@@ -35,12 +33,10 @@ public final class SearchCache {
 
   private final long limit;
   private final Reservation charged;
-  private final Map<Key, Answer> answers = new LinkedHashMap<>(16, 0.75f, true);
+  private final LruCache<Key, Answer> answers;
   private final AtomicIntegerArray seen = new AtomicIntegerArray(REMEMBERED);
-  private long bytes;
   private long hits;
   private long misses;
-  private long evictions;
 
   /** A search of a replica. Its hash is computed once, and outside of the lock. */
   static final class Key {
@@ -79,6 +75,7 @@ public final class SearchCache {
   public SearchCache(long limit, MemoryBudget budget) {
     this.charged = budget.charge(MemoryPart.CACHES, 0);
     this.limit = limit;
+    this.answers = new LruCache<>(limit, (key, answer) -> answer.bytes());
   }
 
   /**
@@ -103,8 +100,7 @@ public final class SearchCache {
     }
     if (answer != null && answer.version() < version) {
       answers.remove(key);
-      bytes -= answer.bytes();
-      charged.set(bytes);
+      charged.set(answers.weight());
     }
     misses++;
     return Optional.empty();
@@ -123,26 +119,18 @@ public final class SearchCache {
   }
 
   synchronized void keep(Key key, Answer answer) {
-    Answer former = answers.put(key, answer);
-    bytes += answer.bytes() - (former == null ? 0 : former.bytes());
-    Iterator<Answer> oldest = answers.values().iterator();
-    while (bytes > limit) {
-      bytes -= oldest.next().bytes();
-      oldest.remove();
-      evictions++;
-    }
-    charged.set(bytes);
+    answers.put(key, answer);
+    charged.set(answers.weight());
   }
 
   /** Frees the answers of a replica that was closed or altered. */
   synchronized void forget(Predicate<Object> isOfReplica) {
-    answers.keySet().removeIf(key -> isOfReplica.test(key.replica));
-    bytes = answers.values().stream().mapToLong(Answer::bytes).sum();
-    charged.set(bytes);
+    answers.removeIf(key -> isOfReplica.test(key.replica));
+    charged.set(answers.weight());
   }
 
   /** Counts since the start, and the present size. */
   public synchronized CacheUse use() {
-    return new CacheUse(hits, misses, evictions, bytes);
+    return new CacheUse(hits, misses, answers.evictions(), answers.weight());
   }
 }

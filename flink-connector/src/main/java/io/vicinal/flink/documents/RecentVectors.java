@@ -1,8 +1,6 @@
 package io.vicinal.flink.documents;
 
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import io.vicinal.api.internal.size.LruCache;
 import java.util.Optional;
 
 /**
@@ -13,23 +11,14 @@ final class RecentVectors {
   private static final long MAX_BYTES = 16 << 20;
   private static final int ENTRY_BYTES = 96;
 
-  private final Map<String, float[]> byText = new LinkedHashMap<>(16, 0.75f, true);
-  private long bytes;
+  private final LruCache<String, float[]> byText = new LruCache<>(MAX_BYTES, RecentVectors::bytes);
 
   Optional<float[]> find(String text) {
     return Optional.ofNullable(byText.get(text));
   }
 
   void add(String text, float[] vector) {
-    if (byText.putIfAbsent(text, vector) == null) {
-      bytes += bytes(text, vector);
-    }
-    Iterator<Map.Entry<String, float[]>> leastRecent = byText.entrySet().iterator();
-    while (bytes > MAX_BYTES) {
-      Map.Entry<String, float[]> entry = leastRecent.next();
-      bytes -= bytes(entry.getKey(), entry.getValue());
-      leastRecent.remove();
-    }
+    byText.put(text, vector);
   }
 
   private static long bytes(String text, float[] vector) {

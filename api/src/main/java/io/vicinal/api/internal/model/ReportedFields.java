@@ -1,8 +1,7 @@
 package io.vicinal.api.internal.model;
 
-import java.util.LinkedHashMap;
+import io.vicinal.api.internal.size.LruCache;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Remembers the fields that a warning was logged for. It keeps only the most recently used ones, so
@@ -11,7 +10,7 @@ import java.util.Map;
 public final class ReportedFields {
   static final int CAPACITY = 1024;
 
-  private final Map<List<String>, Boolean> recent = new LinkedHashMap<>(16, 0.75f, true);
+  private final LruCache<List<String>, Boolean> recent = new LruCache<>(CAPACITY);
 
   /** Whether a field is remembered. */
   public synchronized boolean contains(String collection, String field) {
@@ -20,10 +19,8 @@ public final class ReportedFields {
 
   /** Remembers a field, and returns whether it is new. */
   public synchronized boolean add(String collection, String field) {
-    boolean isNew = recent.put(List.of(collection, field), true) == null;
-    if (recent.size() > CAPACITY) {
-      recent.remove(recent.keySet().iterator().next());
-    }
+    boolean isNew = !contains(collection, field);
+    recent.put(List.of(collection, field), true);
     return isNew;
   }
 }
