@@ -20,7 +20,6 @@ import io.vicinal.embedding.SentenceEmbedder;
 import io.vicinal.server.config.Options;
 import io.vicinal.server.model.ModelLookup;
 import io.vicinal.server.text.DocumentModel;
-import io.vicinal.server.text.DocumentModels;
 import io.vicinal.server.text.VectorGaps;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +42,7 @@ import java.util.stream.Stream;
  * first use on. A collection's property only chooses among them, and is never opened as a path or
  * an address. Thread safe.
  */
-final class TextModels implements ModelLookup, DocumentModels, AutoCloseable {
+final class TextModels implements ModelLookup, AutoCloseable {
   private static final int MOST_TEXTS = 256;
 
   /** So many are embedded at a time; then other requests have their turn. */

@@ -11,11 +11,13 @@ import io.vicinal.api.filter.FieldReference;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.api.internal.rules.FieldSuccession;
+import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.job.Job;
 import io.vicinal.cluster.job.JobKind;
 import io.vicinal.cluster.job.LocalJobs;
+import io.vicinal.protocol.backfill.BackfillResult;
 import io.vicinal.protocol.cluster.JobDocument;
 import io.vicinal.protocol.collection.ModelChangeReport;
 import io.vicinal.protocol.collection.ModelChangeRequest;
@@ -86,7 +88,7 @@ public final class ModelChanges {
     requireNoJobFor(name);
     if (request.mode() == Mode.UNDO) {
       FieldSuccession fields = ChangePlan.toUndo(collection.schema(), request);
-      return jobs.submit(JobKind.CHANGE_MODEL, name, "", job -> undo(name, fields));
+      return jobs.submitBackfill(JobKind.CHANGE_MODEL, name, job -> undo(name, fields, job));
     }
     return jobs.submitBackfill(
         JobKind.CHANGE_MODEL, name, ChangeRun.validated(this, collection, request)::run);
@@ -107,8 +109,11 @@ public final class ModelChanges {
     }
   }
 
-  private ModelChangeReport undo(String name, FieldSuccession fields) {
-    requireNoGaps(database.collection(name), fields);
+  private ModelChangeReport undo(String name, FieldSuccession fields, Job job) {
+    if (fields.switched()) {
+      catchUp(database.collection(name), fields, job);
+    }
+    job.progress().checkCancelled();
     CollectionSchema schema =
         database
             .updateSchema(
@@ -123,30 +128,46 @@ public final class ModelChanges {
         fields.former(), fields.successor(), model, fields.former(), 0, 0, 0, null);
   }
 
-  /** An old field without a strict source may have missed writes, whose records no search finds. */
-  private static void requireNoGaps(ShardedCollection collection, FieldSuccession fields) {
-    if (fields.active().equals(fields.former())
-        || !collection.schema().vectorField(fields.former()).nullable()) {
-      return;
+  /** Fills the vectors that the old field has missed, or refuses the undo. */
+  private void catchUp(ShardedCollection collection, FieldSuccession fields, Job job) {
+    String name = collection.name();
+    if (FormerSource.isMissing(collection.schema(), fields.former())) {
+      throw refusal(name, fields, "it has no source, so it may have the vectors of former texts");
+    }
+    long gaps = countGaps(collection, fields);
+    if (gaps > 0
+        && SourceProperties.all(collection.schema()).stream()
+            .anyMatch(source -> source.field().equals(fields.former()) && models.has(source))) {
+      BackfillResult unused = backfills.run(name, fields.former(), job);
+      gaps = countGaps(collection, fields);
+    }
+    if (gaps > 0) {
+      throw refusal(
+          name,
+          fields,
+          "it has no vector for %d of the records that searches find now".formatted(gaps));
+    }
+  }
+
+  private static long countGaps(ShardedCollection collection, FieldSuccession fields) {
+    if (!collection.schema().vectorField(fields.former()).nullable()) {
+      return 0;
     }
     collection.awaitLatest();
     Filter onlyInSuccessor =
         new Filter.And(
             List.of(isNull(fields.former()), new Filter.Not(isNull(fields.successor()))));
-    long gaps = collection.count(Optional.of(onlyInSuccessor));
-    if (gaps > 0) {
-      throw new VicinalException(
-          ErrorCode.CONDITION_FAILED,
-          Printable.of(
-              ("Cannot switch '%s' back to the field '%s': it has no vector for %d of the"
-                      + " records that searches find now. Backfill that field first, or unset"
-                      + " the property '%s' to switch without those records")
-                  .formatted(
-                      collection.name(),
-                      fields.former(),
-                      gaps,
-                      ColumnProperties.switched(fields.successor()))));
-    }
+    return collection.count(Optional.of(onlyInSuccessor));
+  }
+
+  private static VicinalException refusal(String name, FieldSuccession fields, String reason) {
+    return new VicinalException(
+        ErrorCode.CONDITION_FAILED,
+        Printable.of(
+            ("Cannot switch '%s' back to the field '%s': %s. Write the current vectors, and then"
+                    + " unset the property '%s', which switches without this check")
+                .formatted(
+                    name, fields.former(), reason, ColumnProperties.switched(fields.successor()))));
   }
 
   private static Filter isNull(String field) {

@@ -6,9 +6,10 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.TokenCounter;
 import io.vicinal.api.internal.search.QueryEmbedder;
+import io.vicinal.server.text.DocumentModels;
 
 /** Finds the models of a node before any field has them. Thread safe. */
-public interface ModelLookup extends QueryEmbedder {
+public interface ModelLookup extends QueryEmbedder, DocumentModels {
   /**
    * The model of a name, which may lack its fingerprint.
    *

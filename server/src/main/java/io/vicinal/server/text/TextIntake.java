@@ -212,6 +212,11 @@ public final class TextIntake {
     }
     for (EmbeddingSource source : lenient) {
       filled = fillMissing(source, filled);
+      if (!isClient && FieldSuccession.isStandby(collection.schema(), source.field())) {
+        EmbeddedColumn column =
+            new EmbeddedColumn(collection.schema(), source.column(), source.field());
+        filled = filled.stream().map(column::withoutStaleVector).toList();
+      }
     }
     return filled;
   }

@@ -1,6 +1,7 @@
 package io.vicinal.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -119,18 +120,54 @@ class ChangeModelCommandTest {
   }
 
   @Test
-  void anUndoWaitsForTheVectorsThatTheOldFieldHasMissed() {
-    create("gaps");
-    done("change-model gaps " + second);
-    setProperty("gaps", "vicinal.embedding.v.source", Optional.empty());
-    database.collection("gaps").upsert(List.of(film(9, "Ran")));
+  void anUndoFindsTheTextsThatWerePatchedInAFieldWithoutASource() {
+    create("stale");
+    setProperty("stale", "vicinal.embedding.v.source", Optional.empty());
+    done("change-model stale --source title " + second);
+    patch("stale", 0, "Ran");
+    // The node lacks the old model for a while.
+    setProperty("stale", "vicinal.embedding.v.backfill", Optional.of("manual"));
+    setProperty("stale", "embedding.v.model", Optional.of("absent"));
+    patch("stale", 1, "Jaws");
+    assertThat(run("change-model stale --undo").err()).contains("no vector for 1 of");
+    setProperty("stale", "embedding.v.model", Optional.of(first));
 
-    assertThat(run("change-model gaps --undo").err()).contains("no vector for 1 of", "Backfill");
+    done("change-model stale --undo");
 
-    setProperty("gaps", "vicinal.embedding.v.source", Optional.of("title"));
-    done("backfill gaps v");
-    done("change-model gaps --undo");
-    assertSearchesWith("", database.collection("gaps"));
+    assertThat(
+            database
+                .collection("stale")
+                .get(List.of(RecordId.of(0), RecordId.of(1)), Projection.ALL))
+        .map(film -> film.vectors().get("v"))
+        .containsExactly(
+            DenseVector.of(MockEndpoint.vector("Ran")),
+            DenseVector.of(MockEndpoint.vector("Jaws")));
+  }
+
+  @Test
+  void anOldFieldOfAnotherTextKeepsItsVectorsAndRefusesAnUndo() {
+    VectorRecord film = createWithRequiredVector("foreign", DenseVector.of(-7, 8, -9));
+    done("change-model foreign --source title " + second);
+
+    patch("foreign", 0, "Ran");
+
+    assertThat(database.collection("foreign").get(List.of(film.id()), Projection.of("v")))
+        .map(VectorRecord::vectors)
+        .containsExactly(film.vectors());
+    assertThat(run("change-model foreign --undo").err()).contains("no source", "v_2.switched");
+  }
+
+  @Test
+  void aPatchCannotLeaveAStaleVectorInAnOldFieldThatIsNotNullable() {
+    createWithRequiredVector("required", DenseVector.of(MockEndpoint.vector("Up")));
+    done("change-model required --source title " + second);
+    endpoint.refuses(texts -> texts.contains("Banned"), 400, "{}");
+
+    patch("required", 0, "Heat");
+    assertThatThrownBy(() -> patch("required", 0, "Banned")).hasMessageContaining("drop the field");
+
+    done("change-model required --undo");
+    assertFindsHeat("required", "'text': 'Heat'");
   }
 
   @Test
@@ -450,6 +487,23 @@ class ChangeModelCommandTest {
     RemoteCollection films = database.collection(name);
     films.upsert(TITLES.stream().map(title -> film(TITLES.indexOf(title), title)).toList());
     return films;
+  }
+
+  private static VectorRecord createWithRequiredVector(String name, DenseVector vector) {
+    String definition =
+        """
+        {'name': '%s', 'attributes': {'title': 'string'}, 'properties': {'embedding.v.model': '%s'},
+         'vectors': {'v': {'metric': 'euclidean', 'dimension': 3}}}
+        """;
+    node.post("/v1/collections", definition.formatted(name, first));
+    VectorRecord film =
+        new VectorRecord(RecordId.of(0), Map.of("v", vector), Map.of("title", "Up"));
+    database.collection(name).upsert(List.of(film));
+    return film;
+  }
+
+  private static void patch(String collection, long id, String title) {
+    database.collection(collection).write(List.of(new Mutation.Patch(film(id, title))));
   }
 
   private static void setProperty(String collection, String key, Optional<String> value) {

@@ -54,6 +54,11 @@ public record FieldSuccession(String former, String successor, boolean switched)
     return properties.containsKey(ColumnProperties.replaces(field));
   }
 
+  /** Whether searches by text have left a field, and an undo would bring them back. */
+  public static boolean isStandby(CollectionSchema schema, String field) {
+    return allIn(schema).stream().anyMatch(each -> each.switched && each.former.equals(field));
+  }
+
   /** Whether a field has a strict source and is in a change, so a tool may lack its model. */
   public static boolean mayLeaveToNode(CollectionSchema schema, String field) {
     return of(schema, field).isPresent() && SourceProperties.read(schema, field).isPresent();

@@ -1,0 +1,101 @@
+package io.vicinal.server.model;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.EmbeddingSource;
+import io.vicinal.api.Printable;
+import io.vicinal.api.Projection;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.SchemaChange;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.ColumnProperties;
+import io.vicinal.api.internal.rules.SourceProperties;
+import io.vicinal.server.text.DocumentModel;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives the old field of a change of model a lenient source, so that it stays current for an undo.
+ * Its vectors may be of another column than the new field's, so stored vectors must confirm the
+ * source.
+ */
+record FormerSource(EmbeddingSource source) {
+  private static final Logger logger = LoggerFactory.getLogger(FormerSource.class);
+  private static final int SAMPLED_RECORDS = 8;
+
+  /** Relative to the squared length. A quantized model's vectors vary with their batch. */
+  private static final double MOST_SQUARED_ERROR = 0.05;
+
+  /** Whether a field serves searches by text, but keeps its vectors when the texts change. */
+  static boolean isMissing(CollectionSchema schema, String field) {
+    return EmbeddingModel.nameIn(schema, field).isPresent()
+        && SourceProperties.all(schema).stream().noneMatch(each -> each.field().equals(field));
+  }
+
+  /** The source to try. There is none after the switch, because vectors may be stale by then. */
+  static Optional<FormerSource> candidate(CollectionSchema schema, ChangePlan plan) {
+    String field = plan.fields().former();
+    return EmbeddingModel.nameIn(schema, field)
+        .filter(any -> !plan.fields().switched() && isMissing(schema, field))
+        .map(model -> new FormerSource(new EmbeddingSource(field, plan.source().column(), model)));
+  }
+
+  /** Whether the old model gives at least half of some records the vectors that they have. */
+  boolean isConfirmed(ModelChanges node, VectorCollection collection, List<RecordId> sample) {
+    List<VectorRecord> records =
+        collection.get(sample, Projection.of(source.column(), source.field())).stream()
+            .filter(each -> each.vectors().containsKey(source.field()))
+            .limit(SAMPLED_RECORDS)
+            .toList();
+    try {
+      DocumentModel model = node.models().of(node.database(), collection, source.field());
+      if (2 * records.stream().filter(each -> matches(model, each)).count() >= records.size()) {
+        return true;
+      }
+      warn(collection, "its vectors are not those of '" + source.column() + "'");
+    } catch (VicinalException e) {
+      // The loss of the old model may be the reason for the change.
+      warn(collection, String.valueOf(e.getMessage()));
+    }
+    return false;
+  }
+
+  List<SchemaChange> changes(CollectionSchema schema) {
+    String field = source.field();
+    return isMissing(schema, field)
+        ? List.of(
+            new SchemaChange.SetProperty(
+                ColumnProperties.mode(field), Optional.of(SourceProperties.LENIENT)),
+            new SchemaChange.SetProperty(
+                ColumnProperties.source(field), Optional.of(source.column())))
+        : List.of();
+  }
+
+  private boolean matches(DocumentModel model, VectorRecord record) {
+    DenseVector stored = record.vectors().get(source.field());
+    if (stored == null || !(record.attributes().get(source.column()) instanceof String text)) {
+      return false;
+    }
+    float[] embedded = model.calls().apply(List.of(text)).get(0);
+    double error = 0;
+    double length = 0;
+    for (int i = 0; i < embedded.length; i++) {
+      error += Math.pow(embedded[i] - stored.component(i), 2);
+      length += Math.pow(embedded[i], 2);
+    }
+    return error <= MOST_SQUARED_ERROR * length;
+  }
+
+  private void warn(VectorCollection collection, String reason) {
+    logger.warn(
+        "collection '{}': the old field '{}' gets no source, so an undo will be refused: {}",
+        collection.name(),
+        Printable.of(source.field()),
+        Printable.of(reason));
+  }
+}
