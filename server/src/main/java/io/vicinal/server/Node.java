@@ -285,7 +285,7 @@ public final class Node implements AutoCloseable {
     requireNotStopping();
     readiness.serving();
     opened.admin().enterService();
-    backfillWatch = BackfillWatch.start(opened, started(backfills), models.gaps());
+    backfillWatch = BackfillWatch.start(opened, started(backfills));
     readinessWatch =
         ReadinessWatch.start(
             readiness,

@@ -20,7 +20,6 @@ import io.vicinal.embedding.SentenceEmbedder;
 import io.vicinal.server.config.Options;
 import io.vicinal.server.model.ModelLookup;
 import io.vicinal.server.text.DocumentModel;
-import io.vicinal.server.text.VectorGaps;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +62,6 @@ final class TextModels implements ModelLookup, AutoCloseable {
   /** What endpoints have returned for writes, which their clients may retry. */
   private final RecentEmbeddings paid = RecentEmbeddings.ofProcess();
 
-  private final VectorGaps gaps = new VectorGaps();
   private final LongAdder written = new LongAdder();
   private final List<SentenceEmbedder> loaded = new ArrayList<>();
   private final Function<String, Optional<UUID>> uuids;
@@ -161,9 +159,8 @@ final class TextModels implements ModelLookup, AutoCloseable {
     if (isLocal) {
       return new DocumentModel(embedder.tokenCounter(), TEXTS_PER_TURN, calls);
     }
-    Optional<UUID> uuid = uuids.apply(collection.name());
     // With a wider scope, the time of a write would tell what other collections have been sent.
-    String owner = uuid.map(UUID::toString).orElse(collection.name());
+    String owner = uuids.apply(collection.name()).map(UUID::toString).orElse(collection.name());
     String scope = String.join("/", owner, field, embedder.model().name());
     return new DocumentModel(
             embedder.tokenCounter(),
@@ -171,12 +168,14 @@ final class TextModels implements ModelLookup, AutoCloseable {
             texts ->
                 paid.embed(scope, texts, texts.size(), missing -> TextVectors.of(missing, calls))
                     .inOrder(texts))
-        .withLenientTimeout(LENIENT_TIMEOUT)
-        .withGapListener(() -> uuid.ifPresent(found -> gaps.add(found, field)));
+        .withLenientTimeout(LENIENT_TIMEOUT);
   }
 
-  VectorGaps gaps() {
-    return gaps;
+  @Override
+  public boolean hasEndpoint(EmbeddingSource source) {
+    return !source.hasModel(SentenceEmbedder.BUILT_IN)
+        && has(source)
+        && find(source.model()).textsPerRequest().isPresent();
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.vicinal.server.backfill;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.EmbeddingSource;
+import io.vicinal.api.Printable;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.backfill.BackfillProperties;
@@ -63,6 +65,37 @@ record BackfillClaim(ShardedDatabase database, String collection, BackfillProper
     return properties
         .runner(properties.changeIfRunBy(database, collection, expected, changes))
         .equals(Optional.of(next));
+  }
+
+  /**
+   * Stops the backfill of an incomplete field. That of a complete field only pauses, because
+   * nothing shows that such a field lacks vectors.
+   */
+  void suspend(String runner, String reason) {
+    if (!EmbeddingSource.isComplete(schema(), properties.field())) {
+      stop(runner, reason);
+    } else if (replace(Optional.of(runner), BackfillProperties.PAUSED)) {
+      logger.warn(
+          "the backfill of '{}' in collection '{}' has stopped, because {}. The nodes may resume it"
+              + " in {} minutes, unless you set the property '{}' to 'manual'",
+          properties.field(),
+          collection,
+          reason,
+          BackfillProperties.LEASE_TIME.toMinutes(),
+          ColumnProperties.backfill(properties.field()));
+    }
+  }
+
+  /** Gives the field back to the nodes, unless the lease has been renewed or replaced. */
+  void expire(String lease) {
+    logger.info(
+        "the backfill '{}' of collection '{}' has expired", Printable.of(lease), collection);
+    database.updateSchema(
+        collection,
+        present ->
+            properties.lease(present).equals(Optional.of(lease))
+                ? List.of(properties.setRunner(Optional.empty()))
+                : List.of());
   }
 
   /** Has the nodes start no more jobs for the field, if it still has that runner. */

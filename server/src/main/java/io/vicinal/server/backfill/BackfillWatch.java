@@ -4,13 +4,13 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.StagedName;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.backfill.BackfillProperties;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.job.JobKind;
 import io.vicinal.cluster.node.DatabaseThreads;
 import io.vicinal.protocol.cluster.JobDocument;
-import io.vicinal.server.text.VectorGaps;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,8 +30,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>It also checks complete fields. A write, a staged transaction or a segment from before a field
  * had its source can arrive at any later time, and brings texts without vectors. That check runs
- * only after writes, and takes a bounded share of one thread. A lenient source is backfilled only
- * on request, or by a node on which it has {@link VectorGaps}.
+ * only after writes, and takes a bounded share of one thread. It also covers the lenient sources
+ * whose model is an endpoint, because their writes succeed during an outage.
+ *
+ * <p>All that it acts on is in the catalog or the records, so a restart only resets its timers.
  */
 public final class BackfillWatch implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(BackfillWatch.class);
@@ -46,7 +48,7 @@ public final class BackfillWatch implements AutoCloseable {
 
   private final ShardedDatabase database;
   private final Backfills backfills;
-  private final VectorGaps gaps;
+  private final Duration leaseTime;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(DatabaseThreads.named("backfill-watch"));
 
@@ -62,18 +64,24 @@ public final class BackfillWatch implements AutoCloseable {
     long nextCheck = System.nanoTime();
     ResumeBackoff backoff = new ResumeBackoff();
     long nextResume = System.nanoTime();
+
+    Optional<String> lease = Optional.empty();
+    long leaseStart;
   }
 
-  private BackfillWatch(ShardedDatabase database, Backfills backfills, VectorGaps gaps) {
+  private BackfillWatch(ShardedDatabase database, Backfills backfills, Duration leaseTime) {
     this.database = database;
     this.backfills = backfills;
-    this.gaps = gaps;
+    this.leaseTime = leaseTime;
   }
 
   /** Begins to watch. */
-  public static BackfillWatch start(
-      ShardedDatabase database, Backfills backfills, VectorGaps gaps) {
-    BackfillWatch watch = new BackfillWatch(database, backfills, gaps);
+  public static BackfillWatch start(ShardedDatabase database, Backfills backfills) {
+    return start(database, backfills, BackfillProperties.LEASE_TIME);
+  }
+
+  static BackfillWatch start(ShardedDatabase database, Backfills backfills, Duration leaseTime) {
+    BackfillWatch watch = new BackfillWatch(database, backfills, leaseTime);
     Future<?> unused =
         watch.thread.scheduleWithFixedDelay(
             DatabaseThreads.guarded(watch::visitAll), 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
@@ -87,13 +95,14 @@ public final class BackfillWatch implements AutoCloseable {
     for (CollectionSpec spec :
         database.ledHere().filter(each -> !StagedName.is(each.name())).toList()) {
       for (EmbeddingSource source : SourceProperties.all(spec.schema())) {
-        visitOnce(spec.name(), source.field(), seen, isCheckDue);
-      }
-    }
-    if (!gaps.isEmpty()) {
-      for (String name : database.collectionNames()) {
-        for (String field : database.admin().uuidOf(name).map(gaps::fieldsOf).orElse(Set.of())) {
-          visitOnce(name, field, seen, isCheckDue);
+        try {
+          ShardedCollection collection = database.collection(spec.name());
+          Backfills.FieldKey key = Backfills.key(collection, source.field());
+          seen.add(key);
+          visit(collection, key, isCheckDue);
+        } catch (VicinalException e) {
+          // The node's health reports an unavailable collection, and the next round tries again.
+          logger.debug("cannot check collection '{}' for missing vectors", spec.name(), e);
         }
       }
     }
@@ -101,23 +110,10 @@ public final class BackfillWatch implements AutoCloseable {
     backfills.retainRefused(seen);
   }
 
-  private void visitOnce(
-      String name, String field, Set<Backfills.FieldKey> seen, boolean isCheckDue) {
-    try {
-      ShardedCollection collection = database.collection(name);
-      Backfills.FieldKey key = Backfills.key(collection, field);
-      if (seen.add(key)) {
-        visit(collection, key, isCheckDue);
-      }
-    } catch (VicinalException e) {
-      // The node's health reports an unavailable collection, and the next round tries again.
-      logger.debug("cannot check collection '{}' for missing vectors", name, e);
-    }
-  }
-
   private void visit(ShardedCollection collection, Backfills.FieldKey key, boolean isCheckDue) {
     FieldState state = fields.computeIfAbsent(key, any -> new FieldState());
     BackfillClaim claim = new BackfillClaim(database, collection.name(), key.source().field());
+    expireLease(claim, state);
     Optional<String> runner = claim.properties().runner(collection.schema());
     if (runner.filter(BackfillClaim::isJob).isPresent()) {
       state.checkPauseNanos = PERIOD.toNanos();
@@ -125,9 +121,7 @@ public final class BackfillWatch implements AutoCloseable {
       return;
     }
     state.backoff = new ResumeBackoff();
-    if (runner.isPresent()
-        || (EmbeddingSource.in(collection.schema(), key.source().field()).isEmpty()
-            && !hasGaps(key))) {
+    if (runner.isPresent() || !backfills.isWatched(collection.schema(), key.source())) {
       return;
     }
     boolean isComplete = isComplete(collection, key);
@@ -137,17 +131,28 @@ public final class BackfillWatch implements AutoCloseable {
     }
   }
 
+  /** Times a lease from when this node first saw it, so the nodes' clocks need not agree. */
+  private void expireLease(BackfillClaim claim, FieldState state) {
+    Optional<String> lease = claim.properties().lease(claim.schema());
+    if (!lease.equals(state.lease)) {
+      state.lease = lease;
+      state.leaseStart = System.nanoTime();
+    } else if (lease.isPresent() && System.nanoTime() - state.leaseStart >= leaseTime.toNanos()) {
+      claim.expire(lease.get());
+    }
+  }
+
   private void resumeIfLost(BackfillClaim claim, String runner, FieldState state) {
     Optional<JobDocument> job = claim.job(runner);
     if (job.filter(each -> each.state().equals(JobDocument.CANCELLED)).isPresent()) {
-      claim.stop(runner, "it was cancelled");
+      claim.suspend(runner, "it was cancelled");
     } else if (job.map(JobDocument::hasEnded).orElse(true)
         && System.nanoTime() - state.nextResume >= 0
         && hasRoom(EmbeddingSource.isComplete(claim.schema(), claim.properties().field()))
         && claim.latestRunner().equals(Optional.of(runner))) {
       Optional<Duration> pause = state.backoff.after(job);
       if (pause.isEmpty()) {
-        claim.stop(runner, ResumeBackoff.MOST_FAILURES + " jobs in a row have filled nothing");
+        claim.suspend(runner, ResumeBackoff.MOST_FAILURES + " jobs in a row have filled nothing");
         return;
       }
       state.nextResume = System.nanoTime() + pause.get().toNanos();
@@ -162,7 +167,7 @@ public final class BackfillWatch implements AutoCloseable {
     }
     state.nextCheck = System.nanoTime() + state.checkPauseNanos;
     state.checkPauseNanos = Math.min(2 * state.checkPauseNanos, LONGEST_CHECK_PAUSE.toNanos());
-    if (isComplete(collection, key) && !hasGaps(key) && hasAlwaysHad(collection, key.source())) {
+    if (isComplete(collection, key) && hasAlwaysHad(collection, key.source())) {
       return false;
     }
     long sequence = collection.statistics().sequenceNumber();
@@ -182,13 +187,8 @@ public final class BackfillWatch implements AutoCloseable {
     return false;
   }
 
-  private boolean hasGaps(Backfills.FieldKey key) {
-    return gaps.fieldsOf(key.collection()).contains(key.source().field())
-        && backfills.mayStartUnasked();
-  }
-
   private static boolean hasAlwaysHad(ShardedCollection collection, EmbeddingSource source) {
-    return IntStream.range(0, collection.schemaId())
+    return IntStream.rangeClosed(0, collection.schemaId())
         .allMatch(id -> EmbeddingSource.allIn(collection.atSchema(id).schema()).contains(source));
   }
 

@@ -1,5 +1,6 @@
 package io.vicinal.server.backfill;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SnapshotAddress;
@@ -136,7 +137,7 @@ public final class Backfills {
   /**
    * Fills a field in the thread of a job, after any other job that is filling it. The field is
    * complete afterwards, unless the result has refused records. If either job is cancelled, the
-   * backfill stays stopped. If it fails or its node is lost, a new job continues.
+   * backfill is suspended. If it fails or its node is lost, a new job continues.
    */
   public BackfillResult run(String name, String field, Job job) {
     BackfillClaim claim = new BackfillClaim(database, name, field);
@@ -220,12 +221,20 @@ public final class Backfills {
       claim.release(job, result);
       return result;
     } finally {
-      if (job.isCancelled() || texts.isFull()) {
-        claim.stop(
-            BackfillClaim.runnerOf(job),
-            job.isCancelled() ? "it was cancelled" : "the model has refused too many texts");
+      if (texts.isFull()) {
+        claim.stop(BackfillClaim.runnerOf(job), "the model has refused too many texts");
+      } else if (job.isCancelled()) {
+        claim.suspend(BackfillClaim.runnerOf(job), "it was cancelled");
       }
     }
+  }
+
+  /** Whether the nodes fill the missing vectors of a source without a request. */
+  boolean isWatched(CollectionSchema schema, EmbeddingSource source) {
+    return EmbeddingSource.in(schema, source.field()).isPresent()
+        || (schema.vectorField(source.field()).nullable()
+            && models.hasEndpoint(source)
+            && mayStartUnasked());
   }
 
   /** False while a backfill would be refused, or would prevent the rollback of an upgrade. */

@@ -18,18 +18,16 @@ import java.util.function.Function;
  * @param textsPerCall the most that {@code calls} is given at a time
  * @param calls returns a vector for each text, in their order
  * @param lenientCalls the same for a lenient source, whose writer does not expect a long wait
- * @param onGap runs when a lenient call has failed, and its write goes on without the vectors
  */
 public record DocumentModel(
     TokenCounter counter,
     int textsPerCall,
     Function<List<String>, List<float[]>> calls,
-    Function<List<String>, List<float[]>> lenientCalls,
-    Runnable onGap) {
+    Function<List<String>, List<float[]>> lenientCalls) {
   /** A model whose calls are all awaited. */
   public DocumentModel(
       TokenCounter counter, int textsPerCall, Function<List<String>, List<float[]>> calls) {
-    this(counter, textsPerCall, calls, calls, () -> {});
+    this(counter, textsPerCall, calls, calls);
   }
 
   /**
@@ -37,13 +35,7 @@ public record DocumentModel(
    * runs on its own thread, which goes on until the model answers or reaches its own timeout.
    */
   public DocumentModel withLenientTimeout(Duration timeout) {
-    return new DocumentModel(
-        counter, textsPerCall, calls, texts -> callWithin(timeout, texts), onGap);
-  }
-
-  /** The same model with another {@link #onGap}. */
-  public DocumentModel withGapListener(Runnable listener) {
-    return new DocumentModel(counter, textsPerCall, calls, lenientCalls, listener);
+    return new DocumentModel(counter, textsPerCall, calls, texts -> callWithin(timeout, texts));
   }
 
   private List<float[]> callWithin(Duration timeout, List<String> texts) {

@@ -30,4 +30,9 @@ public interface DocumentModels {
   default boolean has(EmbeddingSource source) {
     return false;
   }
+
+  /** Whether the node has that model, and calls an endpoint for it. It loads no model. */
+  default boolean hasEndpoint(EmbeddingSource source) {
+    return false;
+  }
 }

@@ -92,9 +92,6 @@ public final class EmbeddingCalls {
     }
     // A call also fails if its writer has gone, and then nothing is to be written.
     patience.proceed();
-    if (!failures.isEmpty()) {
-      model.onGap().run();
-    }
     return result;
   }
 

@@ -5,6 +5,8 @@ import static io.vicinal.server.backfill.Films.film;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.EmbeddingSource;
@@ -18,6 +20,7 @@ import io.vicinal.api.Staging;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.backfill.BackfillProperties;
 import io.vicinal.api.internal.backfill.VectorFill;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
@@ -37,6 +40,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -220,7 +224,7 @@ class BackfillTest {
 
   @Test
   void fillsALenientSourceOnRequestAndResumesIt() {
-    Films films = withUnfilledField("lenient");
+    Films films = withUnfilledField("lenient").set("backfill", "manual");
     assertThatThrownBy(() -> films.open().backfill("w"))
         .hasMessageContainingAll("w.source", "w.mode");
     films.set("mode", "lenient").set("source", "year");
@@ -254,6 +258,49 @@ class BackfillTest {
     assertThat(node.post(path, write.formatted("Heat")).header("x-vicinal-warning"))
         .contains("without a new vector in [w]");
     eventually(films::assertFilled);
+  }
+
+  @Test
+  void findsTheGapsOfALenientSourceInItsRecordsAndOnlyPausesForACancel() {
+    // As after a restart, this node has not seen the endpoint fail a write.
+    Films films = withUnfilledField("forgotten").set("backfill-rate", "1");
+    films.open().upsert(LongStream.range(3, 100).mapToObj(id -> film(id, "film " + id)).toList());
+    films.set("mode", "lenient").set("source", "title");
+    eventually(() -> assertThat(films.open().estimateBackfill("w").rows()).isLessThan(100));
+
+    node.post("/v1/jobs/" + films.startJob(1) + "/cancel", "");
+
+    eventually(() -> assertThat(films.runner()).contains("paused"));
+    films.set("backfill", "manual");
+  }
+
+  @Test
+  void takesAFieldBackFromALostDriverAndAfterAPause(@TempDir Path data) {
+    CollectionSchema schema = manual(films("leased").create("", 0, id -> "")).open().schema();
+    BackfillProperties properties = new BackfillProperties("w");
+    try (ShardedDatabase own = ShardedDatabase.open(data, ShardedOptions.DEFAULT)) {
+      Function<String, Optional<String>> runnerOf =
+          name -> properties.runner(own.collection(name).schema());
+      Map.of("lost", "spark:1", "resting", "paused", "kept", "manual")
+          .forEach(
+              (name, runner) -> {
+                own.createCollection(CollectionSpec.of(name, schema));
+                own.updateSchema(name, List.of(properties.setRunner(Optional.of(runner))));
+                properties.renew(own, name, "spark:1", 1);
+              });
+      new BackfillClaim(own, "lost", "w").expire("spark:1");
+      assertThat(runnerOf.apply("lost")).as("renewed meanwhile").contains("spark:1");
+
+      Backfills backfills = new Backfills(own, feature -> true, DocumentModels.NONE, () -> false);
+      BackfillWatch watch = BackfillWatch.start(own, backfills, Duration.ZERO);
+      try (watch) {
+        eventually(
+            () ->
+                assertThat(List.of("lost", "resting", "kept"))
+                    .map(runnerOf)
+                    .isEqualTo(List.of(Optional.empty(), Optional.empty(), Optional.of("manual"))));
+      }
+    }
   }
 
   @Test

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** The calls of a model for a write that must not fail with the model. */
@@ -39,21 +38,18 @@ class LenientCallsTest {
   }
 
   @Test
-  void reportsAGapInsteadOfWaitingForALongRateLimit() {
-    AtomicInteger gaps = new AtomicInteger();
+  void doesNotWaitForALongRateLimit() {
     DocumentModel limited =
         new DocumentModel(
-                failing.counter(),
-                1,
-                texts -> {
-                  throw new RateLimitedException("later", Duration.ofMinutes(1));
-                })
-            .withGapListener(gaps::incrementAndGet);
+            failing.counter(),
+            1,
+            texts -> {
+              throw new RateLimitedException("later", Duration.ofMinutes(1));
+            });
 
     TextVectors result = new EmbeddingCalls(limited, () -> {}).embedLeniently(List.of("a"), 0);
 
     assertThat(result.refusals()).containsEntry("a", "later");
-    assertThat(gaps).hasValue(1);
   }
 
   @Test

@@ -23,6 +23,9 @@ import io.vicinal.spark.table.SystemProcedure.Parameter;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -31,12 +34,16 @@ import org.apache.spark.sql.RowFactory;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Defines {@code CALL CATALOG.system.backfill(…)}. The call takes the field from the nodes, embeds
  * on the executors, and then has a node check that the field is complete.
  */
 public final class BackfillProcedure {
+  private static final Logger logger = LoggerFactory.getLogger(BackfillProcedure.class);
+  private static final long RENEWAL_SECONDS = BackfillProperties.LEASE_TIME.toSeconds() / 5;
   private static final Parameter COLLECTION = SystemProcedure.text("collection");
   private static final Parameter FIELD = SystemProcedure.text("field");
   private static final Parameter OPTIONS = SystemProcedure.optionalMap("options");
@@ -92,28 +99,41 @@ public final class BackfillProcedure {
     if (rows == 0) {
       return 0;
     }
-    String runner = "spark:" + UUID.randomUUID();
+    String runner = BackfillProperties.SPARK + UUID.randomUUID();
     Connections.to(collection.connection())
         .updateSchema(collection.name(), List.of(properties.setRunner(Optional.of(runner))));
+    ScheduledExecutorService renewals = Executors.newSingleThreadScheduledExecutor();
     try {
+      Future<?> unused =
+          renewals.scheduleWithFixedDelay(
+              () -> renew(collection, properties, runner), 0, RENEWAL_SECONDS, TimeUnit.SECONDS);
       long filled = runTasks(collection, source, runner, options, rows);
       properties.requireRunner(collection.open().currentSchema(), runner);
       return filled;
     } catch (Exception e) { // Spark throws checked exceptions without declaring them.
       giveBack(collection, properties, runner, e);
       throw e;
+    } finally {
+      renewals.shutdown();
     }
   }
 
-  /** Nothing shows that a complete field lacks vectors, so the nodes must go on watching it. */
+  private static void renew(
+      CollectionHandle collection, BackfillProperties properties, String runner) {
+    try {
+      properties.renew(
+          Connections.to(collection.connection()), collection.name(), runner, System.nanoTime());
+    } catch (VicinalException e) {
+      logger.warn("cannot renew the backfill '{}'; trying again: {}", runner, e.getMessage());
+    }
+  }
+
+  /** Has the nodes go on at once, unless the field was manual before the call. */
   private static void giveBack(
       CollectionHandle collection,
       BackfillProperties properties,
       String runner,
       Exception failure) {
-    if (!EmbeddingSource.isComplete(collection.schema(), properties.field())) {
-      return;
-    }
     Optional<String> former =
         properties.runner(collection.schema()).filter(BackfillProperties.MANUAL::equals);
     try {

@@ -10,6 +10,7 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.api.internal.rules.SourceProperties;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,6 +24,18 @@ public record BackfillProperties(String field) {
 
   /** Begins the name of a runner that is a job of a node. The id of the job follows. */
   public static final String JOB = "job:";
+
+  /** Begins the name of a runner that is a Spark driver. It holds a {@link #lease}. */
+  public static final String SPARK = "spark:";
+
+  /** The runner of a field that rests for the time of one {@link #lease}. */
+  public static final String PAUSED = "paused";
+
+  /** The nodes remove a lease that has not changed for this long. */
+  public static final Duration LEASE_TIME = Duration.ofMinutes(10);
+
+  /** Separates a runner from the number of its last renewal. */
+  private static final String RENEWAL = "#";
 
   /**
    * The field's source, which may be lenient.
@@ -59,6 +72,21 @@ public record BackfillProperties(String field) {
 
   /** Empty if the nodes may start a backfill by themselves. */
   public Optional<String> runner(CollectionSchema schema) {
+    return value(schema).map(each -> each.startsWith(SPARK) ? each.split(RENEWAL, 2)[0] : each);
+  }
+
+  /** The runner with its last renewal, if it is one that expires. */
+  public Optional<String> lease(CollectionSchema schema) {
+    return value(schema).filter(each -> each.startsWith(SPARK) || each.equals(PAUSED));
+  }
+
+  /** Extends the lease of a runner that still has the field. Each call needs another number. */
+  public void renew(VectorDatabase database, String collection, String runner, long number) {
+    SchemaChange renewal = setRunner(Optional.of(runner + RENEWAL + number));
+    changeIfRunBy(database, collection, Optional.of(runner), List.of(renewal));
+  }
+
+  private Optional<String> value(CollectionSchema schema) {
     return Optional.ofNullable(schema.layout().properties().get(ColumnProperties.backfill(field)));
   }
 
