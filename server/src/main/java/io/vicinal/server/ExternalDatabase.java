@@ -4,7 +4,6 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DroppedCollection;
-import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.FederationMember;
@@ -23,6 +22,7 @@ import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
 import io.vicinal.server.lake.Attachments;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -123,11 +123,18 @@ final class ExternalDatabase implements BatchDatabase {
     }
   }
 
+  private CollectionSpec withModels(CollectionSpec spec) {
+    return spec.withSchema(withModels(spec.schema(), Optional.empty()));
+  }
+
+  private CollectionSchema withModels(CollectionSchema schema, Optional<CollectionSchema> before) {
+    return SchemaChange.applyAll(schema, models.resolveSources(schema, before));
+  }
+
   private final class Records implements VectorDatabase {
     @Override
     public VectorCollection createCollection(CollectionSpec spec) {
-      models.checkSources(spec.schema(), List.of());
-      return inner.database().createCollection(spec);
+      return inner.database().createCollection(withModels(spec));
     }
 
     @Override
@@ -165,12 +172,7 @@ final class ExternalDatabase implements BatchDatabase {
       return inner
           .database()
           .alterCollection(
-              name,
-              present -> {
-                CollectionSchema next = change.apply(present);
-                models.checkSources(next, EmbeddingSource.allIn(present));
-                return next;
-              });
+              name, present -> withModels(change.apply(present), Optional.of(present)));
     }
 
     @Override
@@ -182,9 +184,10 @@ final class ExternalDatabase implements BatchDatabase {
           .updateSchema(
               name,
               present -> {
-                List<SchemaChange> changes = plan.apply(present);
-                models.checkSources(
-                    SchemaChange.applyAll(present, changes), EmbeddingSource.allIn(present));
+                List<SchemaChange> changes = new ArrayList<>(plan.apply(present));
+                changes.addAll(
+                    models.resolveSources(
+                        SchemaChange.applyAll(present, changes), Optional.of(present)));
                 return changes;
               });
     }
@@ -203,8 +206,7 @@ final class ExternalDatabase implements BatchDatabase {
 
     @Override
     public VectorCollection stageCollection(CollectionSpec spec, Duration keep) {
-      models.checkSources(spec.schema(), List.of());
-      return inner.database().stageCollection(spec, keep);
+      return inner.database().stageCollection(withModels(spec), keep);
     }
 
     @Override

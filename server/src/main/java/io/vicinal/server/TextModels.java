@@ -5,6 +5,7 @@ import io.vicinal.api.DenseVector;
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.TextQuery;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
@@ -14,6 +15,7 @@ import io.vicinal.api.internal.document.TokenCounter;
 import io.vicinal.api.internal.model.RecentEmbeddings;
 import io.vicinal.api.internal.model.TextVectors;
 import io.vicinal.api.internal.request.RequestMeter;
+import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.core.memory.MemoryLimits;
 import io.vicinal.embedding.FieldEmbedder;
 import io.vicinal.embedding.SentenceEmbedder;
@@ -184,29 +186,59 @@ final class TextModels implements ModelLookup, AutoCloseable {
   }
 
   /**
-   * Refuses the sources of a schema whose model this node lacks, or has with another dimension.
+   * Checks the new sources of a schema, and returns the changes that give their models' full names.
    *
-   * @param accepted the sources that the collection has already
-   * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION}
+   * @param before the schema that the collection has, unless it is new
+   * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION} for an ambiguous label, or if
+   *     this node lacks the model of a strict source or has it with another dimension
    */
-  void checkSources(CollectionSchema schema, List<EmbeddingSource> accepted) {
-    for (EmbeddingSource source : EmbeddingSource.allIn(schema)) {
-      if (!accepted.contains(source)) {
-        FieldEmbedder unused = find(source.model()).forField(schema, source.field());
+  List<SchemaChange> resolveSources(CollectionSchema schema, Optional<CollectionSchema> before) {
+    List<SchemaChange> changes = new ArrayList<>();
+    for (EmbeddingSource source : SourceProperties.all(schema)) {
+      boolean isStrict = EmbeddingSource.in(schema, source.field()).isPresent();
+      if (before
+          .map(isStrict ? EmbeddingSource::allIn : SourceProperties::all)
+          .filter(accepted -> accepted.contains(source))
+          .isPresent()) {
+        continue;
+      }
+      String name = fullName(source.model());
+      if (!name.equals(source.model())) {
+        changes.add(
+            new SchemaChange.SetProperty(
+                EmbeddingModel.property(source.field()), Optional.of(name)));
+      }
+      if (isStrict) {
+        FieldEmbedder unused =
+            find(name).forField(SchemaChange.applyAll(schema, changes), source.field());
       }
     }
+    return changes;
   }
 
   @Override
   public EmbeddingModel named(String name) {
-    List<SentenceEmbedder> labeled = new ArrayList<>();
-    for (String each : names()) {
-      if (each.startsWith(name + "@") && !labeled.contains(find(each))) {
-        labeled.add(find(each));
-      }
+    return find(fullName(name)).forNewField().model();
+  }
+
+  /** Adds the fingerprint to the label of one of the models. Any other name stays as it is. */
+  private String fullName(String name) {
+    if (names().contains(name)) {
+      return name;
     }
-    boolean isLabel = labeled.size() == 1 && !name.equals(SentenceEmbedder.BUILT_IN);
-    return (isLabel ? labeled.get(0) : find(name)).forNewField().model();
+    List<String> matches =
+        names().stream()
+            .filter(each -> each.startsWith(name + "@"))
+            .map(each -> find(each).forNewField().model().name())
+            .distinct()
+            .toList();
+    if (matches.size() > 1) {
+      throw new VicinalException(
+          ErrorCode.INVALID_CONFIGURATION,
+          "Cannot choose the model '%s': this node has several; name one of %s"
+              .formatted(name, matches));
+    }
+    return matches.isEmpty() ? name : matches.get(0);
   }
 
   @Override

@@ -72,6 +72,8 @@ class ChangeModelCommandTest {
             endpoint.folder(
                 data.resolve("models/second"),
                 "'document_prompt': 'new ', 'query_prompt': 'new ', 'max_text_bytes': 100"));
+    endpoint.folder(data.resolve("models/twin@1"), "'document_prompt': 'one '");
+    endpoint.folder(data.resolve("models/twin@2"), "'document_prompt': 'two '");
     node = TestNode.start(data.resolve("node"), "embedding.models=" + data.resolve("models"));
     database = node.connect();
   }
@@ -168,6 +170,29 @@ class ChangeModelCommandTest {
 
     done("change-model required --undo");
     assertFindsHeat("required", "'text': 'Heat'");
+  }
+
+  @Test
+  void aDeclarationTakesALabelThatOnlyOneModelHas() {
+    String field = "{'metric': 'dot', 'dimension': 3, 'source': 'title', 'model': '%s'}";
+    String create = "{'name': 'short', 'attributes': {'title': 'string'}, 'vectors': {'v': %s}}";
+    String add = "{'changes': [{'op': 'add', 'path': ['w'], 'vector': %s}]}";
+
+    assertThat(node.post("/v1/collections", create.formatted(field.formatted("twin"))).body())
+        .contains("has several", "twin@1@", "twin@2@");
+    assertThat(node.post("/v1/collections", create.formatted(field.formatted("first"))).body())
+        .contains(first);
+    assertThat(post("short/schema", add.formatted(field.formatted("second"))).body())
+        .contains(second);
+    CollectionSchema altered =
+        database
+            .alterCollection("short", new EmbeddingSource("w", "title", "first")::applyTo)
+            .schema();
+    assertThat(altered.layout().properties()).containsEntry("embedding.w.model", first);
+    setProperty("short", "vicinal.embedding.w.mode", Optional.of("lenient"));
+    setProperty("short", "embedding.w.model", Optional.of("second"));
+    assertThat(database.collection("short").schema().layout().properties())
+        .containsEntry("embedding.w.model", second);
   }
 
   @Test
