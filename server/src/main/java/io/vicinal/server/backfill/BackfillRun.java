@@ -2,7 +2,6 @@ package io.vicinal.server.backfill;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingSource;
-import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
@@ -12,6 +11,7 @@ import io.vicinal.api.internal.backfill.VectorFill;
 import io.vicinal.api.internal.backfill.VectorFiller;
 import io.vicinal.api.internal.model.TextVectors;
 import io.vicinal.api.internal.rules.SourceProperties;
+import io.vicinal.client.Retries;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.job.Job;
 import io.vicinal.protocol.backfill.BackfillResult;
@@ -19,6 +19,7 @@ import io.vicinal.server.text.DocumentModel;
 import io.vicinal.server.text.EmbeddingCalls;
 import io.vicinal.server.text.Patience;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -27,7 +28,6 @@ import org.slf4j.LoggerFactory;
 /** Fills one field for the job that has claimed it, and waits out all outages. For one thread. */
 final class BackfillRun implements VectorFiller.Calls, Patience {
   private static final Logger logger = LoggerFactory.getLogger(BackfillRun.class);
-  private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 
   private final BackfillClaim claim;
   private final ShardedCollection collection;
@@ -60,10 +60,10 @@ final class BackfillRun implements VectorFiller.Calls, Patience {
   /** Returns once a scan has found nothing to embed. */
   BackfillResult run() {
     MissingVectors missing = new MissingVectors(collection, source);
-    MissingVectors.Total total = retried(() -> missing.total(model.counter()));
-    rows = total.rows;
-    job.progress().addTotal(total.bytes);
-    logger.info("job {} embeds {} records with about {} tokens", job.id(), rows, total.tokens);
+    TextSample total = retried(() -> missing.total(model.counter()));
+    rows = total.texts();
+    job.progress().addTotal(total.bytes());
+    logger.info("job {} embeds {} records with about {} tokens", job.id(), rows, total.tokens());
     VectorFiller filler =
         new VectorFiller(
             collection.schema().vectorField(source.field()),
@@ -149,16 +149,17 @@ final class BackfillRun implements VectorFiller.Calls, Patience {
     return schema;
   }
 
+  /** Pauses by itself, because {@link Retries#run} would not notice a cancel or a lost claim. */
   private <T> T retried(Supplier<T> call) {
+    Retries retries =
+        new Retries(ChronoUnit.FOREVER.getDuration(), System::nanoTime).loggedAs(BackfillRun.class);
     while (true) {
       try {
         return call.get();
       } catch (VicinalException e) {
-        if (e.category() != ErrorCategory.UNAVAILABLE && e.code() != ErrorCode.UNKNOWN_OUTCOME) {
-          throw e;
-        }
+        Duration pause = retries.failed(e);
         report("; waiting for the collection: " + e.getMessage());
-        Pace.pause(RETRY_PAUSE, this::proceed);
+        Pace.pause(pause, this::proceed);
       }
     }
   }

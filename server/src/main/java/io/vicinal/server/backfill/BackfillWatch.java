@@ -21,7 +21,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -167,7 +166,7 @@ public final class BackfillWatch implements AutoCloseable {
     }
     state.nextCheck = System.nanoTime() + state.checkPauseNanos;
     state.checkPauseNanos = Math.min(2 * state.checkPauseNanos, LONGEST_CHECK_PAUSE.toNanos());
-    if (isComplete(collection, key) && hasAlwaysHad(collection, key.source())) {
+    if (isComplete(collection, key) && collection.schemas().hasAlwaysHad(key.source())) {
       return false;
     }
     long sequence = collection.statistics().sequenceNumber();
@@ -185,11 +184,6 @@ public final class BackfillWatch implements AutoCloseable {
     }
     state.checkedSequence = sequence;
     return false;
-  }
-
-  private static boolean hasAlwaysHad(ShardedCollection collection, EmbeddingSource source) {
-    return IntStream.rangeClosed(0, collection.schemaId())
-        .allMatch(id -> EmbeddingSource.allIn(collection.atSchema(id).schema()).contains(source));
   }
 
   private static boolean isComplete(ShardedCollection collection, Backfills.FieldKey key) {

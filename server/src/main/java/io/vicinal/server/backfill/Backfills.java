@@ -71,10 +71,10 @@ public final class Backfills {
   /** Scans the texts that lack the vector of a field, and runs no model. */
   public BackfillEstimate estimate(String name, String field) {
     ShardedCollection collection = open(name);
-    MissingVectors.Total total =
+    TextSample total =
         new MissingVectors(collection, key(collection, field).source())
             .total(models.of(database, collection, field).counter());
-    return new BackfillEstimate(total.rows, total.tokens);
+    return new BackfillEstimate(total.texts(), total.tokens());
   }
 
   /**

@@ -30,22 +30,12 @@ record MissingVectors(VectorCollection collection, EmbeddingSource source) {
 
   private static final int MOST_NAMED = 20;
 
-  /** The tokens of the first texts are counted, and then those of one text in so many. */
-  private static final int SAMPLE = 251;
-
   /** Holds as many of the records as fit a fixed amount of memory. */
   static final class Window {
     final Map<String, List<RecordId>> idsByText = new LinkedHashMap<>();
     final List<String> refusals = new ArrayList<>();
     long refused;
     private long bytes;
-  }
-
-  /** Sums up all the records. */
-  static final class Total {
-    long rows;
-    long bytes;
-    long tokens;
   }
 
   /** The next records whose texts the model has not refused. */
@@ -66,23 +56,14 @@ record MissingVectors(VectorCollection collection, EmbeddingSource source) {
     return window;
   }
 
-  /** Counts the records, and extrapolates their tokens by the bytes of their texts. */
-  Total total(TokenCounter counter) {
-    Total all = new Total();
-    Total sample = new Total();
+  /** Counts and samples all the records. */
+  TextSample total(TokenCounter counter) {
+    TextSample all = new TextSample(counter);
     scanWhile(
         (id, text) -> {
-          int bytes = bytes(text);
-          if (all.rows < SAMPLE || all.rows % SAMPLE == 0) {
-            long weight = all.rows < SAMPLE ? 1 : SAMPLE;
-            sample.bytes += weight * bytes;
-            sample.tokens += weight * Math.min(counter.limit(), counter.count(text));
-          }
-          all.rows++;
-          all.bytes += bytes;
+          all.add(id, text);
           return true;
         });
-    all.tokens = Math.round((double) all.bytes * sample.tokens / Math.max(1, sample.bytes));
     return all;
   }
 

@@ -23,6 +23,7 @@ import io.vicinal.protocol.backfill.BackfillResult;
 import io.vicinal.protocol.collection.ModelChangeReport;
 import io.vicinal.protocol.collection.ModelChangeRequest;
 import io.vicinal.protocol.collection.ModelChangeRequest.Mode;
+import io.vicinal.server.backfill.TextSample;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -22,6 +22,7 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.backfill.BackfillProperties;
 import io.vicinal.api.internal.backfill.VectorFill;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.cluster.ShardedDatabase;
@@ -35,6 +36,7 @@ import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -309,6 +311,22 @@ class BackfillTest {
 
     assertThat(films.post("search", "{'text': 'Up', 'k': 1}").toString()).contains("neighbors");
     assertThat(films.open().backfill("w").filled()).isEqualTo(3);
+  }
+
+  @Test
+  void aRenamedFieldHasAlwaysHadItsSourceButANewFieldOfItsNameHasNot() {
+    CollectionSchema schema = manual(films("always").create("", 0, id -> "")).open().schema();
+    EmbeddingSource source = new EmbeddingSource("w", "title", model);
+    List<SchemaChange> changes = new ArrayList<>();
+    changes.add(new SchemaChange.Rename("w", "x"));
+    changes.add(new SchemaChange.Add(schema.vectorField("w")));
+    changes.addAll(source.changes());
+    SchemaHistory first = SchemaHistory.of(schema);
+
+    SchemaHistory history = first.with(first.current().after(changes));
+
+    assertThat(history.hasAlwaysHad(new EmbeddingSource("x", "title", model))).isTrue();
+    assertThat(history.hasAlwaysHad(source)).isFalse();
   }
 
   @Test

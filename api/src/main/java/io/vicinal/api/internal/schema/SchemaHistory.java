@@ -130,6 +130,12 @@ public record SchemaHistory(List<SchemaVersion> versions) {
             .noneMatch(each -> version(id).isRedeclaredSince(each, source));
   }
 
+  /** Whether all versions have a strict source, under whatever names. */
+  public boolean hasAlwaysHad(EmbeddingSource source) {
+    return hasOriginalSource(current().id(), source)
+        && !current().columnsAddedSince(version(0)).contains(source.field());
+  }
+
   /** Whether a version is the revert of additions, some of which an earlier version has. */
   private boolean takesBack(SchemaVersion later, SchemaVersion own) {
     return later.origin() == Origin.REVERTED
