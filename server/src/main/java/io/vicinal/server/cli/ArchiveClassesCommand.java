@@ -2,6 +2,8 @@ package io.vicinal.server.cli;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.server.cli.convention.ExitCodes;
+import io.vicinal.server.cli.convention.VersionProvider;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -32,7 +34,7 @@ import picocli.CommandLine.Spec;
           + " after you upgrade Vicinal or Java. An outdated file is ignored."
     },
     mixinStandardHelpOptions = true,
-    versionProvider = Vicinal.Version.class,
+    versionProvider = VersionProvider.class,
     footerHeading = "%nExamples:%n",
     footer = "  vicinal archive-classes")
 final class ArchiveClassesCommand implements Callable<Integer> {

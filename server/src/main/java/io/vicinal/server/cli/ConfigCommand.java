@@ -1,6 +1,8 @@
 package io.vicinal.server.cli;
 
 import io.vicinal.core.encryption.Encryption;
+import io.vicinal.server.cli.convention.CommandGroup;
+import io.vicinal.server.cli.convention.VersionProvider;
 import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.Options;
 import io.vicinal.server.config.Setting;
@@ -17,7 +19,7 @@ import picocli.CommandLine.Spec;
     name = "config",
     description = "Checks a configuration, or shows what a node would use.",
     mixinStandardHelpOptions = true,
-    versionProvider = Vicinal.Version.class,
+    versionProvider = VersionProvider.class,
     synopsisSubcommandLabel = "COMMAND",
     footerHeading = "%nExamples:%n",
     footer = {
@@ -31,7 +33,7 @@ final class ConfigCommand extends CommandGroup {
       name = "check",
       description = "Validates the configuration: exit code 0 if valid, 3 if not.",
       mixinStandardHelpOptions = true,
-      versionProvider = Vicinal.Version.class,
+      versionProvider = VersionProvider.class,
       footerHeading = "%nExample:%n",
       footer = "  vicinal config check --config node.yaml")
   static final class Check implements Runnable {
@@ -55,7 +57,7 @@ final class ConfigCommand extends CommandGroup {
       name = "print",
       description = "Prints each option that is set, with its value and source.",
       mixinStandardHelpOptions = true,
-      versionProvider = Vicinal.Version.class,
+      versionProvider = VersionProvider.class,
       footerHeading = "%nExample:%n",
       footer = "  vicinal config print --effective --config node.yaml")
   static final class Print implements Runnable {

@@ -1,5 +1,6 @@
 package io.vicinal.server.cli;
 
+import io.vicinal.server.cli.convention.VersionProvider;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -13,7 +14,7 @@ import picocli.CommandLine.Spec;
     name = "help",
     description = "Shows the help of a command.",
     mixinStandardHelpOptions = true,
-    versionProvider = Vicinal.Version.class,
+    versionProvider = VersionProvider.class,
     helpCommand = true,
     footerHeading = "%nExamples:%n",
     footer = {"  vicinal help server", "  vicinal help bench ann"})

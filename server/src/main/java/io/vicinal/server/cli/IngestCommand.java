@@ -1,5 +1,6 @@
 package io.vicinal.server.cli;
 
+import io.vicinal.server.cli.convention.VersionProvider;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -16,7 +17,7 @@ import picocli.CommandLine.Unmatched;
     name = "ingest",
     description = "Ingests Kafka topics into a collection, exactly once.",
     mixinStandardHelpOptions = true,
-    versionProvider = Vicinal.Version.class,
+    versionProvider = VersionProvider.class,
     customSynopsis = "vicinal ingest kafka [OPTIONS]",
     footerHeading = "%nExamples:%n",
     footer = {

@@ -2,6 +2,8 @@ package io.vicinal.server.cli;
 
 import io.vicinal.server.NameCaches;
 import io.vicinal.server.Node;
+import io.vicinal.server.cli.convention.ExitCodes;
+import io.vicinal.server.cli.convention.VersionProvider;
 import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.NodeVersion;
 import io.vicinal.server.logging.NodeLogging;
@@ -27,7 +29,7 @@ import picocli.CommandLine.Spec;
           + " code 0, even during startup."
     },
     mixinStandardHelpOptions = true,
-    versionProvider = Vicinal.Version.class,
+    versionProvider = VersionProvider.class,
     footerHeading = "%nExamples:%n",
     footer = {
       "  vicinal server --data /var/lib/vicinal",

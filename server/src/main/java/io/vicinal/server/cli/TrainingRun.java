@@ -14,6 +14,7 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.server.Node;
+import io.vicinal.server.cli.convention.ExitCodes;
 import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.Setting;
 import io.vicinal.server.config.Settings;

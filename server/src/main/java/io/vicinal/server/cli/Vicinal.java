@@ -2,7 +2,20 @@ package io.vicinal.server.cli;
 
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.json.NearestName;
-import io.vicinal.server.config.NodeVersion;
+import io.vicinal.server.cli.backup.BackupCommand;
+import io.vicinal.server.cli.backup.SnapshotCommand;
+import io.vicinal.server.cli.check.CheckCommand;
+import io.vicinal.server.cli.cluster.ClusterCommand;
+import io.vicinal.server.cli.cluster.KeysCommand;
+import io.vicinal.server.cli.collection.AliasCommand;
+import io.vicinal.server.cli.collection.CollectionsCommand;
+import io.vicinal.server.cli.convention.ExitCodes;
+import io.vicinal.server.cli.convention.VersionProvider;
+import io.vicinal.server.cli.job.JobsCommand;
+import io.vicinal.server.cli.read.CountCommand;
+import io.vicinal.server.cli.read.GetCommand;
+import io.vicinal.server.cli.read.ReadCommand;
+import io.vicinal.server.cli.read.SearchCommand;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Set;
@@ -10,7 +23,6 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -24,7 +36,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     name = "vicinal",
     description = "A vector database for Spark, Flink and Kafka.",
     mixinStandardHelpOptions = true,
-    versionProvider = Vicinal.Version.class,
+    versionProvider = VersionProvider.class,
     synopsisSubcommandLabel = "COMMAND",
     footerHeading = "%nExamples:%n",
     footer = {
@@ -51,14 +63,6 @@ public final class Vicinal implements Runnable {
       scope = ScopeType.INHERIT,
       description = "Print the stack trace of an error.")
   private boolean verbose;
-
-  /** Says which release it is. */
-  public static final class Version implements IVersionProvider {
-    @Override
-    public String[] getVersion() {
-      return new String[] {"vicinal " + NodeVersion.current()};
-    }
-  }
 
   /** Runs a command and ends the process with its exit code. */
   public static void main(String[] arguments) {

@@ -4,6 +4,8 @@ import static io.vicinal.server.cli.Outcome.succeed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.server.TestNode;
+import io.vicinal.server.cli.convention.ExitCodes;
+import io.vicinal.server.cli.convention.SizeFormat;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,7 +42,7 @@ final class BackupCommandTest {
   @ParameterizedTest
   @CsvSource({"0, 0 B", "999, 999 B", "1000, 1.0 kB", "999949, 999.9 kB", "999950, 1.0 MB"})
   void aSmallSizeIsNotRoundedToNothing(long bytes, String text) {
-    assertThat(BackupCommand.size(bytes)).isEqualTo(text);
+    assertThat(SizeFormat.of(bytes)).isEqualTo(text);
   }
 
   @ParameterizedTest

@@ -4,6 +4,7 @@ import static io.vicinal.server.cli.Outcome.succeed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.server.TestNode;
+import io.vicinal.server.cli.convention.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

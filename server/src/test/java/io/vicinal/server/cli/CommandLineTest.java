@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.vicinal.server.TestNode;
+import io.vicinal.server.cli.convention.ExitCodes;
 import io.vicinal.testkit.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -14,21 +14,21 @@ import picocli.CommandLine;
  * @param out its output
  * @param err its errors
  */
-record Outcome(int code, String out, String err) {
+public record Outcome(int code, String out, String err) {
   /** Runs a command, whose words are separated by spaces, against a node. */
-  static Outcome on(TestNode node, String command) {
+  public static Outcome on(TestNode node, String command) {
     return of((command + " --node=" + node.node().restUri()).split(" ", -1));
   }
 
   /** As {@link #on}, for a command that must succeed. */
-  static Outcome succeed(TestNode node, String command) {
+  public static Outcome succeed(TestNode node, String command) {
     Outcome outcome = on(node, command);
     assertThat(outcome.code()).as(outcome.err()).isZero();
     return outcome;
   }
 
   /** Runs a command in this process. */
-  static Outcome of(String... arguments) {
+  public static Outcome of(String... arguments) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     CommandLine line = Vicinal.commandLine();

@@ -23,6 +23,7 @@ import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.server.TestNode;
+import io.vicinal.server.cli.convention.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.vicinal.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.server.TestNode;
+import io.vicinal.server.cli.convention.ExitCodes;
 import io.vicinal.testkit.TestCertificate;
 import java.io.IOException;
 import java.net.URI;

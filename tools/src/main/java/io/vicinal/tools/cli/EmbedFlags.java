@@ -1,7 +1,7 @@
 package io.vicinal.tools.cli;
 
 import io.vicinal.api.TextAnalyzer;
-import io.vicinal.server.cli.ColumnFlags;
+import io.vicinal.server.cli.collection.ColumnFlags;
 import io.vicinal.tools.load.TextOptions;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

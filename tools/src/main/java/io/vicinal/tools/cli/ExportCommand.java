@@ -2,9 +2,9 @@ package io.vicinal.tools.cli;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.server.cli.FlightTarget;
-import io.vicinal.server.cli.NodeTarget;
-import io.vicinal.server.cli.Vicinal;
+import io.vicinal.server.cli.connection.FlightTarget;
+import io.vicinal.server.cli.connection.NodeTarget;
+import io.vicinal.server.cli.convention.VersionProvider;
 import io.vicinal.tools.files.FileKind;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
           + " ends in .gz or .zst."
     },
     mixinStandardHelpOptions = true,
-    versionProvider = Vicinal.Version.class,
+    versionProvider = VersionProvider.class,
     footerHeading = "%nExamples:%n",
     footer = {
       "  vicinal export books books.parquet",

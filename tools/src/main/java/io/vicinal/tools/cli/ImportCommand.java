@@ -2,9 +2,9 @@ package io.vicinal.tools.cli;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.server.cli.FlightTarget;
-import io.vicinal.server.cli.NodeTarget;
-import io.vicinal.server.cli.Vicinal;
+import io.vicinal.server.cli.connection.FlightTarget;
+import io.vicinal.server.cli.connection.NodeTarget;
+import io.vicinal.server.cli.convention.VersionProvider;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
           + " existing collection are replaced one by one."
     },
     mixinStandardHelpOptions = true,
-    versionProvider = Vicinal.Version.class,
+    versionProvider = VersionProvider.class,
     footerHeading = "%nExamples:%n",
     footer = {
       "  vicinal import books.parquet",

@@ -6,7 +6,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Metric;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.json.TypeNames;
-import io.vicinal.server.cli.ColumnFlags;
+import io.vicinal.server.cli.collection.ColumnFlags;
 import io.vicinal.tools.files.FileOptions;
 import io.vicinal.tools.load.TableOptions;
 import io.vicinal.tools.load.TextOptions;

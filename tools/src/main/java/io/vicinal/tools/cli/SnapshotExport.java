@@ -1,8 +1,8 @@
 package io.vicinal.tools.cli;
 
-import io.vicinal.server.cli.FlightTarget;
-import io.vicinal.server.cli.NodeTarget;
-import io.vicinal.server.cli.Vicinal;
+import io.vicinal.server.cli.connection.FlightTarget;
+import io.vicinal.server.cli.connection.NodeTarget;
+import io.vicinal.server.cli.convention.VersionProvider;
 import io.vicinal.tools.files.FileKind;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
       "The file also holds the collection's definition, so that import can recreate the collection."
     },
     mixinStandardHelpOptions = true,
-    versionProvider = Vicinal.Version.class,
+    versionProvider = VersionProvider.class,
     footerHeading = "%nExamples:%n",
     footer = {
       "  vicinal snapshot export books@monday books.parquet",

@@ -1,8 +1,8 @@
 package io.vicinal.tools.cli;
 
-import io.vicinal.server.cli.FlightTarget;
-import io.vicinal.server.cli.NodeTarget;
-import io.vicinal.server.cli.Vicinal;
+import io.vicinal.server.cli.connection.FlightTarget;
+import io.vicinal.server.cli.connection.NodeTarget;
+import io.vicinal.server.cli.convention.VersionProvider;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
           + " and it writes to an existing collection only with --append."
     },
     mixinStandardHelpOptions = true,
-    versionProvider = Vicinal.Version.class,
+    versionProvider = VersionProvider.class,
     footerHeading = "%nExamples:%n",
     footer = {
       "  vicinal snapshot import books.parquet --as books",

@@ -1,6 +1,6 @@
 package io.vicinal.tools.cli;
 
-import io.vicinal.server.cli.NodeTarget;
+import io.vicinal.server.cli.connection.NodeTarget;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;

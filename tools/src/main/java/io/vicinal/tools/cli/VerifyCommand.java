@@ -6,9 +6,9 @@ import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.client.verify.ComparedState;
 import io.vicinal.client.verify.RepairGuard;
-import io.vicinal.server.cli.FlightTarget;
-import io.vicinal.server.cli.NodeTarget;
-import io.vicinal.server.cli.Vicinal;
+import io.vicinal.server.cli.connection.FlightTarget;
+import io.vicinal.server.cli.connection.NodeTarget;
+import io.vicinal.server.cli.convention.VersionProvider;
 import io.vicinal.tools.files.DataSet;
 import io.vicinal.tools.files.FileOptions;
 import io.vicinal.tools.load.FileRecords;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
           + " differences remain."
     },
     mixinStandardHelpOptions = true,
-    versionProvider = Vicinal.Version.class,
+    versionProvider = VersionProvider.class,
     footerHeading = "%nExamples:%n",
     footer = {
       "  vicinal collections verify books books.parquet",

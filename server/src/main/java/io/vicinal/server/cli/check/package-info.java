@@ -1,0 +1,5 @@
+/** The offline check of a directory. */
+@NullMarked
+package io.vicinal.server.cli.check;
+
+import org.jspecify.annotations.NullMarked;

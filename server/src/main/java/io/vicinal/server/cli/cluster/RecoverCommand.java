@@ -1,0 +1,102 @@
+package io.vicinal.server.cli.cluster;
+
+import io.vicinal.api.Printable;
+import io.vicinal.cluster.node.ShardedOptions;
+import io.vicinal.cluster.recover.ClusterRecovery;
+import io.vicinal.server.cli.convention.VersionProvider;
+import io.vicinal.server.config.LogFormat;
+import io.vicinal.server.config.LogLevel;
+import io.vicinal.server.config.NodeConfiguration;
+import io.vicinal.server.logging.NodeLogging;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Makes a standalone data directory from the survivors of a cluster. */
+@Command(
+    name = "recover",
+    description = {
+      "Builds a standalone node from the surviving nodes of a cluster that has lost its majority.",
+      "Stop the surviving nodes first. The command does not change their directories.",
+      "",
+      "Each shard is taken from the surviving node that has its most recent state. The command"
+          + " prints which shards and writes may be missing. Without --yes, it does nothing else."
+    },
+    mixinStandardHelpOptions = true,
+    versionProvider = VersionProvider.class,
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  vicinal cluster recover --data /var/lib/vicinal --into /var/lib/recovered",
+      "  vicinal cluster recover --data /mnt/a --data /mnt/b --into /mnt/new --yes"
+    })
+final class RecoverCommand implements Runnable {
+
+  @Spec
+  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+  private CommandSpec spec;
+
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      required = true,
+      description = "The data directory of a stopped survivor. May be given several times.")
+  private List<Path> survivors = new ArrayList<>();
+
+  @Option(
+      names = "--into",
+      paramLabel = "NEW",
+      required = true,
+      description = "The new data directory, which must be empty or absent.")
+  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+  private Path into;
+
+  @Option(names = "--yes", description = "Accept the losses, and write the new directory.")
+  private boolean yes;
+
+  @Option(
+      names = "--key",
+      paramLabel = "WHERE",
+      description = {
+        "Location of the surviving nodes' encryption key, as in file:/etc/vicinal/key. The same key"
+            + " encrypts the new directory.",
+        "Default: VICINAL__ENCRYPTION__KEY."
+      })
+  private @Nullable String key;
+
+  @Option(
+      names = "--former-key",
+      paramLabel = "WHERE",
+      description = {
+        "Location of the other encryption key, if the cluster was rotating its key.",
+        "Default: VICINAL__ENCRYPTION__FORMER_KEY."
+      })
+  private @Nullable String formerKey;
+
+  @Override
+  public void run() {
+    NodeLogging.configure(new NodeConfiguration.Log(LogFormat.TEXT, LogLevel.ERROR));
+    ShardedOptions options =
+        ShardedOptions.DEFAULT.withEncryption(KeyFlags.resolve(key, formerKey));
+    try (ClusterRecovery recovery = ClusterRecovery.plan(survivors, into, options)) {
+      recovery.report().forEach(this::print);
+      if (yes) {
+        recovery.run(this::print);
+        print("recovered; start it without cluster.members: vicinal server --data " + into);
+      } else {
+        print("nothing was written; add --yes to write " + into);
+      }
+    }
+  }
+
+  private void print(String line) {
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(Printable.of(line));
+    out.flush();
+  }
+}

@@ -1,0 +1,103 @@
+package io.vicinal.server.cli.collection;
+
+import io.vicinal.protocol.collection.AliasDocument;
+import io.vicinal.server.cli.connection.NodeTarget;
+import io.vicinal.server.cli.convention.CommandGroup;
+import io.vicinal.server.cli.convention.VersionProvider;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Gives the collections of a running node other names. */
+@Command(
+    name = "alias",
+    description = "Manages aliases, which switch clients between collections atomically.",
+    mixinStandardHelpOptions = true,
+    versionProvider = VersionProvider.class,
+    synopsisSubcommandLabel = "COMMAND",
+    footerHeading = "%nExample:%n",
+    footer = "  vicinal alias set books books-v2",
+    subcommands = {AliasCommand.ListAll.class, AliasCommand.Assign.class, AliasCommand.Drop.class})
+public final class AliasCommand extends CommandGroup {
+  private static final String ALIASES = "/v1/aliases";
+
+  private static String line(AliasDocument alias) {
+    return alias.alias() + " -> " + alias.collection();
+  }
+
+  /** Shows them. */
+  @Command(
+      name = "list",
+      description = "Lists the aliases.",
+      mixinStandardHelpOptions = true,
+      versionProvider = VersionProvider.class,
+      footerHeading = "%nExample:%n",
+      footer = "  vicinal alias list")
+  static final class ListAll implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+
+    @Override
+    public void run() {
+      target.print(
+          target.client().get(ALIASES, AliasDocument.Listing.class).aliases().stream()
+              .map(AliasCommand::line)
+              .toList());
+    }
+  }
+
+  /** Creates or switches one. */
+  @Command(
+      name = "set",
+      description = "Creates an alias, or switches it to another collection.",
+      mixinStandardHelpOptions = true,
+      versionProvider = VersionProvider.class,
+      footerHeading = "%nExample:%n",
+      footer = "  vicinal alias set books books-v2")
+  static final class Assign implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+
+    @Parameters(index = "0", paramLabel = "ALIAS", description = "The alias.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    private String alias;
+
+    @Parameters(
+        index = "1",
+        paramLabel = "COLLECTION",
+        description = "The collection that it points to.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    private String collection;
+
+    @Override
+    public void run() {
+      target.print(
+          List.of(
+              line(
+                  target
+                      .client()
+                      .post(ALIASES, new AliasDocument(alias, collection), AliasDocument.class))));
+    }
+  }
+
+  /** Removes one. */
+  @Command(
+      name = "drop",
+      description = "Drops an alias; its collection stays.",
+      mixinStandardHelpOptions = true,
+      versionProvider = VersionProvider.class,
+      footerHeading = "%nExample:%n",
+      footer = "  vicinal alias drop books")
+  static final class Drop implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+
+    @Parameters(index = "0", paramLabel = "ALIAS", description = "The alias.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    private String alias;
+
+    @Override
+    public void run() {
+      target.client().delete(ALIASES + "/" + NodeTarget.encode(alias), AliasDocument.Listing.class);
+      target.print(List.of("dropped " + alias));
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package io.vicinal.server.cli.collection;
+
+import io.vicinal.protocol.collection.AttachDocument;
+import io.vicinal.protocol.collection.CollectionDescription;
+import io.vicinal.server.cli.connection.NodeTarget;
+import io.vicinal.server.cli.convention.VersionProvider;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Attaches an index directory. */
+@Command(
+    name = "attach",
+    description = "Serves an index directory that Spark has written, as a read-only collection.",
+    mixinStandardHelpOptions = true,
+    versionProvider = VersionProvider.class,
+    footerHeading = "%nExample:%n",
+    footer = "  vicinal collections attach books s3://lake/indexes/books")
+final class AttachCommand implements Runnable {
+  @Mixin private final NodeTarget target = new NodeTarget();
+
+  @Parameters(index = "0", paramLabel = "NAME", description = "The new collection.")
+  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+  private String name;
+
+  @Parameters(
+      index = "1",
+      paramLabel = "LOCATION",
+      description =
+          "The directory, as s3://BUCKET/PATH or file:/PATH. It must be under one of the prefixes"
+              + " in the node's option lake.locations.")
+  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+  private String location;
+
+  @Override
+  public void run() {
+    CollectionDescription attached =
+        target
+            .client()
+            .post(
+                "/v1/attachments", new AttachDocument(name, location), CollectionDescription.class);
+    target.print(
+        List.of("attached " + name + " with " + attached.statistics().records() + " records"));
+  }
+}

@@ -1,0 +1,57 @@
+package io.vicinal.server.cli.collection;
+
+import io.vicinal.api.Printable;
+import io.vicinal.protocol.cluster.JobDocument;
+import io.vicinal.protocol.collection.PurgeDocument;
+import io.vicinal.protocol.json.Json;
+import io.vicinal.server.cli.connection.NodeClient;
+import io.vicinal.server.cli.connection.NodeTarget;
+import io.vicinal.server.cli.convention.VersionProvider;
+import io.vicinal.server.cli.job.DetachOption;
+import io.vicinal.server.cli.job.JobWatch;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Purges a collection, and says what may still hold its deleted values. */
+@Command(
+    name = "purge",
+    description =
+        "Erases deleted values, replaced values and dropped columns from the files of every"
+            + " replica. Also lists the places that may still hold this data.",
+    mixinStandardHelpOptions = true,
+    versionProvider = VersionProvider.class,
+    footerHeading = "%nExample:%n",
+    footer = "  vicinal collections purge books")
+final class PurgeCommand implements Runnable {
+  @Mixin private final NodeTarget target = new NodeTarget();
+  @Mixin private final DetachOption detach = new DetachOption();
+
+  @Parameters(paramLabel = "NAME", description = "The collection.")
+  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+  private String name;
+
+  @Override
+  public void run() {
+    NodeClient client = target.client();
+    JobDocument job =
+        client.post(target.path(name) + "/purge?wait=false", Map.of(), JobDocument.class);
+    if (detach.isWanted()) {
+      target.print(List.of(job.id()));
+      return;
+    }
+    JobDocument ended =
+        JobWatch.awaitEnd(client, job, NodeTarget.isTerminal() ? target::warn : line -> {});
+    PurgeDocument result = Json.readResponse(ended.resultOrThrow(), PurgeDocument.class);
+    target.print(List.of("purged " + result.collection()));
+    target.print(
+        result.holders().stream()
+            .map(
+                each ->
+                    Printable.of(
+                        "may still hold deleted values: " + each.kind() + " " + each.name()))
+            .toList());
+  }
+}

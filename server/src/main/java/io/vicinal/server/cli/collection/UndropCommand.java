@@ -1,0 +1,66 @@
+package io.vicinal.server.cli.collection;
+
+import io.vicinal.protocol.collection.CollectionDescription;
+import io.vicinal.protocol.collection.DroppedDocument;
+import io.vicinal.server.cli.connection.NodeTarget;
+import io.vicinal.server.cli.convention.VersionProvider;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Brings a dropped or replaced collection back. */
+@Command(
+    name = "undrop",
+    description =
+        "Restores a dropped or replaced collection with its snapshots, if data.drop-retention has"
+            + " not yet passed.",
+    mixinStandardHelpOptions = true,
+    versionProvider = VersionProvider.class,
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  vicinal collections undrop books",
+      "  vicinal collections undrop books --id 17 --as books-before"
+    })
+final class UndropCommand implements Runnable {
+  @Mixin private final NodeTarget target = new NodeTarget();
+
+  @Parameters(
+      paramLabel = "NAME",
+      description = "The name that the collection had when it was dropped.")
+  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+  private String name;
+
+  @Option(
+      names = "--id",
+      paramLabel = "ID",
+      description =
+          "The collection's id in 'collections dropped list'. Default: the most recently dropped"
+              + " collection with this name.")
+  private @Nullable Long id;
+
+  @Option(
+      names = "--as",
+      paramLabel = "NEW_NAME",
+      description = "The name of the restored collection. Default: NAME.")
+  private @Nullable String newName;
+
+  @Override
+  public void run() {
+    CollectionDescription back =
+        target
+            .client()
+            .post(
+                DroppedCommand.path(name) + "/undrop",
+                new DroppedDocument.Undrop(id, newName),
+                CollectionDescription.class);
+    target.print(
+        List.of(
+            back.collection().name()
+                + " is back with "
+                + back.statistics().records()
+                + " records"));
+  }
+}

@@ -1,0 +1,155 @@
+package io.vicinal.server.cli.job;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.vicinal.protocol.cluster.JobDocument;
+import io.vicinal.server.cli.connection.NodeClient;
+import io.vicinal.server.cli.connection.NodeTarget;
+import io.vicinal.server.cli.convention.CommandGroup;
+import io.vicinal.server.cli.convention.SizeFormat;
+import io.vicinal.server.cli.convention.VersionProvider;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Watches and cancels long work, at any node of its cluster. */
+@Command(
+    name = "jobs",
+    description = "Watches and cancels backups, restores and other long-running jobs.",
+    mixinStandardHelpOptions = true,
+    versionProvider = VersionProvider.class,
+    synopsisSubcommandLabel = "COMMAND",
+    footerHeading = "%nExamples:%n",
+    footer = {"  vicinal jobs list", "  vicinal jobs cancel a-5f0c9e21d7b4"},
+    subcommands = {
+      JobsCommand.ListAll.class,
+      JobsCommand.Show.class,
+      JobsCommand.Watch.class,
+      JobsCommand.Cancel.class
+    })
+public final class JobsCommand extends CommandGroup {
+  private static final String JOBS = "/v1/jobs";
+
+  static String path(String id) {
+    return JOBS + "/" + NodeTarget.encode(id);
+  }
+
+  static String line(JobDocument job) {
+    JobDocument.Progress progress = job.progress();
+    List<String> words =
+        new ArrayList<>(
+            List.of(
+                job.id(),
+                job.createdAt(),
+                job.kind() + " " + job.subject(),
+                job.store(),
+                job.state()));
+    if (progress.totalBytes() > 0) {
+      words.add(
+          SizeFormat.of(progress.doneBytes()) + " of " + SizeFormat.of(progress.totalBytes()));
+    }
+    if (progress.sentBytes() > 0) {
+      words.add(SizeFormat.of(progress.sentBytes()) + " sent");
+    }
+    JobDocument.Failure failure = job.error();
+    if (failure != null && job.state().equals(JobDocument.FAILED)) {
+      words.add(failure.detail());
+    } else if (!job.hasEnded()) {
+      words.add(progress.step());
+    }
+    return String.join("  ", words).strip();
+  }
+
+  /** Shows all. */
+  @Command(
+      name = "list",
+      description = "Lists the running and recent jobs of all nodes, oldest first.",
+      mixinStandardHelpOptions = true,
+      versionProvider = VersionProvider.class,
+      footerHeading = "%nExample:%n",
+      footer = "  vicinal jobs list")
+  static final class ListAll implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+
+    @Override
+    public void run() {
+      JobDocument.Listing all = target.client().get(JOBS, JobDocument.Listing.class);
+      target.print(all.jobs().stream().map(JobsCommand::line).toList());
+      all.unavailable()
+          .forEach(
+              node -> target.warn("node '" + node + "' does not answer; its jobs are missing"));
+    }
+  }
+
+  /** Shows one. */
+  @Command(
+      name = "show",
+      description = "Prints a job as JSON, with its result or error.",
+      mixinStandardHelpOptions = true,
+      versionProvider = VersionProvider.class,
+      footerHeading = "%nExample:%n",
+      footer = "  vicinal jobs show a-5f0c9e21d7b4")
+  static final class Show implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+
+    @Parameters(paramLabel = "ID", description = "The job.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    private String id;
+
+    @Override
+    public void run() {
+      target.print(List.of(target.client().get(path(id), JsonNode.class).toPrettyString()));
+    }
+  }
+
+  /** Waits for one. */
+  @Command(
+      name = "watch",
+      description = "Shows the progress of a job until it ends; fails unless the job succeeds.",
+      mixinStandardHelpOptions = true,
+      versionProvider = VersionProvider.class,
+      footerHeading = "%nExample:%n",
+      footer = "  vicinal jobs watch a-5f0c9e21d7b4")
+  static final class Watch implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+
+    @Parameters(paramLabel = "ID", description = "The job.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    private String id;
+
+    @Override
+    public void run() {
+      NodeClient client = target.client();
+      JobDocument job =
+          JobWatch.awaitEnd(client, client.get(path(id), JobDocument.class), target::warn);
+      job.resultOrThrow();
+      target.print(List.of(line(job)));
+    }
+  }
+
+  /** Stops one. */
+  @Command(
+      name = "cancel",
+      description =
+          "Cancels a job and waits until it ends. A job that is nearly done still succeeds.",
+      mixinStandardHelpOptions = true,
+      versionProvider = VersionProvider.class,
+      footerHeading = "%nExample:%n",
+      footer = "  vicinal jobs cancel a-5f0c9e21d7b4")
+  static final class Cancel implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+
+    @Parameters(paramLabel = "ID", description = "The job.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    private String id;
+
+    @Override
+    public void run() {
+      NodeClient client = target.client();
+      JobDocument job = client.post(path(id) + "/cancel", Map.of(), JobDocument.class);
+      target.print(List.of(line(JobWatch.awaitEnd(client, job, target::warn))));
+    }
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.vicinal.server.cli.backup;
+
+import org.jspecify.annotations.NullMarked;
