@@ -368,6 +368,14 @@ public final class RemoteCollection implements VectorCollection {
     return describeCommit("any").map(LastCommitDocument::properties).isPresent();
   }
 
+  /**
+   * Whether the nodes double {@link TransactionId#MAX_COLLECTION_PROPERTY_CHARACTERS} when writers
+   * need the room. They do once they use format version 17.
+   */
+  public boolean raisesPropertyLimit() {
+    return describeCommit("any").map(LastCommitDocument::raisesPropertyLimit).orElse(false);
+  }
+
   /** Empty from an older node. It is asked each time: once upgraded, it may have properties. */
   private Optional<LastCommitDocument> describeCommit(String writer) {
     return connection

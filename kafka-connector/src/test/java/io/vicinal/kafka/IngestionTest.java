@@ -115,7 +115,7 @@ class IngestionTest {
   @Test
   void commitsWhenOtherWritersHaveUsedAllRoomForProperties() {
     Map<String, String> most = Map.of("k", "v".repeat(TransactionId.MAX_PROPERTY_CHARACTERS - 1));
-    for (int other = 0; other < 64; other++) {
+    for (int other = 0; other < 128; other++) {
       books.collection().commit(new TransactionId("w" + other, 1, most), List.of());
     }
 

@@ -17,6 +17,7 @@ import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.backup.EmbeddingCheckpoint;
 import io.vicinal.cluster.job.Job;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.transaction.ShardedStaging;
 import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.catalog.ShardNodes;
@@ -232,6 +233,11 @@ final class ShardedBatches implements BatchDatabase {
     @Override
     public Optional<UUID> uuid() {
       return Optional.of(sharded.uuid());
+    }
+
+    @Override
+    public boolean raisesPropertyLimit() {
+      return cluster.admin().features().isInUse(Feature.WRITER_ENTRIES);
     }
 
     @Override

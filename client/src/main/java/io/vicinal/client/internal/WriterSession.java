@@ -90,11 +90,12 @@ public final class WriterSession {
 
   /**
    * Sends a commit and remembers its number. The properties only describe that number, so they are
-   * left out if the node is too old for them, or once the collection has had no room.
+   * left out if they would take room that other writers rely on, or once the collection has had no
+   * room.
    */
   public void commit(RemoteCollection collection, TransactionId id, Consumer<TransactionId> send) {
     if (keepsProperties == null) {
-      keepsProperties = collection.keepsCommitProperties();
+      keepsProperties = collection.raisesPropertyLimit();
     }
     TransactionId bare = new TransactionId(id.writer(), id.number());
     TransactionId first = keepsProperties ? id : bare;

@@ -31,18 +31,18 @@ record WriterLimit(String shard, GroupCommit writes, Supplier<FeatureGate> featu
   private static final int THRESHOLD = TransactionId.MAX_WRITERS * 3 / 4;
 
   /**
-   * Kafka readers had no properties before 0.4.0, so theirs must not take the room that other
-   * writers rely on. The entry also doubles that room.
+   * The entry also doubles the room for commit properties. Connectors that had none before 0.4.0
+   * add theirs only once its format is in use, so other writers keep the room that they rely on.
    */
-  private static boolean isCrowdedByOffsets(Writers writers) {
-    return writers.propertyCharacters() >= TransactionId.MAX_COLLECTION_PROPERTY_CHARACTERS * 3L / 4
-        && writers.haveProperties("kafka:");
+  private boolean lacksRoomForProperties(Writers writers) {
+    return writers.propertyCharacters() >= TransactionId.MAX_COLLECTION_PROPERTY_CHARACTERS / 2
+        && features.get().isInUse(Feature.WRITER_ENTRIES);
   }
 
   /** Queues the entry ahead of a claim or a commit, if the writers are near their limit. */
   void raiseIfNear(Writers writers) {
     if (writers.limit() >= RAISED
-        || (writers.size() < THRESHOLD && !isCrowdedByOffsets(writers))
+        || (writers.size() < THRESHOLD && !lacksRoomForProperties(writers))
         || !features.get().allows(Feature.WRITER_ENTRIES)) {
       return;
     }

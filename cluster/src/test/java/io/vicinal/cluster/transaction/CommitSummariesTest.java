@@ -97,12 +97,12 @@ class CommitSummariesTest {
   void refusesMorePropertiesThanACollectionHolds() {
     ShardedCollection points = database.createCollection(Points.spec(1));
     Map<String, String> most = Map.of("k", "v".repeat(TransactionId.MAX_PROPERTY_CHARACTERS - 1));
-    for (int writer = 0; writer < 64; writer++) {
+    for (int writer = 0; writer < 128; writer++) {
       points.commit(new TransactionId("w" + writer, 1, most), List.of());
     }
 
     TransactionId more = new TransactionId("more", 1, PROPERTIES);
-    assertRefused(ErrorCode.TOO_LARGE, () -> points.commit(more, List.of()), "'more'", "1048576");
+    assertRefused(ErrorCode.TOO_LARGE, () -> points.commit(more, List.of()), "'more'", "2097152");
     points.commit(new TransactionId("w0", 2), List.of());
     assertThat(points.commit(more, List.of()).replayed()).isFalse();
   }

@@ -69,14 +69,6 @@ public final class Writers {
     return table.propertyCharacters();
   }
 
-  /** Whether any writer whose id has a prefix holds commit properties. It visits all writers. */
-  public boolean haveProperties(String prefix) {
-    return table.buckets().stream()
-        .flatMap(bucket -> bucket.entrySet().stream())
-        .anyMatch(
-            each -> each.getKey().startsWith(prefix) && each.getValue().propertyCharacters() > 0);
-  }
-
   DeletedWriters deleted() {
     return deleted;
   }

@@ -13,12 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param number 0 if there is none
  * @param committedAt as ISO 8601 writes it; absent if an older release logged the transaction
  * @param properties absent while some node is too old to keep any
+ * @param raisesPropertyLimit true if the nodes double the room for properties when it is needed
  */
 public record LastCommitDocument(
     String writer,
     long number,
     @Nullable String committedAt,
-    @Nullable Map<String, String> properties) {
+    @Nullable Map<String, String> properties,
+    @Nullable Boolean raisesPropertyLimit) {
   /** Asks a collection. */
   public static LastCommitDocument of(VectorCollection collection, String writer) {
     CommitSummary last = collection.lastCommit(writer);
@@ -26,7 +28,13 @@ public record LastCommitDocument(
         writer,
         last.number(),
         last.time().map(Instant::toString).orElse(null),
-        last.time().isPresent() || collection.keepsCommitProperties() ? last.properties() : null);
+        last.time().isPresent() || collection.keepsCommitProperties() ? last.properties() : null,
+        null);
+  }
+
+  /** The same from nodes that double the room for properties. */
+  public LastCommitDocument raisingPropertyLimit() {
+    return new LastCommitDocument(writer, number, committedAt, properties, true);
   }
 
   /** The same in the types of the API. */

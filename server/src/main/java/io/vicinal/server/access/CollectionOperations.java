@@ -78,6 +78,7 @@ final class CollectionOperations {
           .add("schemas", reader(), UNMEASURED)
           .add("uuid", reader(), UNMEASURED)
           .derive("schemaKey")
+          .add("raisesPropertyLimit", reader(), UNMEASURED)
           .add("shards", reader(), UNMEASURED)
           .add("firstShards", reader(), UNMEASURED)
           .add("describeShards", CollectionOperations::describeShards, UNMEASURED)

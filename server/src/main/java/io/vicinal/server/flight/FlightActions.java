@@ -452,7 +452,11 @@ final class FlightActions {
   }
 
   private LastCommitDocument lastCommit(WriterReference asked) {
-    return LastCommitDocument.of(database.collection(asked.collection()), asked.writer());
+    BatchCollection found = batches.collection(asked.collection());
+    LastCommitDocument last = LastCommitDocument.of(found.collection(), asked.writer());
+    return version.isAtLeast(ProtocolVersion.EXTENSIBLE) && found.raisesPropertyLimit()
+        ? last.raisingPropertyLimit()
+        : last;
   }
 
   private CollectionReference resolve(CollectionReference asked) {

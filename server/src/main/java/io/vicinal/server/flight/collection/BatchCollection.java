@@ -159,6 +159,11 @@ public interface BatchCollection {
     throw withoutShards("has no segments to show");
   }
 
+  /** Whether the nodes double the room for commit properties when it is needed. */
+  default boolean raisesPropertyLimit() {
+    return false;
+  }
+
   /** The UUID that the collection was created or restored with; none for a federation. */
   default Optional<UUID> uuid() {
     return Optional.empty();
