@@ -245,7 +245,10 @@ def test_a_text_warns_if_the_node_does_not_fill_its_source(
     set_property(node, name, "embedding.embedding.model", "absent")
 
     for write in (films.upsert, films.patch):
-        with pytest.warns(UserWarning, match="a 'title' and no 'embedding'"):
+        with (
+            pytest.warns(UserWarning, match="without a new vector"),
+            pytest.warns(UserWarning, match="a 'title' and no 'embedding'"),
+        ):
             write({"id": 1, "title": "A pump"})
 
 

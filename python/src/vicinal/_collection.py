@@ -22,7 +22,7 @@ from vicinal._schema_changes import Change, Column
 from vicinal._search import Match, Query, Search, SearchOptions, projection
 from vicinal._sql import checked_filter
 from vicinal._transaction import Transaction
-from vicinal._upload import Upload, WriteResult, fenced
+from vicinal._upload import Upload, WriteResult, warn_as_told, fenced
 from vicinal._warnings import warn
 from vicinal.errors import InvalidInputError, UnavailableError, VicinalError
 
@@ -642,7 +642,9 @@ class Collection:
             )
         # Below format version 17, a first attempt that still runs could reach later writes' rows.
         body |= {"collection": self.name, "filter": filter}
-        return WriteResult._of(self._connection.action(action, Effect.UNREPEATABLE, schema, **body))
+        result = self._connection.action(action, Effect.UNREPEATABLE, schema, **body)
+        warn_as_told(result)
+        return WriteResult._of(result)
 
 
 def _alike(parts: Iterable[Rows]) -> list[Rows]:

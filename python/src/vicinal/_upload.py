@@ -59,6 +59,12 @@ class WriteResult:
         )
 
 
+def warn_as_told(*acknowledgements: dict[str, Any]) -> None:
+    """Passes on the node's warnings about a write, each once."""
+    for warning in sorted({each["warning"] for each in acknowledgements if "warning" in each}):
+        warn(warning)
+
+
 class Upload:
     """The batches of one call."""
 
@@ -90,6 +96,7 @@ class Upload:
                     self._origin = table[_replacements.ORIGIN].to_numpy()
                     table = table.drop_columns(_replacements.ORIGIN)
                 self._send(self._definition.of_rows(table.column_names), table, progress)
+        warn_as_told(*self._acknowledgements)
         return self._acknowledgements
 
     @property

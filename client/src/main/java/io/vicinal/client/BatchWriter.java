@@ -180,9 +180,12 @@ public final class BatchWriter implements AutoCloseable {
   }
 
   private static Optional<WriteResult> answer(byte[] json) {
-    return Arrays.equals(json, HEARTBEAT)
-        ? Optional.empty()
-        : Optional.of(PutAcknowledgement.parse(json).result());
+    if (Arrays.equals(json, HEARTBEAT)) {
+      return Optional.empty();
+    }
+    PutAcknowledgement acknowledgement = PutAcknowledgement.parse(json);
+    NodeWarnings.log(acknowledgement.warning());
+    return Optional.of(acknowledgement.result());
   }
 
   private static List<String> names(Schema schema) {

@@ -103,6 +103,7 @@ import io.vicinal.protocol.transaction.LastCommitDocument;
 import io.vicinal.protocol.transaction.TransactionDocument;
 import io.vicinal.protocol.transaction.WriterEpoch;
 import io.vicinal.protocol.transaction.WriterReference;
+import io.vicinal.protocol.transport.WarningHeader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -934,6 +935,7 @@ public final class RemoteCollection implements VectorCollection {
   private WriteResult writeWhere(String type, Record document) {
     byte[] body = new CollectionCall<>(name(), null, document).encode();
     byte[] answer = connection.attempt(Effect.WRITE, () -> writing.writeAction(type, body));
+    NodeWarnings.log(Json.readTree(answer, "response").path(WarningHeader.KEY).textValue());
     return Json.readResponse(answer, WriteResult.class);
   }
 

@@ -58,6 +58,14 @@ public final class RemoteStaging implements Staging {
   private final Map<String, String> models;
   private final @Nullable String owner;
 
+  /**
+   * Describes a staged batch.
+   *
+   * @param addedRowBytes how much the node has grown each row by vector fields that this handle's
+   *     schema lacks. These bytes count toward {@link Staging#MAX_CHANGE_BYTES}
+   */
+  public record Receipt(StagedPart part, long addedRowBytes) {}
+
   /** Sends the batches of a part. */
   private interface Sender {
     /** The answer to the last of them. */
@@ -101,6 +109,11 @@ public final class RemoteStaging implements Staging {
 
   /** As {@link #stage}, of a batch with the columns of writes; it stays the caller's. */
   public StagedPart stageBatch(VectorSchemaRoot batch, Duration keepFor) {
+    return stageWithReceipt(batch, keepFor).part();
+  }
+
+  /** As {@link #stageBatch}, for a writer that adds up the size of its commit. */
+  public Receipt stageWithReceipt(VectorSchemaRoot batch, Duration keepFor) {
     return put(
         StageCommand.Content.CHANGES,
         batch.getSchema(),
@@ -111,10 +124,11 @@ public final class RemoteStaging implements Staging {
   @Override
   public StagedPart stageSegment(Path directory, Duration keepFor) {
     return put(
-        StageCommand.Content.SEGMENT,
-        StageCommand.SEGMENT_COLUMNS,
-        keepFor,
-        call -> sendFiles(directory, call));
+            StageCommand.Content.SEGMENT,
+            StageCommand.SEGMENT_COLUMNS,
+            keepFor,
+            call -> sendFiles(directory, call))
+        .part();
   }
 
   private CompletableFuture<StageAcknowledgement> sendFiles(
@@ -154,7 +168,7 @@ public final class RemoteStaging implements Staging {
     }
   }
 
-  private StagedPart put(
+  private Receipt put(
       StageCommand.Content content, Schema columns, Duration keepFor, Sender sender) {
     FlightDescriptor command =
         FlightDescriptor.command(
@@ -176,10 +190,10 @@ public final class RemoteStaging implements Staging {
                 sender));
   }
 
-  private static StagedPart putOnce(PutCall<StageAcknowledgement> call, Sender sender) {
-    StagedPart part;
+  private static Receipt putOnce(PutCall<StageAcknowledgement> call, Sender sender) {
+    StageAcknowledgement last;
     try {
-      part = new StagedPart(Objects.requireNonNull(call.await(sender.sendTo(call)).part()));
+      last = call.await(sender.sendTo(call));
     } catch (RuntimeException | Error e) {
       call.abort();
       throw e;
@@ -189,7 +203,10 @@ public final class RemoteStaging implements Staging {
     } catch (VicinalException e) {
       logger.debug("a stream failed after its batch was staged", e);
     }
-    return part;
+    NodeWarnings.log(last.warning());
+    return new Receipt(
+        new StagedPart(Objects.requireNonNull(last.part())),
+        Objects.requireNonNullElse(last.addedRowBytes(), 0L));
   }
 
   private static Optional<StageAcknowledgement> answer(byte[] json) {

@@ -2,9 +2,9 @@ package io.vicinal.flink;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
-import io.vicinal.api.StagedPart;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.client.RemoteStaging.Receipt;
 import io.vicinal.flink.batch.DirectConverter;
 import io.vicinal.flink.transaction.StagedBatch;
 import java.util.Optional;
@@ -25,8 +25,7 @@ final class MutationBatch implements AutoCloseable {
   private long bytes;
   private long firstMillis;
   private long sentNanos;
-  private long addedRowBytes;
-  private @Nullable StagedPart part;
+  private @Nullable Receipt receipt;
 
   private MutationBatch(WriteBatches layout, VectorSchemaRoot root) {
     this.layout = layout;
@@ -94,7 +93,7 @@ final class MutationBatch implements AutoCloseable {
     root.setRowCount(0);
     rows = 0;
     bytes = 0;
-    part = null;
+    receipt = null;
   }
 
   VectorSchemaRoot root() {
@@ -123,24 +122,20 @@ final class MutationBatch implements AutoCloseable {
     sentNanos = nanos;
   }
 
-  /** Notes the bytes that the node has added to each row, before the batch is acknowledged. */
-  void markGrown(long rowBytes) {
-    addedRowBytes = rowBytes;
-  }
-
   /** Written by its channel, before the batch is acknowledged. */
-  void markStaged(StagedPart receipt) {
-    part = receipt;
+  void markStaged(Receipt receipt) {
+    this.receipt = receipt;
   }
 
   /** What was staged of it, if it was. */
   Optional<StagedBatch> staged() {
-    if (part == null) {
+    if (receipt == null) {
       return Optional.empty();
     }
     // A deletion takes the room of a vector, too.
     long size = root.getFieldVectors().stream().mapToLong(FieldVector::getBufferSize).sum();
-    return Optional.of(new StagedBatch(part, rows, size + rows * addedRowBytes, firstMillis));
+    return Optional.of(
+        new StagedBatch(receipt.part(), rows, size + rows * receipt.addedRowBytes(), firstMillis));
   }
 
   @Override

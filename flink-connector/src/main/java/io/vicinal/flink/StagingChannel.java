@@ -1,12 +1,11 @@
 package io.vicinal.flink;
 
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.api.StagedPart;
+import io.vicinal.client.RemoteStaging.Receipt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 
 /**
  * Stages each batch as a part of a transaction. A part has no effect by itself, and the commit says
@@ -15,23 +14,18 @@ import java.util.function.LongSupplier;
  */
 final class StagingChannel implements Channel {
   private final CollectionSchema schema;
-  private final Function<MutationBatch, StagedPart> stage;
-  private final LongSupplier addedRowBytes;
+  private final Function<MutationBatch, Receipt> stage;
   private final Runnable disconnect;
   private final ExecutorService threads = Executors.newCachedThreadPool(StagingChannel::thread);
 
   /** Done when every batch until now has its answer, and no thread reads one any more. */
   private CompletableFuture<?> answered = CompletableFuture.completedFuture(null);
 
-  /** With calls that any thread may make, and that an interrupt ends. */
+  /** With a call that any thread may make, and that an interrupt ends. */
   StagingChannel(
-      CollectionSchema schema,
-      Function<MutationBatch, StagedPart> stage,
-      LongSupplier addedRowBytes,
-      Runnable disconnect) {
+      CollectionSchema schema, Function<MutationBatch, Receipt> stage, Runnable disconnect) {
     this.schema = schema;
     this.stage = stage;
-    this.addedRowBytes = addedRowBytes;
     this.disconnect = disconnect;
   }
 
@@ -65,13 +59,11 @@ final class StagingChannel implements Channel {
     return answer;
   }
 
-  /** It has a receipt if it is sent again because an earlier batch or its measuring failed. */
+  /** It has a receipt if it is sent again only because one before it failed. */
   private void stageOnce(MutationBatch batch) {
     if (batch.staged().isEmpty()) {
       batch.markStaged(stage.apply(batch));
     }
-    // Asked afterwards: a field may have been added while the batch was on its way.
-    batch.markGrown(addedRowBytes.getAsLong());
   }
 
   @Override

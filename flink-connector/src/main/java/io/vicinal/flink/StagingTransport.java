@@ -3,12 +3,10 @@ package io.vicinal.flink;
 import io.vicinal.api.PartOwner;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteStaging;
-import io.vicinal.client.internal.KnownSchema;
 import io.vicinal.flink.connection.CollectionWatch;
 import io.vicinal.flink.connection.RetryingClient;
 import io.vicinal.flink.transaction.Ownership;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.arrow.memory.BufferAllocator;
 
 /**
@@ -48,13 +46,9 @@ final class StagingTransport implements Transport {
     watch.check(current);
     RemoteCollection collection = watch.inWriterSchema(current);
     RemoteStaging staging = Ownership.staging(collection, owner);
-    KnownSchema known = KnownSchema.of(collection);
-    // The maximum so far also covers a field that is dropped right after a batch has got it.
-    AtomicLong added = new AtomicLong(known.addedVectorBytes(current));
     return new StagingChannel(
         collection.schema(),
-        batch -> staging.stageBatch(batch.root(), keepFor),
-        () -> added.accumulateAndGet(known.addedVectorBytes(current.reopen()), Math::max),
+        batch -> staging.stageWithReceipt(batch.root(), keepFor),
         client::close);
   }
 }

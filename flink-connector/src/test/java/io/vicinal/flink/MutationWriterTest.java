@@ -18,6 +18,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.MutationSize;
+import io.vicinal.client.RemoteStaging.Receipt;
 import io.vicinal.flink.batch.Batching;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.Target;
@@ -139,12 +140,12 @@ final class MutationWriterTest {
   void handsOutAfterItsEndWhatWasStagedAndNotTaken() throws Exception {
     StagedPart part = new StagedPart(new UUID(1, 2));
     Semaphore calls = new Semaphore(0);
-    Function<MutationBatch, StagedPart> stage =
+    Function<MutationBatch, Receipt> stage =
         batch -> {
           calls.release();
-          return part;
+          return new Receipt(part, 0);
         };
-    MutationWriter<Long> writer = open(() -> new StagingChannel(SCHEMA, stage, () -> 0, () -> {}));
+    MutationWriter<Long> writer = open(() -> new StagingChannel(SCHEMA, stage, () -> {}));
     write(writer, 1, 3);
     calls.acquire();
 

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.VicinalException;
+import io.vicinal.client.RemoteStaging.Receipt;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -72,26 +73,6 @@ final class StagingChannelTest {
   }
 
   @Test
-  void keepsTheReceiptOfABatchThatItCannotMeasure() {
-    VicinalException away = new VicinalException(ErrorCode.UNAVAILABLE, "away");
-    StagingChannel failing =
-        new StagingChannel(
-            KeyedChanges.SCHEMA,
-            batch -> PART,
-            () -> {
-              throw away;
-            },
-            () -> {});
-    assertThatThrownBy(failing.append(first)::join).cause().isSameAs(away);
-    failing.abort();
-    assertThat(first.staged().orElseThrow().part()).isEqualTo(PART);
-
-    channel.append(first).join();
-
-    assertThat(calls).isEmpty();
-  }
-
-  @Test
   void disconnectsOnlyWhenNoThreadReadsABatch() {
     CompletableFuture<?> answer = channel.append(first);
     assertThat(callOf(first)).isNotDone();
@@ -104,13 +85,12 @@ final class StagingChannelTest {
   }
 
   private StagingChannel connect() {
-    return new StagingChannel(
-        KeyedChanges.SCHEMA, this::stage, () -> 0, () -> events.add("disconnected"));
+    return new StagingChannel(KeyedChanges.SCHEMA, this::stage, () -> events.add("disconnected"));
   }
 
-  private StagedPart stage(MutationBatch batch) {
+  private Receipt stage(MutationBatch batch) {
     try {
-      return calls.computeIfAbsent(batch, each -> new CompletableFuture<>()).get();
+      return new Receipt(calls.computeIfAbsent(batch, each -> new CompletableFuture<>()).get(), 0);
     } catch (ExecutionException e) {
       throw (VicinalException) requireNonNull(e.getCause());
     } catch (InterruptedException e) {

@@ -13,17 +13,29 @@ import org.jspecify.annotations.Nullable;
  * @param deleted number of records removed
  * @param replayed true of a transaction that was committed before; absent otherwise, as clients
  *     without transactions refuse keys that they do not know
+ * @param warning says that texts of the batch got no vector; absent otherwise
  */
 public record PutAcknowledgement(
-    long batch, long sequence, long upserted, long deleted, @Nullable Boolean replayed) {
+    long batch,
+    long sequence,
+    long upserted,
+    long deleted,
+    @Nullable Boolean replayed,
+    @Nullable String warning) {
   /** The acknowledgement of a batch. */
   public static PutAcknowledgement of(long batch, WriteResult result) {
+    return of(batch, result, null);
+  }
+
+  /** The same with a warning, which clients before version 3 of the protocol would refuse. */
+  public static PutAcknowledgement of(long batch, WriteResult result, @Nullable String warning) {
     return new PutAcknowledgement(
         batch,
         result.sequenceNumber(),
         result.upserted(),
         result.deleted(),
-        result.replayed() ? true : null);
+        result.replayed() ? true : null,
+        warning);
   }
 
   /** The metadata of a result. */

@@ -1,6 +1,7 @@
 package io.vicinal.server.flight;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.ChangeCounts;
 import io.vicinal.api.CollectionSchema;
@@ -13,7 +14,6 @@ import io.vicinal.api.StagedPart;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.WriteResult;
 import io.vicinal.api.WriterClaim;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.request.RequestMeter;
@@ -65,6 +65,7 @@ import io.vicinal.protocol.transaction.TransactionDocument;
 import io.vicinal.protocol.transaction.WriterEpoch;
 import io.vicinal.protocol.transaction.WriterReference;
 import io.vicinal.protocol.transport.ProtocolVersion;
+import io.vicinal.protocol.transport.WarningHeader;
 import io.vicinal.server.flight.call.CallMemory;
 import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
@@ -186,7 +187,7 @@ final class FlightActions {
     return Json.write(action.apply(call.document(), call.collectionIn(batches::records)));
   }
 
-  private WriteResult patch(byte[] body) {
+  private JsonNode patch(byte[] body) {
     CallMemory.current().account().advise(Remedy.WRITE);
     CollectionCall<PatchDocument> call = CollectionCall.parse(body, PatchDocument.class);
     BatchCollection opened = batches.collection(call.collection());
@@ -206,7 +207,7 @@ final class FlightActions {
         : patch(known, TextInput.NONE, filter, patch);
   }
 
-  private WriteResult patch(
+  private JsonNode patch(
       VectorCollection collection, TextInput input, Filter filter, RecordPatch patch) {
     TextIntake intake =
         new TextIntake(
@@ -219,7 +220,12 @@ final class FlightActions {
               return models.of(database, collection, field);
             },
             RequestMeter.current()::requireWanted);
-    return collection.patchWhere(filter, intake.complete(patch));
+    ObjectNode result =
+        (ObjectNode) Json.writeTree(collection.patchWhere(filter, intake.complete(patch)));
+    if (version.isAtLeast(ProtocolVersion.EXTENSIBLE)) {
+      intake.takeWarning().ifPresent(warning -> result.put(WarningHeader.KEY, warning));
+    }
+    return result;
   }
 
   private CollectionDescription create(byte[] body) {

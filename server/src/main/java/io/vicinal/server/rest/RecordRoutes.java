@@ -116,7 +116,7 @@ final class RecordRoutes {
   }
 
   private static void answerWrite(Exchange exchange, TextIntake intake, WriteResult result) {
-    intake.warning().ifPresent(exchange::warn);
+    intake.takeWarning().ifPresent(exchange::warn);
     exchange.answer(200, result);
   }
 

@@ -116,15 +116,17 @@ public final class TextIntake {
     return Collections.unmodifiableMap(lapsed);
   }
 
-  /** Tells the writer of the lenient sources for which some of its texts got no vector. */
-  public Optional<String> warning() {
-    return unfilled.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            Printable.of(
-                ("Some texts were stored without a new vector in %s, because the model failed or"
-                        + " is missing; see the node's log. Write them again, or run a backfill")
-                    .formatted(unfilled)));
+  /** Names the lenient sources for which texts have got no vector since the last call. */
+  public Optional<String> takeWarning() {
+    if (unfilled.isEmpty()) {
+      return Optional.empty();
+    }
+    String warning =
+        ("Some texts of '%s' are written without a new vector in %s, because the model failed or"
+                + " is missing; see the node's log. Write them again, or run a backfill")
+            .formatted(collection.name(), unfilled);
+    unfilled.clear();
+    return Optional.of(Printable.of(warning));
   }
 
   /** For a client: skips a field of a change of model if it lacks that field's model. */

@@ -3,6 +3,7 @@ package io.vicinal.server.flight.call;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.arrow.TableView;
+import io.vicinal.protocol.transport.ProtocolVersion;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -133,6 +134,11 @@ public final class ClientBatches implements AutoCloseable {
   /** Whether the client has asked for heartbeats between its acknowledgements. */
   public boolean takesHeartbeats() {
     return CallOrigin.takesHeartbeats(context);
+  }
+
+  /** Whether the client ignores the keys of a response that it does not know. */
+  public boolean takesNewKeys() {
+    return CallOrigin.version(context).isAtLeast(ProtocolVersion.EXTENSIBLE);
   }
 
   private void finishBatch() {

@@ -65,6 +65,23 @@ final class BatchIntake {
     return target;
   }
 
+  /** The warning about the batch that was taken last, if its client can read one. */
+  @Nullable String takeWarning() {
+    return batches.takesNewKeys() ? text.takeWarning().orElse(null) : null;
+  }
+
+  /** How much later vector fields have grown each row of that batch, if its client can read it. */
+  @Nullable Long addedRowBytes() {
+    long added = vectorBytes(target) - vectorBytes(opened);
+    return added > 0 && batches.takesNewKeys() ? added : null;
+  }
+
+  private static long vectorBytes(BatchCollection handle) {
+    return handle.collection().schema().vectorFields().stream()
+        .mapToLong(field -> (long) Float.BYTES * field.dimension())
+        .sum();
+  }
+
   /** Whether a batch may be taken while earlier ones are unwritten; text builds on those. */
   boolean readsAhead() {
     return text.isIdle();

@@ -64,7 +64,8 @@ final class PutStream implements Runnable {
     try (WaitingBatches waiting = new WaitingBatches()) {
       for (receive(waiting); !waiting.isEmpty(); receive(waiting)) {
         for (WriteResult result : write(waiting)) {
-          acknowledge(PutAcknowledgement.of(waiting.remove(), result));
+          String warning = waiting.first().warning();
+          acknowledge(PutAcknowledgement.of(waiting.remove(), result, warning));
         }
         if (!waiting.isEmpty()) {
           // They could overtake what a client that has given up sends again.
@@ -106,7 +107,8 @@ final class PutStream implements Runnable {
   private Batch conformed() {
     Optional<TransactionId> transaction = batches.metadata().map(PutStream::transaction);
     VectorSchemaRoot rows = intake.take();
-    return new Batch(received, intake.target(), rows, transaction, batches.bytes());
+    return new Batch(
+        received, intake.target(), rows, transaction, batches.bytes(), intake.takeWarning());
   }
 
   /** Writes the first, and perhaps more. */

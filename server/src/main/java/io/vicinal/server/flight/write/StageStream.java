@@ -70,7 +70,8 @@ final class StageStream {
       awaitTurn();
       try (VectorSchemaRoot rows =
           ofDocuments ? intake.take(StageStream::requireWhole) : intake.take()) {
-        acknowledge(staging(intake.target()).stageBatch(rows, keepFor).id());
+        UUID part = staging(intake.target()).stageBatch(rows, keepFor).id();
+        send(new StageAcknowledgement(batch++, part, intake.addedRowBytes(), intake.takeWarning()));
       }
     }
   }
@@ -154,7 +155,7 @@ final class StageStream {
   }
 
   private void acknowledge(@Nullable UUID part) {
-    send(new StageAcknowledgement(batch++, part));
+    send(new StageAcknowledgement(batch++, part, null, null));
   }
 
   /** The timer sends only while this is set, and the stream's thread only while it is not. */

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import org.apache.arrow.vector.VectorSchemaRoot;
+import org.jspecify.annotations.Nullable;
 
 /** Queues the batches of a stream that were received and are not yet written. For one thread. */
 final class WaitingBatches implements AutoCloseable {
@@ -24,13 +25,15 @@ final class WaitingBatches implements AutoCloseable {
    * @param target the collection in the schema of the rows
    * @param rows as the collection has them
    * @param bytes what they keep in memory, which may be all of their message
+   * @param warning for its acknowledgement
    */
   record Batch(
       long number,
       BatchCollection target,
       VectorSchemaRoot rows,
       Optional<TransactionId> transaction,
-      long bytes) {}
+      long bytes,
+      @Nullable String warning) {}
 
   private final Queue<Batch> batches = new ArrayDeque<>();
   private final RequestMeter meter = RequestMeter.current().part();
