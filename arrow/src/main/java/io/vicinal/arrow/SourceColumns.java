@@ -2,7 +2,10 @@ package io.vicinal.arrow;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingSource;
+import io.vicinal.api.IdType;
+import io.vicinal.api.RecordId;
 import io.vicinal.api.internal.rules.ChunkDigest;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,6 +55,17 @@ public record SourceColumns(VectorSchemaRoot batch, EmbeddingSource source) {
   /** The texts that lack their vector, each once. A blank text needs none. */
   public List<String> missingTexts() {
     return missingRows().mapToObj(this::text).distinct().toList();
+  }
+
+  /** The {@link #missingTexts}, each with the id of its first row. */
+  public Map<String, RecordId> idsOfMissingTexts(IdType type) {
+    Map<String, RecordId> ids = new LinkedHashMap<>();
+    missingRows()
+        .forEach(
+            row ->
+                ids.putIfAbsent(
+                    text(row), ColumnValues.readId(type, WriteBatches.ids(batch), row)));
+    return ids;
   }
 
   /** Gives each row without a vector that of its text, if there is one. */

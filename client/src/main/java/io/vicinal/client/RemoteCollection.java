@@ -90,6 +90,7 @@ import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.records.DeleteDocument;
 import io.vicinal.protocol.records.PatchDocument;
 import io.vicinal.protocol.records.ResponseColumns;
+import io.vicinal.protocol.records.SourceTexts;
 import io.vicinal.protocol.search.FusedBatches;
 import io.vicinal.protocol.search.FusedCall;
 import io.vicinal.protocol.search.FusedDocument;
@@ -663,6 +664,15 @@ public final class RemoteCollection implements VectorCollection {
   /** How much {@link #backfill(String)} would embed. This call runs no model. */
   public BackfillEstimate estimateBackfill(String field) {
     return backfill(new BackfillRequest(field, null, true), BackfillEstimate.class);
+  }
+
+  /** Has the node embed texts for a segment. Empty from a node before release 0.4.0. */
+  public Optional<SourceTexts.Answer> embedSource(SourceTexts texts) {
+    String type = Actions.EMBED_SOURCE;
+    byte[] body = new CollectionCall<>(name(), null, texts).encode();
+    return ifKnown(
+            type, () -> connection.attempt(Effect.NONE, () -> writing.longAction(type, body)))
+        .map(answer -> Json.readResponse(answer, SourceTexts.Answer.class));
   }
 
   /** Gives each record its vector, if it still has the text and no vector. This is idempotent. */

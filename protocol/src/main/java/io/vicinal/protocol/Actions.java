@@ -27,6 +27,7 @@ import io.vicinal.protocol.collection.SchemaUpdate;
 import io.vicinal.protocol.records.DeleteDocument;
 import io.vicinal.protocol.records.PatchDocument;
 import io.vicinal.protocol.records.PutAcknowledgement;
+import io.vicinal.protocol.records.SourceTexts;
 import io.vicinal.protocol.search.SearchMessage;
 import io.vicinal.protocol.snapshot.ChangeRangeDocument;
 import io.vicinal.protocol.snapshot.RestoreDocument;
@@ -153,6 +154,9 @@ public final class Actions {
 
   /** {@link FillDocument} to the counts of a write. */
   public static final String FILL_VECTORS = "fill-vectors";
+
+  /** A {@link CollectionCall} of {@link SourceTexts} to {@link SourceTexts.Answer}. */
+  public static final String EMBED_SOURCE = "embed-source";
 
   /** A {@link ModelChangeRequest} with the key {@code collection}, to {@link ModelChangeReport}. */
   public static final String CHANGE_MODEL = "change-model";

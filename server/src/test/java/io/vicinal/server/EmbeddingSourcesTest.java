@@ -26,9 +26,11 @@ import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.filter.FilterParser;
+import io.vicinal.arrow.WriteBatches;
 import io.vicinal.client.BatchWriter;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
+import io.vicinal.client.internal.NodeEmbedding;
 import io.vicinal.embedding.SentenceEmbedder;
 import io.vicinal.server.TestNode.Answer;
 import io.vicinal.server.text.TextIntake;
@@ -42,6 +44,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.apache.arrow.vector.VectorSchemaRoot;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -346,10 +351,7 @@ class EmbeddingSourcesTest {
 
   @Test
   void aLenientSourceLogsEachBatchThatItsEndpointFails() {
-    create("outage");
-    setProperty("outage", "vicinal.embedding.v.backfill", "manual");
-    setProperty("outage", "vicinal.embedding.v.mode", "lenient");
-    RemoteCollection films = database.collection("outage");
+    RemoteCollection films = createLenient("outage");
     films.upsert(List.of(film(1, "Up")));
     Logger logger = (Logger) LoggerFactory.getLogger(TextIntake.class);
     ListAppender<ILoggingEvent> events = new ListAppender<>();
@@ -378,6 +380,94 @@ class EmbeddingSourcesTest {
         .satisfiesExactly(
             first -> assertThat(first).contains("'outage'", "401"),
             second -> assertThat(second).contains("record 2", "no 'v'", "503"));
+  }
+
+  @Test
+  void theJavaClientLogsTheWarningOfEachKindOfWrite() {
+    Map<String, Consumer<RemoteCollection>> writes =
+        Map.of(
+            "put", films -> films.upsert(List.of(film(1, "Up"))),
+            "stage",
+                films ->
+                    films
+                        .staging()
+                        .stage(List.of(new Mutation.Upsert(film(1, "Up"))), Duration.ofMinutes(5)),
+            "patch",
+                films ->
+                    films.patchWhere(
+                        FilterParser.parse("id = 1"), RecordPatch.setting(Map.of("title", "Up"))));
+    Logger logger = (Logger) LoggerFactory.getLogger("io.vicinal.client.NodeWarnings");
+    ListAppender<ILoggingEvent> events = new ListAppender<>();
+    events.start();
+    logger.setLevel(Level.WARN);
+    logger.addAppender(events);
+
+    try {
+      writes.forEach(
+          (kind, write) -> {
+            RemoteCollection films = createLenient("warned_" + kind);
+            events.list.clear();
+            endpoint.thenResponds(503, "{}", Map.of());
+            write.accept(films);
+            assertThat(events.list)
+                .singleElement()
+                .asString()
+                .contains(films.name(), "vector in [v]");
+          });
+    } finally {
+      logger.detachAppender(events);
+      logger.setLevel(null);
+    }
+  }
+
+  @Test
+  void aReceiptCountsTheVectorsOfLaterFields() {
+    RemoteCollection films = create("grown");
+    Duration keep = Duration.ofMinutes(5);
+    try (VectorSchemaRoot batch = batchOf(films, 1)) {
+      assertThat(films.staging().stageWithReceipt(batch, keep).addedRowBytes()).isZero();
+
+      assertOk(tryToAdd("grown", "w", source("title")));
+
+      assertThat(films.staging().stageWithReceipt(batch, keep).addedRowBytes())
+          .isEqualTo(3 * Float.BYTES);
+    }
+  }
+
+  @Test
+  void aWriterOfSegmentsGetsVectorsFromTheNodeOrOneWarning() {
+    RemoteCollection films = createLenient("fetched");
+    List<String> warnings = new ArrayList<>();
+    try (VectorSchemaRoot batch = batchOf(films, 600)) {
+      endpoint.thenResponds(503, "{}", Map.of());
+      new NodeEmbedding(films, warnings::add).fill(batch);
+      assertThat(batch.getVector("v").getNullCount()).isEqualTo(600);
+
+      new NodeEmbedding(films, warnings::add).fill(batch);
+
+      assertThat(warnings).singleElement().asString().contains("without a new vector in [v]");
+      assertThat(WriteBatches.of(films.schema()).decode(batch))
+          .map(each -> ((Mutation.Upsert) each).record())
+          .allSatisfy(
+              film ->
+                  assertThat(film.vectors())
+                      .containsEntry(
+                          "v", DenseVector.of(MockEndpoint.vector("film " + film.id()))));
+    }
+  }
+
+  @Test
+  void aWriterOfSegmentsOutlastsTheDropOfItsField() {
+    create("outlasted");
+    assertOk(tryToAdd("outlasted", "w", source("title")));
+    setProperty("outlasted", "vicinal.embedding.w.replaces", "v");
+    RemoteCollection films = database.collection("outlasted");
+    database.updateSchema("outlasted", List.of(new SchemaChange.Drop("w")));
+
+    try (VectorSchemaRoot batch = batchOf(films, 1)) {
+      new NodeEmbedding(films, warning -> {}).fill(batch);
+      assertThat(batch.getVector("w").getNullCount()).isZero();
+    }
   }
 
   @Test
@@ -470,6 +560,22 @@ class EmbeddingSourcesTest {
   private static RemoteCollection create(String name) {
     assertOk(tryToCreate(name, source("title")));
     return database.collection(name);
+  }
+
+  private static RemoteCollection createLenient(String name) {
+    create(name);
+    setProperty(name, "vicinal.embedding.v.backfill", "manual");
+    setProperty(name, "vicinal.embedding.v.mode", "lenient");
+    return database.collection(name);
+  }
+
+  private static VectorSchemaRoot batchOf(RemoteCollection films, int rows) {
+    return WriteBatches.of(films.schema())
+        .encode(
+            IntStream.range(0, rows)
+                .<Mutation>mapToObj(id -> new Mutation.Upsert(film(id, "film " + id)))
+                .toList(),
+            films.allocator());
   }
 
   private static RemoteCollection createManuals(String name) {

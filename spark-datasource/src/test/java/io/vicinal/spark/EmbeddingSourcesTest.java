@@ -8,6 +8,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.TextQuery;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.core.directory.DirectoryManifest;
+import io.vicinal.spark.directory.DirectoryLoad;
 import io.vicinal.spark.functions.FolderModel;
 import io.vicinal.spark.write.SourceVectors;
 import io.vicinal.testkit.MockEndpoint;
@@ -131,6 +132,47 @@ final class EmbeddingSourcesTest {
 
       assertThat(spark.sql("SELECT id FROM vec.hosted_texts WHERE v IS NOT NULL").count())
           .isEqualTo(300);
+    }
+  }
+
+  @Test
+  void theNodeEmbedsForTheSegmentsOfTasksWithAnotherModel(@TempDir Path folder) throws Exception {
+    try (MockEndpoint endpoint = MockEndpoint.start()) {
+      String other = endpoint.folder(folder).toString();
+      for (String mode : List.of("strict", "lenient")) {
+        String name = mode + "_segments";
+        create(name, mode);
+
+        spark
+            .sql(
+                "SELECT id, 'A pump' AS title, IF(id = 0, array_repeat(1F, 384), NULL) AS v"
+                    + " FROM range(0, 800, 1, 1)")
+            .writeTo("vec." + name)
+            .option("embed-model", other)
+            .option("write-buffer-megabytes", "1")
+            .append();
+
+        assertEmbedded(name, Map.of("A pump", mode.equals("strict") ? 800L : 799L));
+        assertThat(spark.rows("SELECT * FROM vec." + name + ".segments WHERE sealed")).isNotEmpty();
+      }
+    }
+  }
+
+  @Test
+  void warnsOfADirectoryWithoutTheVectorsOfALenientSource(@TempDir Path folder) {
+    create("lenient_load", "lenient");
+    spark
+        .sql("SELECT 1L AS id, 'A pump' AS title, CAST(NULL AS ARRAY<FLOAT>) AS v")
+        .write()
+        .format("vicinal")
+        .option("vector.v.dimension", 384)
+        .option("vector.v.nullable", true)
+        .mode("overwrite")
+        .save(folder.toString());
+
+    try (Warnings warnings = Warnings.of(DirectoryLoad.class)) {
+      spark.sql("CALL vec.system.load('lenient_load', '" + folder + "')");
+      assertThat(warnings.messages()).singleElement().asString().contains("a vector in 'v'");
     }
   }
 
@@ -273,12 +315,17 @@ final class EmbeddingSourcesTest {
   }
 
   private void create(String name) {
+    create(name, "strict");
+  }
+
+  private void create(String name, String mode) {
     spark.sql(
         """
         CREATE TABLE vec.%s (id BIGINT NOT NULL, title STRING, v ARRAY<FLOAT>) TBLPROPERTIES (
           'vector.v.dimension' = '384', 'vector.v.nullable' = 'true',
+          'vicinal.embedding.v.mode' = '%s',
           'vicinal.embedding.v.source' = 'title', 'embedding.v.model' = 'all-MiniLM-L6-v2')"""
-            .formatted(name));
+            .formatted(name, mode));
   }
 
   private void assertEmbedded(String name, Map<String, Long> counts) {

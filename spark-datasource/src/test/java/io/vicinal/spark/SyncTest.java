@@ -343,11 +343,7 @@ final class SyncTest {
           Map.of("embed-model", folder, "reload", "true", "vector.embedding.metric", "dot");
       assertThatThrownBy(() -> sync(replacing)).hasMessageContaining("discard its change of model");
 
-      MemoryLake large = new MemoryLake(session);
-      large.commit(spark.sql("SELECT int(id) AS id, 'a cat' AS body FROM range(350000)"));
       Map<String, String> reload = Map.of("embed-model", folder, "reload", "true");
-      assertThatThrownBy(() -> run(large::open, reload))
-          .hasMessageContaining("too large to be reloaded");
 
       spark.sql("ALTER TABLE vec." + name + " DROP COLUMN embedding");
       assertThatThrownBy(() -> spark.rows(search)).hasMessageContaining("model was changed");

@@ -51,6 +51,7 @@ import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.records.DeleteDocument;
 import io.vicinal.protocol.records.PatchDocument;
 import io.vicinal.protocol.records.PutAcknowledgement;
+import io.vicinal.protocol.records.SourceTexts;
 import io.vicinal.protocol.snapshot.ChangeRangeDocument;
 import io.vicinal.protocol.snapshot.RestoreDocument;
 import io.vicinal.protocol.snapshot.SnapshotCreation;
@@ -67,6 +68,7 @@ import io.vicinal.protocol.transaction.WriterReference;
 import io.vicinal.protocol.transport.ProtocolVersion;
 import io.vicinal.protocol.transport.WarningHeader;
 import io.vicinal.server.flight.call.CallMemory;
+import io.vicinal.server.flight.call.Limits;
 import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
 import io.vicinal.server.text.DocumentModels;
@@ -121,6 +123,7 @@ final class FlightActions {
           new ActionType(Actions.SEARCH, "Finds the neighbours of one query."),
           new ActionType(Actions.SEARCH_TABLE, "Finds the same, as an Arrow table."),
           new ActionType(Actions.EMBED, "Turns texts into vectors with the model of a field."),
+          new ActionType(Actions.EMBED_SOURCE, "Embeds texts for a writer of segments."),
           new ActionType(Actions.COUNT, "Counts the records that pass a filter."),
           new ActionType(Actions.FACETS, "Counts records by the values of attributes."),
           new ActionType(Actions.DELETE_WHERE, "Deletes the records that pass a filter."),
@@ -166,6 +169,7 @@ final class FlightActions {
   byte[] run(String type, byte[] body) {
     return switch (type) {
       case Actions.EMBED -> call(body, Remedy.ANY, EmbedDocument.class, EmbedDocument::applyTo);
+      case Actions.EMBED_SOURCE -> Json.write(embedSource(body));
       case Actions.COUNT -> call(body, Remedy.COUNT, CountDocument.class, CountDocument::applyTo);
       case Actions.FACETS ->
           call(body, Remedy.FACETS, FacetsDocument.class, FacetsDocument::applyTo);
@@ -185,6 +189,22 @@ final class FlightActions {
     CallMemory.current().account().advise(remedy);
     CollectionCall<T> call = CollectionCall.parse(body, type);
     return Json.write(action.apply(call.document(), call.collectionIn(batches::records)));
+  }
+
+  private SourceTexts.Answer embedSource(byte[] body) {
+    CollectionCall<SourceTexts> call = CollectionCall.parse(body, SourceTexts.class);
+    BatchCollection opened = batches.collection(call.collection());
+    opened.requireWritable();
+    Limits.checkRows(call.document().records().size(), SourceTexts.MAX_RECORDS);
+    VectorCollection known = opened.collection();
+    return new TextIntake(
+            known,
+            // Stored vectors are read by the present names, which an earlier schema may not have.
+            () -> opened.schemas().filter(all -> all.current().id() == known.schemaId()),
+            TextInput.NONE,
+            field -> models.of(database, known, field),
+            RequestMeter.current()::requireWanted)
+        .vectorsOf(call.document());
   }
 
   private JsonNode patch(byte[] body) {

@@ -9,6 +9,8 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.RecordPatch;
 import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.model.TextVectors;
@@ -16,6 +18,8 @@ import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.protocol.backfill.FillDocument;
+import io.vicinal.protocol.records.SourceTexts;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -197,6 +201,40 @@ public final class TextIntake {
         (Mutation.Partial) embedSources(List.of(patch.forRecord(MATCHED))).get(0);
     return new RecordPatch(
         filled.changes().vectors(), patch.sparseVectors(), patch.attributes(), filled.removed());
+  }
+
+  /** The vectors that upserts of some texts would get in one field. Throws as the above. */
+  public SourceTexts.Answer vectorsOf(SourceTexts texts) {
+    VectorField field = schema.vectorField(texts.field());
+    EmbeddingSource source =
+        SourceProperties.all(schema).stream()
+            .filter(each -> each.field().equals(field.name()))
+            .findFirst()
+            .orElse(null);
+    if (source == null) {
+      // A lenient source can be unset under a running writer.
+      return new SourceTexts.Answer(
+          Collections.nCopies(texts.records().size(), new float[0]), null);
+    }
+    // As floats, and as JSON.
+    RequestMeter.current().take(32L * field.dimension() * texts.records().size());
+    List<Mutation> upserts = new ArrayList<>();
+    for (SourceTexts.Text each : texts.records()) {
+      RecordId id = FillDocument.parseId(schema, each.id());
+      upserts.add(
+          new Mutation.Upsert(
+              new VectorRecord(id, Map.of(), Map.of(source.column(), each.text()))));
+    }
+    List<Mutation> filled =
+        lenient.contains(source)
+            ? fillMissing(source, upserts)
+            : embed(new EmbeddedColumn(schema, source.column(), source.field()), upserts);
+    return new SourceTexts.Answer(
+        filled.stream()
+            .map(each -> ((Mutation.Upsert) each).record().vectors().get(source.field()))
+            .map(vector -> vector == null ? new float[0] : vector.toArray())
+            .toList(),
+        takeWarning().orElse(null));
   }
 
   private List<Mutation> embedSources(List<Mutation> changes) {

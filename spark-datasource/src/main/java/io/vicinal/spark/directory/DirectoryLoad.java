@@ -11,14 +11,17 @@ import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ListType;
+import io.vicinal.api.Printable;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.core.bulk.SegmentLayout;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.protocol.json.TypeNames;
+import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.table.definition.TableProperties;
@@ -36,6 +39,9 @@ import java.util.Optional;
 import java.util.UUID;
 import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.function.Function;
+import org.apache.spark.sql.Column;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Upserts the records of a directory into a collection without indexing them again: a task for each
@@ -46,6 +52,8 @@ import org.apache.spark.api.java.function.Function;
  * that nothing replaces. In these cases the live rows are indexed again.
  */
 public final class DirectoryLoad {
+  private static final Logger LOG = LoggerFactory.getLogger(DirectoryLoad.class);
+
   private DirectoryLoad() {}
 
   /**
@@ -61,6 +69,7 @@ public final class DirectoryLoad {
     if (isStricter(collection.schema(), directory.schema())) {
       DryRun.run(directory.rows(Map.of()), collection.spec());
     }
+    warnOfMissingVectors(directory, collection.spec());
     JobParts parts = JobParts.of(collection);
     List<ShippedSegment> segments = directory.manifest().segments();
     try {
@@ -80,6 +89,22 @@ public final class DirectoryLoad {
     }
     parts.discard();
     return directory.manifest().rows();
+  }
+
+  private static void warnOfMissingVectors(DirectoryHandle directory, CollectionSpec target) {
+    for (EmbeddingSource source : SourceProperties.lenient(target.schema())) {
+      Column[] columns = ColumnNames.columns(List.of(source.field(), source.column()));
+      if (!directory
+          .rows(Map.of())
+          .where(columns[0].isNull().and(columns[1].rlike("\\S")))
+          .isEmpty()) {
+        LOG.warn(
+            "collection '{}': the directory has texts without a vector in '{}', so no search by"
+                + " that field finds them until a backfill has embedded them",
+            target.name(),
+            Printable.of(source.field()));
+      }
+    }
   }
 
   /** Under the same partition key, the records of one of 6 shards are all of the same one of 3. */

@@ -7,12 +7,10 @@ import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.SchemaChange;
-import io.vicinal.api.Staging;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.client.RemoteDatabase;
-import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.connection.CachedReads;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.connection.ConnectionSettings;
@@ -210,13 +208,11 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
     CollectionSpec fresh = wanted.replace(own);
     boolean isSame = fresh.equals(own) && fresh.schema().isIdenticalTo(own.schema());
     for (FieldSuccession change : FieldSuccession.allIn(present.schema())) {
-      if (!isSame || exceedsCommit(present.schema(), change)) {
-        String fault =
-            isSame ? "is too large to be reloaded during" : "must be replaced, which would discard";
+      if (!isSame) {
         throw target.refusal(
-            ("%s its change of model; first drop the column '%s' to finish the change,"
-                    + " or '%s' to abandon it")
-                .formatted(fault, change.former(), change.successor()));
+            ("must be replaced, which would discard its change of model; first drop the column"
+                    + " '%s' to finish the change, or '%s' to abandon it")
+                .formatted(change.former(), change.successor()));
       }
     }
     CollectionSpec spec = isSame ? kept : fresh;
@@ -233,20 +229,6 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
     String replaced =
         "; the collection was replaced" + (snapshots.isEmpty() ? "" : ", without its snapshots");
     return run.loaded(reason == null ? null : reason + replaced, result.upserted());
-  }
-
-  /** Whether the two vectors alone are too large, in rows that the node has to embed. */
-  private boolean exceedsCommit(CollectionSchema schema, FieldSuccession change) {
-    long components =
-        (long) schema.vectorField(change.former()).dimension()
-            + schema.vectorField(change.successor()).dimension();
-    long rows =
-        EmbeddingSource.in(schema, change.successor())
-            .filter(declared -> !options.write().sources().hasModel(declared))
-            .map(declared -> ColumnNames.columns(List.of(declared.column()))[0])
-            .map(text -> source.all().where(text.isNotNull()).count())
-            .orElse(0L);
-    return rows * components * Float.BYTES > Staging.MAX_CHANGE_BYTES;
   }
 
   /** The node fills the new field of a change of model, so the source need not have it. */

@@ -10,10 +10,12 @@ import io.vicinal.api.internal.model.VectorModels;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.arrow.SourceColumns;
 import io.vicinal.client.RemoteCollection;
+import io.vicinal.client.internal.NodeEmbedding;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.functions.FolderModel;
 import java.io.Serializable;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
@@ -66,11 +68,17 @@ public record SourceVectors(FolderModel model, Map<String, String> sentModels)
     fillLenient(batch, schema);
   }
 
-  /** Whether a filled batch may go into a segment, for which no node runs a model. */
-  boolean isComplete(VectorSchemaRoot batch, CollectionSchema schema) {
-    return EmbeddingSource.allIn(schema).stream()
-        .allMatch(
-            source -> isNamed(source) && new SourceColumns(batch, source).missingTexts().isEmpty());
+  /** Returns what completes filled batches for a segment, as a node completes plain batches. */
+  Consumer<VectorSchemaRoot> throughNode(RemoteCollection collection) {
+    NodeEmbedding node = new NodeEmbedding(collection, LOG::warn);
+    return batch -> {
+      for (EmbeddingSource source : EmbeddingSource.allIn(collection.schema())) {
+        if (!isNamed(source)) {
+          discardUnproven(new SourceColumns(batch, source), collection);
+        }
+      }
+      node.fill(batch);
+    };
   }
 
   private static void discardUnproven(SourceColumns columns, RemoteCollection collection) {
@@ -100,7 +108,7 @@ public record SourceVectors(FolderModel model, Map<String, String> sentModels)
         if (e.code() != ErrorCode.INVALID_CONFIGURATION) {
           throw e;
         }
-        LOG.warn("rows get no vector in '{}': {}", Printable.of(source.field()), e.getMessage());
+        LOG.warn("the node must embed '{}': {}", Printable.of(source.field()), e.getMessage());
       }
     }
   }
@@ -114,7 +122,7 @@ public record SourceVectors(FolderModel model, Map<String, String> sentModels)
   }
 
   /** Whether the tasks can embed the texts of a source. */
-  public boolean hasModel(EmbeddingSource source) {
+  private boolean hasModel(EmbeddingSource source) {
     return model.equals(FolderModel.BUILT_IN)
         ? source.hasModel(EmbeddingSource.BUILT_IN_MODEL) && FolderModel.isAvailable()
         : source.hasModel(model.model().name());

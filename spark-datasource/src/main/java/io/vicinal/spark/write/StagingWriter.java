@@ -21,7 +21,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.spark.TaskContext;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.connector.metric.CustomTaskMetric;
@@ -47,6 +49,7 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
   private final IdSample ids;
   private final WriteSettings settings;
 
+  private final Consumer<VectorSchemaRoot> nodeEmbedding;
   private final int tasks;
   private final BuildProgress progress;
 
@@ -77,6 +80,7 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
     this.ids = new IdSample(tasks);
     this.settings = settings;
 
+    this.nodeEmbedding = settings.sources().throughNode(collection);
     this.tasks = tasks;
     this.progress = progress;
     this.chunks = replacesDocuments ? new DistinctKeys(collection.name(), schema, columns) : null;
@@ -183,15 +187,13 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
         .forEach(batch -> stage(upsertParts, () -> staging.stageBatch(batch, settings.keepFor())));
   }
 
-  /** A node takes a segment as it is, so rows that this task cannot embed go as they are. */
   private void stageMany() {
     embed();
-    SourceVectors vectors = settings.sources();
-    if (rows.batches().stream().allMatch(batch -> vectors.isComplete(batch, collection.schema()))) {
-      stageSegments();
-    } else {
-      stagePlain();
+    for (VectorSchemaRoot batch : rows.batches()) {
+      task.ifPresent(TaskContext::killTaskIfInterrupted);
+      nodeEmbedding.accept(batch);
     }
+    stageSegments();
     sealedBytes += rows.bytes();
     rows.clear();
   }

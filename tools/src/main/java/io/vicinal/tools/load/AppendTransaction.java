@@ -1,8 +1,6 @@
 package io.vicinal.tools.load;
 
 import io.vicinal.api.CommitMode;
-import io.vicinal.api.EmbeddingSource;
-import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.PartOwner;
 import io.vicinal.api.StagedPart;
@@ -10,11 +8,11 @@ import io.vicinal.api.Staging;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
-import io.vicinal.arrow.SourceColumns;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteStaging;
 import io.vicinal.client.SharedWriters;
+import io.vicinal.client.internal.NodeEmbedding;
 import io.vicinal.core.bulk.ShardRows;
 import io.vicinal.core.bulk.TemporaryFolder;
 import java.nio.file.Path;
@@ -25,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -33,8 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One transaction on a collection that exists. A few records are staged as they are, and the commit
  * indexes them. More are staged as sealed segments: a commit holds up the other writes of a shard
- * while it indexes, and takes only {@link Staging#MAX_CHANGE_BYTES} that are no segments. A node
- * embeds nothing for a segment, so texts that are left to it are always staged as they are.
+ * while it indexes, and takes only {@link Staging#MAX_CHANGE_BYTES} that are no segments.
  *
  * <p>Staged parts keep a collection from being split. So segments wait on the local disk until all
  * rows are read, and parts expire soon after their upload should have ended: an import that is
@@ -56,6 +54,7 @@ final class AppendTransaction implements Destination {
   private final PartOwner owner = new PartOwner("import-" + UUID.randomUUID());
   private final RemoteStaging staging;
   private final WriteBatches writes;
+  private final NodeEmbedding embedding;
   private final long bufferLimit =
       Math.min(MOST_BUFFERED_BYTES, Runtime.getRuntime().maxMemory() / 4);
   private final List<VectorSchemaRoot> buffer = new ArrayList<>();
@@ -65,10 +64,10 @@ final class AppendTransaction implements Destination {
   private long bufferedBytes;
   private long totalBytes;
   private boolean ended;
-  private boolean nodeEmbeds;
   private OptionalLong written = OptionalLong.empty();
 
-  AppendTransaction(RemoteCollection collection) {
+  AppendTransaction(RemoteCollection collection, Consumer<String> notes) {
+    this.embedding = new NodeEmbedding(collection, notes);
     this.collection = collection;
     this.staging = collection.staging().ownedBy(owner);
     this.writes = WriteBatches.of(collection.schema());
@@ -84,9 +83,7 @@ final class AppendTransaction implements Destination {
     upserts.forEach(upsert -> upsert.check(collection.schema()));
     VectorSchemaRoot batch = writes.encode(upserts, collection.allocator());
     buffer.add(batch);
-    for (EmbeddingSource source : EmbeddingSource.allIn(collection.schema())) {
-      nodeEmbeds |= !new SourceColumns(batch, source).missingTexts().isEmpty();
-    }
+    embedding.fill(batch);
     long bytes =
         batch.getFieldVectors().stream().mapToLong(FieldVector::getBufferSize).sum()
             + (long) ROW_OVERHEAD * upserts.size();
@@ -99,27 +96,18 @@ final class AppendTransaction implements Destination {
 
   @Override
   public void commit() {
-    boolean isLarge =
-        bufferedBytes > MOST_PLAIN_BYTES
-            || buffer.stream().mapToInt(VectorSchemaRoot::getRowCount).sum() > MOST_PLAIN_RECORDS;
-    if (isLarge && !nodeEmbeds) {
+    if (bufferedBytes > MOST_PLAIN_BYTES
+        || buffer.stream().mapToInt(VectorSchemaRoot::getRowCount).sum() > MOST_PLAIN_RECORDS) {
       buildSegments();
     }
     Duration upload = LEAST_KEEP.plusSeconds(totalBytes / SLOWEST_UPLOAD_BYTES_PER_SECOND);
-    Duration keep = upload.compareTo(KEEP) < 0 && !nodeEmbeds ? upload : KEEP;
+    Duration keep = upload.compareTo(KEEP) < 0 ? upload : KEEP;
     segments.forEach(segment -> stage(owned -> owned.stageSegment(segment, keep)));
     buffer.forEach(batch -> stage(owned -> owned.stageBatch(batch, keep)));
     commitParts();
   }
 
   private void buildSegments() {
-    if (nodeEmbeds) {
-      throw new VicinalException(
-          ErrorCode.TOO_LARGE,
-          ("Cannot import more than %d MiB at once into '%s' during its change of model;"
-                  + " import fewer rows at a time, or first finish the change")
-              .formatted(bufferLimit >> 20, collection.name()));
-    }
     int threads = Runtime.getRuntime().availableProcessors();
     for (ShardRows rows : ShardRows.of(collection.spec(), buffer)) {
       segments.add(rows.seal(folder(), threads, collection.allocator()));

@@ -239,7 +239,7 @@ public final class TableImport {
     }
     RemoteCollection target =
         existing.get().withModels(SourceProperties.models(collection.schema()));
-    return hasDocuments() ? new DocumentWrites(target) : new AppendTransaction(target);
+    return hasDocuments() ? new DocumentWrites(target) : new AppendTransaction(target, notes);
   }
 
   private long attempt(Runnable progress, Consumer<String> notes) {
@@ -302,7 +302,7 @@ public final class TableImport {
     for (Map.Entry<String, String> lapsed : intake.lapsed().entrySet()) {
       if (!FieldSuccession.mayLeaveToNode(collection.schema(), lapsed.getKey())) {
         notes.accept(
-            "no search by '%s' will find these records, unless the node embeds them: %s"
+            "the vectors of '%s' are left to the node, which needs their model: %s"
                 .formatted(lapsed.getKey(), lapsed.getValue()));
       }
     }

@@ -131,14 +131,21 @@ class VerifyCommandTest {
 
         Path edited = file("moving.csv", "id,body\na,yy\nb,zzz\n");
         run(both, 0, "collections verify moving --repair " + edited + old);
-        // So many rows would otherwise go into a segment.
+        // So many rows go into a segment.
         Path added = file("moving.csv", "id,body\n" + "c,\n".repeat(20_000) + "d,wwww\n");
-        assertThat(run(both, 0, "import " + added + old).err()).doesNotContain("no search by");
+        assertThat(run(both, 0, "import " + added + old).err()).doesNotContain("left to the node");
 
         List<RecordId> ids = List.of(RecordId.of("a"), RecordId.of("b"), RecordId.of("d"));
         assertThat(database.collection("moving").get(ids, Projection.ALL))
             .map(VectorRecord::vectors)
             .containsExactly(ofBothModels("yy"), ofBothModels("zzz"), ofBothModels("wwww"));
+
+        // The old field is lenient, and this import has neither model.
+        Path bare = file("moving.csv", "id,body\n" + "c,\n".repeat(20_000) + "e,vvvvv\n");
+        assertThat(run(both, 0, "import " + bare).err()).contains("'v' are left to the node");
+        assertThat(database.collection("moving").get(List.of(RecordId.of("e")), Projection.ALL))
+            .map(VectorRecord::vectors)
+            .containsExactly(ofBothModels("vvvvv"));
       }
     }
   }

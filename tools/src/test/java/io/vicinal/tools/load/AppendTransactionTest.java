@@ -38,7 +38,7 @@ class AppendTransactionTest {
     try (Node node = LocalNode.start(folder);
         RemoteDatabase database = RemoteDatabase.connect(node.flightUri())) {
       RemoteCollection books = database.createCollection(CollectionSpec.of("books", SCHEMA));
-      try (AppendTransaction append = new AppendTransaction(books)) {
+      try (AppendTransaction append = new AppendTransaction(books, note -> {})) {
         append.stage(staging -> upload(staging, 1));
         assertThat(books.purge().stagedBatches()).isOne();
 

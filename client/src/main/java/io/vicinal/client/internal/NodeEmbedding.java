@@ -1,0 +1,100 @@
+package io.vicinal.client.internal;
+
+import io.vicinal.api.EmbeddingSource;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.internal.rules.SourceProperties;
+import io.vicinal.arrow.SourceColumns;
+import io.vicinal.client.RemoteCollection;
+import io.vicinal.protocol.records.SourceTexts;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.arrow.vector.VectorSchemaRoot;
+
+/**
+ * Has a node embed the texts whose model a writer lacks, before the writer builds a segment. A node
+ * stores a segment as it is. For one thread.
+ */
+public final class NodeEmbedding {
+  private static final int CHARACTERS_PER_REQUEST = 1 << 20;
+
+  private final RemoteCollection collection;
+  private final Consumer<String> warnings;
+  private final Set<String> told = new HashSet<>();
+
+  /** For each lenient field, the number of texts in a row that have got no vector. */
+  private final Map<String, Integer> failures = new HashMap<>();
+
+  /** Passes on each warning once. */
+  public NodeEmbedding(RemoteCollection collection, Consumer<String> warnings) {
+    this.collection = collection;
+    this.warnings = warnings;
+  }
+
+  /** Fills the vectors that a batch of upserts lacks. Only a lenient source may leave some out. */
+  public void fill(VectorSchemaRoot batch) {
+    for (EmbeddingSource source : SourceProperties.all(collection.schema())) {
+      SourceColumns columns = new SourceColumns(batch, source);
+      Map<String, float[]> vectors = new HashMap<>();
+      Map<String, RecordId> missing = columns.idsOfMissingTexts(collection.schema().idType());
+      for (List<SourceTexts.Text> texts : requests(missing)) {
+        // A dead endpoint would cost each request a timeout, so the rest is left to the backfill.
+        if (failures.getOrDefault(source.field(), 0) < SourceTexts.MAX_RECORDS) {
+          embed(source.field(), texts, vectors);
+        }
+      }
+      columns.fill(vectors);
+    }
+  }
+
+  private static List<List<SourceTexts.Text>> requests(Map<String, RecordId> idsByText) {
+    List<List<SourceTexts.Text>> requests = new ArrayList<>();
+    List<SourceTexts.Text> last = List.of();
+    long characters = 0;
+    for (Map.Entry<String, RecordId> each : idsByText.entrySet()) {
+      if (last.isEmpty()
+          || last.size() == SourceTexts.MAX_RECORDS
+          || characters >= CHARACTERS_PER_REQUEST) {
+        last = new ArrayList<>();
+        requests.add(last);
+        characters = 0;
+      }
+      last.add(new SourceTexts.Text(each.getValue().toString(), each.getKey()));
+      characters += each.getKey().length();
+    }
+    return requests;
+  }
+
+  private void embed(String field, List<SourceTexts.Text> texts, Map<String, float[]> vectors) {
+    Optional<SourceTexts.Answer> answer = collection.embedSource(new SourceTexts(field, texts));
+    if (answer.isEmpty()) {
+      failures.put(field, SourceTexts.MAX_RECORDS);
+      warn(
+          ("Texts of '%s' are written without a vector in '%s', because the node is too old to"
+                  + " embed them. Give the writer the model, or upgrade the nodes and run a backfill")
+              .formatted(collection.name(), field));
+      return;
+    }
+    answer.map(SourceTexts.Answer::warning).ifPresent(this::warn);
+    for (int i = 0; i < texts.size(); i++) {
+      float[] vector = answer.get().vectors().get(i);
+      if (vector.length == 0) {
+        failures.merge(field, 1, Integer::sum);
+      } else {
+        failures.remove(field);
+        vectors.put(texts.get(i).text(), vector);
+      }
+    }
+  }
+
+  private void warn(String warning) {
+    if (told.add(warning)) {
+      warnings.accept(warning);
+    }
+  }
+}
