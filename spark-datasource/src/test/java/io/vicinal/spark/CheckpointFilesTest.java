@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.internal.model.EmbeddingCache;
 import io.vicinal.api.internal.model.TextVectors;
-import io.vicinal.spark.directory.CheckpointFiles;
+import io.vicinal.spark.checkpoint.CheckpointFiles;
 import io.vicinal.spark.directory.SyncCommit;
 import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
@@ -30,7 +30,8 @@ final class CheckpointFilesTest {
     CheckpointFiles files =
         session.withActive(
             () ->
-                SyncCommit.begin(folder.toString(), CaseInsensitiveStringMap.empty()).checkpoint());
+                new CheckpointFiles(
+                    SyncCommit.begin(folder.toString(), CaseInsensitiveStringMap.empty()).files()));
     CheckpointFiles.Job job = session.withActive(() -> files.begin(MockEndpoint.DIMENSION));
 
     assertThat(embed(job.open(), 300)).isEqualTo(300);

@@ -37,7 +37,7 @@ import org.apache.spark.util.SerializableConfiguration;
  * @param root with scheme and authority
  * @param configuration which is too large to be sent with each task
  */
-record HadoopDirectory(Path root, Broadcast<SerializableConfiguration> configuration)
+public record HadoopDirectory(Path root, Broadcast<SerializableConfiguration> configuration)
     implements SharedFiles, Serializable {
   private static final long serialVersionUID = 1L;
 
@@ -115,7 +115,7 @@ record HadoopDirectory(Path root, Broadcast<SerializableConfiguration> configura
   }
 
   /** Reads some blocks of a file, by their numbers. All blocks have one size. */
-  List<ByteBuffer> readBlocks(String name, int size, BitSet numbers) {
+  public List<ByteBuffer> readBlocks(String name, int size, BitSet numbers) {
     return call(
         "read",
         name,

@@ -146,9 +146,9 @@ public final class SyncCommit {
         manifest.sync().isEmpty() ? manifest.paths() : manifest.sync());
   }
 
-  /** Where the sync keeps its embeddings until it commits. */
-  public CheckpointFiles checkpoint() {
-    return new CheckpointFiles(files);
+  /** The files of the directory. */
+  public HadoopDirectory files() {
+    return files;
   }
 
   /** The records that the job has written. */

@@ -11,6 +11,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.client.RemoteDatabase;
+import io.vicinal.spark.checkpoint.CheckpointCollection;
 import io.vicinal.spark.connection.CachedReads;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.connection.ConnectionSettings;

@@ -4,6 +4,8 @@ import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CommitMode;
+import io.vicinal.spark.checkpoint.CheckpointFiles;
+import io.vicinal.spark.checkpoint.SyncCheckpoint;
 import io.vicinal.spark.directory.SyncCommit;
 import io.vicinal.spark.write.job.SegmentJob;
 import io.vicinal.spark.write.job.Translation;
@@ -57,7 +59,7 @@ public final class DirectorySync implements SyncRun.Steps<SyncedDirectory> {
         target,
         "directory '" + directory + "'",
         options,
-        SyncCheckpoint.in(directory.checkpoint()),
+        SyncCheckpoint.in(new CheckpointFiles(directory.files())),
         run -> {
           DirectorySync sync = new DirectorySync(directory, options, run);
           return target.isPresent() ? run.follow(target.get(), sync) : sync.create();

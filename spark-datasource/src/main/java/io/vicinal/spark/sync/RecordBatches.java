@@ -7,6 +7,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.model.EmbeddingCache;
 import io.vicinal.api.internal.model.TextVectors;
 import io.vicinal.client.RemoteCollection;
+import io.vicinal.spark.checkpoint.SyncCheckpoint;
 import io.vicinal.spark.connection.Connections;
 import io.vicinal.spark.write.job.NumberedJob;
 import io.vicinal.spark.write.row.RefusedRowException;

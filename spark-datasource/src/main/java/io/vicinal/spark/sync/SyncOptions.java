@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.TableSettings;
+import io.vicinal.spark.checkpoint.SyncCheckpoint;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.table.definition.ForeignOptions;
 import io.vicinal.spark.table.definition.TableProperties;

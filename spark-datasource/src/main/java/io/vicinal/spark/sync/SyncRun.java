@@ -5,6 +5,7 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
+import io.vicinal.spark.checkpoint.SyncCheckpoint;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;

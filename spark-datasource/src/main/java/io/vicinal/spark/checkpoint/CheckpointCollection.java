@@ -1,4 +1,4 @@
-package io.vicinal.spark.sync;
+package io.vicinal.spark.checkpoint;
 
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /** Holds the embedding checkpoint of a collection on its nodes, as a hidden collection. */
-record CheckpointCollection(ConnectionSettings connection, String collection)
+public record CheckpointCollection(ConnectionSettings connection, String collection)
     implements SyncCheckpoint.Storage {
   /** As long as a node allows, because a first load can take days. */
   private static final Duration LONGEST = Duration.ofDays(7);

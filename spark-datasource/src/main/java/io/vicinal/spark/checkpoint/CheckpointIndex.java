@@ -1,4 +1,4 @@
-package io.vicinal.spark.directory;
+package io.vicinal.spark.checkpoint;
 
 import java.io.Serializable;
 import java.util.Arrays;

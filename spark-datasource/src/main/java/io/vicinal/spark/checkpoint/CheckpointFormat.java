@@ -1,4 +1,4 @@
-package io.vicinal.spark.directory;
+package io.vicinal.spark.checkpoint;
 
 import io.vicinal.api.internal.model.EmbeddingCache;
 import java.io.Serializable;

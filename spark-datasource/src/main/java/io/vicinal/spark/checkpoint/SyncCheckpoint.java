@@ -1,9 +1,8 @@
-package io.vicinal.spark.sync;
+package io.vicinal.spark.checkpoint;
 
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.model.EmbeddingCache;
-import io.vicinal.spark.directory.CheckpointFiles;
 import java.io.Serializable;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,11 +17,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A checkpoint only saves work. If it cannot be used, the sync warns and goes on without it.
  */
-final class SyncCheckpoint {
+public final class SyncCheckpoint {
   private static final Logger logger = LoggerFactory.getLogger(SyncCheckpoint.class);
 
   /** Holds the checkpoint of one target. */
-  interface Storage {
+  public interface Storage {
     /** Finds or creates the checkpoint for a job that writes with this definition. */
     Tasks open(CollectionSpec spec, int dimension);
 
@@ -33,13 +32,14 @@ final class SyncCheckpoint {
   }
 
   /** Opens the checkpoint in a task. */
-  interface Tasks extends Serializable {
+  public interface Tasks extends Serializable {
     EmbeddingCache open();
   }
 
   private SyncCheckpoint() {}
 
-  static Storage in(CheckpointFiles files) {
+  /** The storage of an index directory. */
+  public static Storage in(CheckpointFiles files) {
     return new Storage() {
       @Override
       public Tasks open(CollectionSpec spec, int dimension) {
@@ -59,7 +59,7 @@ final class SyncCheckpoint {
   }
 
   /** Opens a checkpoint whose failures reach no task. */
-  static Optional<Tasks> open(Storage storage, CollectionSpec spec, int dimension) {
+  public static Optional<Tasks> open(Storage storage, CollectionSpec spec, int dimension) {
     try {
       Tasks tasks = storage.open(spec, dimension);
       return Optional.of(() -> new Tolerant(tasks.open()));
@@ -70,7 +70,7 @@ final class SyncCheckpoint {
   }
 
   /** Deletes a checkpoint once the sync has committed. */
-  static void drop(Storage storage) {
+  public static void drop(Storage storage) {
     try {
       storage.drop();
     } catch (VicinalException e) {

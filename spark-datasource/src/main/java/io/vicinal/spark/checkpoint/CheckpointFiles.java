@@ -1,7 +1,8 @@
-package io.vicinal.spark.directory;
+package io.vicinal.spark.checkpoint;
 
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.model.EmbeddingCache;
+import io.vicinal.spark.directory.HadoopDirectory;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -30,7 +31,8 @@ public final class CheckpointFiles {
 
   private final HadoopDirectory files;
 
-  CheckpointFiles(HadoopDirectory files) {
+  /** The checkpoint of the directory that has these files. */
+  public CheckpointFiles(HadoopDirectory files) {
     this.files = files;
   }
 
