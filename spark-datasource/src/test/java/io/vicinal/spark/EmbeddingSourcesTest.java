@@ -159,7 +159,7 @@ final class EmbeddingSourcesTest {
   }
 
   @Test
-  void warnsOfADirectoryWithoutTheVectorsOfALenientSource(@TempDir Path folder) {
+  void theNodeEmbedsTheTextsOfADirectoryThatLackVectors(@TempDir Path folder) {
     create("lenient_load", "lenient");
     spark
         .sql("SELECT 1L AS id, 'A pump' AS title, CAST(NULL AS ARRAY<FLOAT>) AS v")
@@ -174,6 +174,8 @@ final class EmbeddingSourcesTest {
       spark.sql("CALL vec.system.load('lenient_load', '" + folder + "')");
       assertThat(warnings.messages()).singleElement().asString().contains("a vector in 'v'");
     }
+
+    assertEmbedded("lenient_load", Map.of("A pump", 1L));
   }
 
   @Test

@@ -18,6 +18,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.arrow.ArrowSchemas;
+import io.vicinal.client.internal.NodeEmbedding;
 import io.vicinal.core.bulk.SegmentLayout;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.protocol.json.TypeNames;
@@ -37,6 +38,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
+import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.function.Function;
 import org.apache.spark.sql.Column;
@@ -49,7 +52,8 @@ import org.slf4j.LoggerFactory;
  * segments are committed oldest first, and a later one has the id of each deleted row.
  *
  * <p>A node takes no segments that are read by range or span its shards, and a sync deletes rows
- * that nothing replaces. In these cases the live rows are indexed again.
+ * that nothing replaces. In these cases the live rows are indexed again, and so they are if a text
+ * lacks the vector of its source.
  */
 public final class DirectoryLoad {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryLoad.class);
@@ -69,13 +73,14 @@ public final class DirectoryLoad {
     if (isStricter(collection.schema(), directory.schema())) {
       DryRun.run(directory.rows(Map.of()), collection.spec());
     }
-    warnOfMissingVectors(directory, collection.spec());
+    boolean needsEmbedding = lacksVectors(directory, collection.spec());
     JobParts parts = JobParts.of(collection);
     List<ShippedSegment> segments = directory.manifest().segments();
     try {
       Stage stage = new Stage(parts, settings.keepFor());
       if (fitsShards(directory.manifest().spec(), collection.spec())
           && !directory.manifest().hasRemovals()
+          && !needsEmbedding
           && isWhole(directory)) {
         commit(collection, Tasks.oneEach(segments, new Upload(directory.source(), stage)));
       } else {
@@ -91,20 +96,22 @@ public final class DirectoryLoad {
     return directory.manifest().rows();
   }
 
-  private static void warnOfMissingVectors(DirectoryHandle directory, CollectionSpec target) {
-    for (EmbeddingSource source : SourceProperties.lenient(target.schema())) {
+  private static boolean lacksVectors(DirectoryHandle directory, CollectionSpec target) {
+    for (EmbeddingSource source : SourceProperties.all(target.schema())) {
       Column[] columns = ColumnNames.columns(List.of(source.field(), source.column()));
       if (!directory
           .rows(Map.of())
           .where(columns[0].isNull().and(columns[1].rlike("\\S")))
           .isEmpty()) {
         LOG.warn(
-            "collection '{}': the directory has texts without a vector in '{}', so no search by"
-                + " that field finds them until a backfill has embedded them",
+            "collection '{}': the directory has texts without a vector in '{}', so the node embeds"
+                + " them and the rows are indexed again",
             target.name(),
             Printable.of(source.field()));
+        return true;
       }
     }
+    return false;
   }
 
   /** Under the same partition key, the records of one of 6 shards are all of the same one of 3. */
@@ -239,6 +246,11 @@ public final class DirectoryLoad {
         TaskContext.get().killTaskIfInterrupted();
       }
       return part.id();
+    }
+
+    @Override
+    public Consumer<VectorSchemaRoot> embedding() {
+      return new NodeEmbedding(parts.collection().openToWrite(), LOG::warn)::fill;
     }
   }
 

@@ -26,7 +26,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -56,6 +58,11 @@ public final class SegmentJob {
   public interface Keeper<T extends Serializable> extends Serializable {
     /** Copies the directory of a segment, which is deleted afterwards, and says where it is. */
     T keep(Path segment, CollectionSchema schema);
+
+    /** Returns what fills the missing vectors of one task's batches, before they are indexed. */
+    default Consumer<VectorSchemaRoot> embedding() {
+      return batch -> {};
+    }
   }
 
   /**

@@ -16,8 +16,10 @@ import io.vicinal.spark.write.row.RowCheck;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
+import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.connector.metric.CustomTaskMetric;
 import org.apache.spark.sql.connector.write.DeltaWriter;
@@ -35,6 +37,7 @@ final class SortedRowsWriter<T extends Serializable> implements DeltaWriter<Inte
   private final BufferAllocator allocator = new RootAllocator();
   private final TaskSegments<T> segments;
 
+  private final Consumer<VectorSchemaRoot> embedding;
   private final long bufferBytes;
 
   private final RowCheck check;
@@ -55,6 +58,7 @@ final class SortedRowsWriter<T extends Serializable> implements DeltaWriter<Inte
 
   SortedRowsWriter(SegmentJob.Writers<T> job) {
     CollectionSpec spec = job.spec().read();
+    this.embedding = job.keeper().embedding();
     this.ids = new IdSample(job.tasks());
     this.mostDeletes = MOST_DELETES / job.tasks();
     this.hasTextIds = spec.schema().idType() == IdType.STRING;
@@ -112,6 +116,7 @@ final class SortedRowsWriter<T extends Serializable> implements DeltaWriter<Inte
   }
 
   private void spill() {
+    rows.batches().forEach(embedding);
     segments.add(rows.batches());
     spilledBytes += rows.bytes();
     rows.clear();
