@@ -36,6 +36,7 @@ import io.vicinal.server.TestNode.Answer;
 import io.vicinal.server.text.TextIntake;
 import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,6 +47,11 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.apache.arrow.flight.FlightClient;
+import org.apache.arrow.flight.FlightDescriptor;
+import org.apache.arrow.flight.Location;
+import org.apache.arrow.flight.PutResult;
+import org.apache.arrow.flight.SyncPutListener;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -418,6 +424,31 @@ class EmbeddingSourcesTest {
       logger.detachAppender(events);
       logger.setLevel(null);
     }
+  }
+
+  @Test
+  @SuppressWarnings("try") // FlightClient.close() can be interrupted.
+  void releasedClientsGetNoWarningBecauseTheyRefuseNewKeys() throws Exception {
+    RemoteCollection films = createLenient("released");
+    endpoint.thenResponds(503, "{}", Map.of());
+    try (FlightClient plain =
+            FlightClient.builder(films.allocator(), new Location(node.node().flightUri())).build();
+        VectorSchemaRoot batch = batchOf(films, 1);
+        SyncPutListener results = new SyncPutListener()) {
+      var stream = plain.startPut(FlightDescriptor.path("released"), batch, results);
+      stream.putNext();
+      stream.completed();
+      try (PutResult result = results.read()) {
+        assertThat(
+                StandardCharsets.UTF_8
+                    .decode(result.getApplicationMetadata().nioBuffer())
+                    .toString())
+            .contains("upserted")
+            .doesNotContain("warning");
+      }
+      stream.getResult();
+    }
+    assertThat(records("released")).containsExactly(film(0, "film 0"));
   }
 
   @Test
