@@ -1,9 +1,11 @@
 package io.vicinal.arrow;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.DenseVector;
 import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.IdType;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.VectorRecord;
 import io.vicinal.api.internal.rules.ChunkDigest;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,6 +45,36 @@ public record SourceColumns(VectorSchemaRoot batch, EmbeddingSource source) {
     }
   }
 
+  /**
+   * Removes each vector that the row's stored record has for another text.
+   *
+   * @param stored records by the position of their row
+   * @return whether any vector was removed
+   */
+  public boolean clearStale(Map<Integer, VectorRecord> stored) {
+    int before = vectorCount();
+    stored.forEach(
+        (row, record) -> {
+          if (!vectors().isNull(row)
+              && !text(row).equals(record.attributes().getOrDefault(source.column(), ""))
+              && DenseVector.of(vector(row)).equals(record.vectors().get(source.field()))) {
+            vectors().setNull(row);
+          }
+        });
+    return vectorCount() < before;
+  }
+
+  /** Gives each row without a vector the vector of its stored record. */
+  public void restore(Map<Integer, VectorRecord> stored) {
+    stored.forEach(
+        (row, record) -> {
+          DenseVector former = record.vectors().get(source.field());
+          if (former != null && vectors().isNull(row)) {
+            set(row, former.toArray());
+          }
+        });
+  }
+
   private float[] vector(int row) {
     Float4Vector components = (Float4Vector) vectors().getDataVector();
     float[] vector = new float[vectors().getListSize()];
@@ -70,17 +102,20 @@ public record SourceColumns(VectorSchemaRoot batch, EmbeddingSource source) {
 
   /** Gives each row without a vector that of its text, if there is one. */
   public void fill(Map<String, float[]> byText) {
-    FixedSizeListVector vectors = vectors();
-    Float4Vector components = (Float4Vector) vectors.getDataVector();
     for (int row : missingRows().toArray()) {
       float[] vector = byText.get(text(row));
       if (vector != null) {
-        for (int i = 0; i < vector.length; i++) {
-          components.setSafe(row * vector.length + i, vector[i]);
-        }
-        vectors.setNotNull(row);
+        set(row, vector);
       }
     }
+  }
+
+  private void set(int row, float[] vector) {
+    Float4Vector components = (Float4Vector) vectors().getDataVector();
+    for (int i = 0; i < vector.length; i++) {
+      components.setSafe(row * vector.length + i, vector[i]);
+    }
+    vectors().setNotNull(row);
   }
 
   private IntStream missingRows() {

@@ -109,6 +109,41 @@ final class EmbeddingSourcesTest {
   }
 
   @Test
+  void anUpdateOfALenientSourceReplacesOnlyStaleVectors() {
+    create("lenient_updates", "lenient");
+    spark.sql(
+        "INSERT INTO vec.lenient_updates SELECT id, 'Own', array_repeat(1F, 384) FROM range(0, 5, 1, 1)");
+
+    spark.sql(
+        """
+        MERGE INTO vec.lenient_updates t USING (SELECT * FROM range(0, 5, 1, 1)) s ON t.id = s.id
+        WHEN MATCHED AND s.id = 0 THEN UPDATE SET title = 'A pump', id = 10
+        WHEN MATCHED AND s.id = 1 THEN UPDATE SET title = 'Other', v = array_repeat(2F, 384)
+        WHEN MATCHED AND s.id = 2 THEN UPDATE SET title = NULL
+        WHEN MATCHED THEN UPDATE SET title = 'Own'""");
+    spark.sql("UPDATE vec.lenient_updates SET title = 'A pump' WHERE id = 4");
+
+    assertEmbedded("lenient_updates", Map.of("A pump", 2L));
+    assertThat(spark.rows("SELECT id, v[0] FROM vec.lenient_updates WHERE id < 4 ORDER BY id"))
+        .hasToString("[[1,2.0], [2,null], [3,1.0]]");
+  }
+
+  @Test
+  void anUpdateKeepsARequiredVectorIfTheNewTextGetsNone() {
+    spark.sql(
+        """
+        CREATE TABLE vec.required_updates TBLPROPERTIES ('vicinal.embedding.v.mode' = 'lenient',
+          'vicinal.embedding.v.source' = 'title', 'embedding.v.model' = 'all-MiniLM-L6-v2')
+        AS SELECT id, 'Own' AS title, array_repeat(1F, 384) AS v FROM range(0, 2, 1, 1)""");
+
+    spark.sql("UPDATE vec.required_updates SET title = IF(id = 0, 'A pump', '')");
+
+    assertEmbedded("required_updates", Map.of("A pump", 1L));
+    assertThat(spark.rows("SELECT id FROM vec.required_updates WHERE v[0] = 1"))
+        .hasToString("[[1]]");
+  }
+
+  @Test
   void tasksFillALenientSourceWithTheModelOfTheOption(@TempDir Path folder) throws Exception {
     try (MockEndpoint endpoint = MockEndpoint.start()) {
       String model = endpoint.folder(folder).toString();

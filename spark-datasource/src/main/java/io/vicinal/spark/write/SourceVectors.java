@@ -96,7 +96,7 @@ public record SourceVectors(FolderModel model, Map<String, String> sentModels)
     }
   }
 
-  private void fillLenient(VectorSchemaRoot batch, CollectionSchema schema) {
+  void fillLenient(VectorSchemaRoot batch, CollectionSchema schema) {
     for (EmbeddingSource source : SourceProperties.lenient(schema)) {
       SourceColumns columns = new SourceColumns(batch, source);
       try {

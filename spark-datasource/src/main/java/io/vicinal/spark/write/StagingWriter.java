@@ -58,6 +58,7 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
 
   private final int deletionsInBatch;
   private final RowBuffer rows;
+  private final UpdatedRows updated;
   private final Set<Mutation> deletions = new LinkedHashSet<>();
   private final List<StagedPart> deletionParts = new ArrayList<>();
   private final List<StagedPart> upsertParts = new ArrayList<>();
@@ -81,6 +82,7 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
     this.settings = settings;
 
     this.nodeEmbedding = settings.sources().throughNode(collection);
+    this.updated = new UpdatedRows(collection);
     this.tasks = tasks;
     this.progress = progress;
     this.chunks = replacesDocuments ? new DistinctKeys(collection.name(), schema, columns) : null;
@@ -97,6 +99,7 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
   @Override
   public void insert(InternalRow row) {
     add(row);
+    stageIfFull();
   }
 
   private RecordId add(InternalRow row) {
@@ -107,10 +110,13 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
       // Deletions are applied before all upserts, so a repeated one removes no new chunk.
       remove(Mutation.Replace.remove(id));
     }
+    return id;
+  }
+
+  private void stageIfFull() {
     if (rows.isFull(settings.bufferBytes())) {
       stageMany();
     }
-    return id;
   }
 
   @Override
@@ -118,6 +124,8 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
     // First, so that a row that is refused leaves its record as it is.
     RecordId after = add(row);
     RecordId before = id(id);
+    updated.add(before, after);
+    stageIfFull();
     if (before.equals(after)) {
       return;
     }
@@ -179,7 +187,15 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
   }
 
   private void embed() {
-    rows.batches().forEach(batch -> settings.sources().fill(batch, collection));
+    for (VectorSchemaRoot batch : rows.batches()) {
+      settings.sources().fill(batch, collection);
+      updated.replaceStale(
+          batch,
+          () -> {
+            settings.sources().fillLenient(batch, collection.schema());
+            nodeEmbedding.accept(batch);
+          });
+    }
   }
 
   private void stagePlain() {
