@@ -22,7 +22,7 @@ from vicinal._schema_changes import Change, Column
 from vicinal._search import Match, Query, Search, SearchOptions, projection
 from vicinal._sql import checked_filter
 from vicinal._transaction import Transaction
-from vicinal._upload import Upload, WriteResult, warn_as_told, fenced
+from vicinal._upload import Upload, WriteResult, fenced, warn_as_told
 from vicinal._warnings import warn
 from vicinal.errors import InvalidInputError, UnavailableError, VicinalError
 

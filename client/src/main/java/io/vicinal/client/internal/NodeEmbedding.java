@@ -76,7 +76,7 @@ public final class NodeEmbedding {
       failures.put(field, SourceTexts.MAX_RECORDS);
       warn(
           ("Texts of '%s' are written without a vector in '%s', because the node is too old to"
-                  + " embed them. Give the writer the model, or upgrade the nodes and run a backfill")
+                  + " embed them. Give the writer the model, or upgrade the nodes and backfill")
               .formatted(collection.name(), field));
       return;
     }
