@@ -38,18 +38,22 @@ public final class NodeEmbedding {
 
   /** Fills the vectors that a batch of upserts lacks. Only a lenient source may leave some out. */
   public void fill(VectorSchemaRoot batch) {
-    for (EmbeddingSource source : SourceProperties.all(collection.schema())) {
-      SourceColumns columns = new SourceColumns(batch, source);
-      Map<String, float[]> vectors = new HashMap<>();
-      Map<String, RecordId> missing = columns.idsOfMissingTexts(collection.schema().idType());
-      for (List<SourceTexts.Text> texts : requests(missing)) {
-        // A dead endpoint would cost each request a timeout, so the rest is left to the backfill.
-        if (failures.getOrDefault(source.field(), 0) < SourceTexts.MAX_RECORDS) {
-          embed(source.field(), texts, vectors);
-        }
+    SourceProperties.all(collection.schema())
+        .forEach(source -> fill(new SourceColumns(batch, source)));
+  }
+
+  /** Fills the vectors of one source. */
+  public void fill(SourceColumns columns) {
+    EmbeddingSource source = columns.source();
+    Map<String, float[]> vectors = new HashMap<>();
+    Map<String, RecordId> missing = columns.idsOfMissingTexts(collection.schema().idType());
+    for (List<SourceTexts.Text> texts : requests(missing)) {
+      // A dead endpoint would cost each request a timeout, so the rest is left to the backfill.
+      if (failures.getOrDefault(source.field(), 0) < SourceTexts.MAX_RECORDS) {
+        embed(source.field(), texts, vectors);
       }
-      columns.fill(vectors);
     }
+    columns.fill(vectors);
   }
 
   private static List<List<SourceTexts.Text>> requests(Map<String, RecordId> idsByText) {

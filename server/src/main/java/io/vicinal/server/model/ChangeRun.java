@@ -8,7 +8,6 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.ReadLevel;
 import io.vicinal.api.ReadOptions;
-import io.vicinal.api.RecordId;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.TextQuery;
 import io.vicinal.api.VectorCollection;
@@ -87,9 +86,8 @@ record ChangeRun(
         queries.isEmpty() ? List.of() : present().embed(fields.former(), queries);
 
     job.progress().begin("adding the field '" + fields.successor() + "'");
-    List<RecordId> sampled = sample.ids().stream().limit(SAMPLED_QUERIES).toList();
     FormerSource.candidate(found.schema(), plan)
-        .filter(former -> former.isConfirmed(node, present(), sampled))
+        .filter(former -> former.isConfirmed(node, present(), job.progress()::checkCancelled))
         .ifPresent(former -> alter(former::changes));
     alter(schema -> adding(schema, job));
     backfill(job);
@@ -100,7 +98,7 @@ record ChangeRun(
             present(), fields, Objects.requireNonNullElse(request.k(), DEFAULT_K), job.progress());
     OptionalDouble overlap =
         queries.isEmpty()
-            ? comparison.ofRecords(sampled)
+            ? comparison.ofRecords(sample.ids().stream().limit(SAMPLED_QUERIES).toList())
             : comparison.ofQueries(queries, ofOldModel);
     if (request.mode() == Mode.PREPARE) {
       return report(replanned(present().schema()).fields().active(), sample, overlap);

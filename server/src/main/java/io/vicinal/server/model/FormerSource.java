@@ -6,14 +6,19 @@ import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.Printable;
 import io.vicinal.api.Projection;
-import io.vicinal.api.RecordId;
+import io.vicinal.api.RecordCursor;
+import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.server.text.DocumentModel;
+import io.vicinal.server.text.EmbeddingCalls;
+import io.vicinal.server.text.Patience;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -46,19 +51,17 @@ record FormerSource(EmbeddingSource source) {
   }
 
   /** Whether the old model gives at least half of some records the vectors that they have. */
-  boolean isConfirmed(ModelChanges node, VectorCollection collection, List<RecordId> sample) {
-    List<VectorRecord> records =
-        collection.get(sample, Projection.of(source.column(), source.field())).stream()
-            .filter(each -> each.vectors().containsKey(source.field()))
-            .limit(SAMPLED_RECORDS)
-            .toList();
+  boolean isConfirmed(ModelChanges node, VectorCollection collection, Patience patience) {
+    List<VectorRecord> records = recordsWithVector(collection);
     try {
       DocumentModel model = node.models().of(node.database(), collection, source.field());
-      if (2 * records.stream().filter(each -> matches(model, each)).count() >= records.size()) {
+      EmbeddingCalls calls = new EmbeddingCalls(model, patience);
+      if (2 * records.stream().filter(each -> matches(calls, each)).count() >= records.size()) {
         return true;
       }
       warn(collection, "its vectors are not those of '" + source.column() + "'");
     } catch (VicinalException e) {
+      patience.proceed();
       // The loss of the old model may be the reason for the change.
       warn(collection, String.valueOf(e.getMessage()));
     }
@@ -76,12 +79,31 @@ record FormerSource(EmbeddingSource source) {
         : List.of();
   }
 
-  private boolean matches(DocumentModel model, VectorRecord record) {
+  private List<VectorRecord> recordsWithVector(VectorCollection collection) {
+    ScanRequest request =
+        ScanRequest.ALL
+            .returning(Projection.of(source.column(), source.field()))
+            .limit(SAMPLED_RECORDS);
+    if (collection.schema().vectorField(source.field()).nullable()) {
+      request = request.where(new Filter.Not(ModelChanges.isNull(source.field())));
+    }
+    List<VectorRecord> records = new ArrayList<>();
+    try (RecordCursor cursor = collection.scan(request)) {
+      cursor.forEachRemaining(records::add);
+    }
+    return records;
+  }
+
+  private boolean matches(EmbeddingCalls calls, VectorRecord record) {
     DenseVector stored = record.vectors().get(source.field());
     if (stored == null || !(record.attributes().get(source.column()) instanceof String text)) {
       return false;
     }
-    float[] embedded = model.calls().apply(List.of(text)).get(0);
+    // A call that has a vector to lose waits out an outage, which must not cost the undo.
+    float[] embedded = calls.embed(List.of(text), /* earlier= */ 1).vectors().get(text);
+    if (embedded == null) {
+      return false;
+    }
     double error = 0;
     double length = 0;
     for (int i = 0; i < embedded.length; i++) {

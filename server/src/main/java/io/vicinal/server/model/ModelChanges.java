@@ -88,7 +88,8 @@ public final class ModelChanges {
     requireNoJobFor(name);
     if (request.mode() == Mode.UNDO) {
       FieldSuccession fields = ChangePlan.toUndo(collection.schema(), request);
-      return jobs.submitBackfill(JobKind.CHANGE_MODEL, name, job -> undo(name, fields, job));
+      // An undo is urgent and fills few vectors, so it does not queue behind backfills.
+      return jobs.submit(JobKind.CHANGE_MODEL, name, "", job -> undo(name, fields, job));
     }
     return jobs.submitBackfill(
         JobKind.CHANGE_MODEL, name, ChangeRun.validated(this, collection, request)::run);
@@ -170,7 +171,7 @@ public final class ModelChanges {
                     name, fields.former(), reason, ColumnProperties.switched(fields.successor()))));
   }
 
-  private static Filter isNull(String field) {
+  static Filter isNull(String field) {
     return new Filter.IsNull(new FieldReference(field, List.of()));
   }
 }

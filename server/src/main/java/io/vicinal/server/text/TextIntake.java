@@ -281,15 +281,21 @@ public final class TextIntake {
       return changes;
     }
     TextVectors result =
-        missing.isEmpty()
-            ? new TextVectors()
-            : calls(source.field()).embedLeniently(missing, embedded);
+        missing.isEmpty() ? new TextVectors() : embedMissing(source.field(), missing);
     embedded += result.vectors().size();
     if (!result.refusals().isEmpty()) {
       unfilled.add(source.field());
       warnOfUnembedded(column, own, result.refusals());
     }
     return own.stream().map(change -> column.fill(change, result.vectors())).toList();
+  }
+
+  /** Where a text without a vector would be refused, an outage fails with its retryable error. */
+  private TextVectors embedMissing(String field, List<String> texts) {
+    return FieldSuccession.isStandby(collection.schema(), field)
+            && !collection.schema().vectorField(field).nullable()
+        ? calls(field).embed(texts, embedded)
+        : calls(field).embedLeniently(texts, embedded);
   }
 
   /** Each such batch is logged, because its writer gets no error. */

@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
@@ -162,7 +163,12 @@ class ChangeModelCommandTest {
   @Test
   void aPatchCannotLeaveAStaleVectorInAnOldFieldThatIsNotNullable() {
     createWithRequiredVector("required", DenseVector.of(MockEndpoint.vector("Up")));
+    endpoint.thenResponds(503, "{}", Map.of());
     done("change-model required --source title " + second);
+    AtomicBoolean isDown = new AtomicBoolean(true);
+    endpoint.refuses(texts -> texts.contains("Late") && isDown.getAndSet(false), 503, "{}");
+    patch("required", 0, "Late");
+    assertThat(isDown).isFalse();
     endpoint.refuses(texts -> texts.contains("Banned"), 400, "{}");
 
     patch("required", 0, "Heat");

@@ -65,7 +65,8 @@ public record SourceVectors(FolderModel model, Map<String, String> sentModels)
         embed(columns);
       }
     }
-    fillLenient(batch, schema);
+    SourceProperties.lenient(schema)
+        .forEach(source -> fillLenient(new SourceColumns(batch, source), schema));
   }
 
   /** Returns what completes filled batches for a segment, as a node completes plain batches. */
@@ -96,20 +97,27 @@ public record SourceVectors(FolderModel model, Map<String, String> sentModels)
     }
   }
 
-  void fillLenient(VectorSchemaRoot batch, CollectionSchema schema) {
-    for (EmbeddingSource source : SourceProperties.lenient(schema)) {
-      SourceColumns columns = new SourceColumns(batch, source);
-      try {
-        if (!columns.missingTexts().isEmpty() && hasModel(source)) {
-          model.model().check(schema, source.field());
-          embed(columns);
-        }
-      } catch (VicinalException e) {
-        if (e.code() != ErrorCode.INVALID_CONFIGURATION) {
-          throw e;
-        }
-        LOG.warn("the node must embed '{}': {}", Printable.of(source.field()), e.getMessage());
+  /** Returns what fills a lenient source, in the task or else through the node. */
+  Consumer<SourceColumns> lenientFiller(RemoteCollection collection) {
+    NodeEmbedding node = new NodeEmbedding(collection, LOG::warn);
+    return columns -> {
+      fillLenient(columns, collection.schema());
+      node.fill(columns);
+    };
+  }
+
+  private void fillLenient(SourceColumns columns, CollectionSchema schema) {
+    EmbeddingSource source = columns.source();
+    try {
+      if (!columns.missingTexts().isEmpty() && hasModel(source)) {
+        model.model().check(schema, source.field());
+        embed(columns);
       }
+    } catch (VicinalException e) {
+      if (e.code() != ErrorCode.INVALID_CONFIGURATION) {
+        throw e;
+      }
+      LOG.warn("the node must embed '{}': {}", Printable.of(source.field()), e.getMessage());
     }
   }
 

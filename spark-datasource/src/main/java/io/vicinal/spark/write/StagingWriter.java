@@ -82,7 +82,7 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
     this.settings = settings;
 
     this.nodeEmbedding = settings.sources().throughNode(collection);
-    this.updated = new UpdatedRows(collection);
+    this.updated = new UpdatedRows(collection, settings.sources().lenientFiller(collection));
     this.tasks = tasks;
     this.progress = progress;
     this.chunks = replacesDocuments ? new DistinctKeys(collection.name(), schema, columns) : null;
@@ -189,12 +189,7 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
   private void embed() {
     for (VectorSchemaRoot batch : rows.batches()) {
       settings.sources().fill(batch, collection);
-      updated.replaceStale(
-          batch,
-          () -> {
-            settings.sources().fillLenient(batch, collection.schema());
-            nodeEmbedding.accept(batch);
-          });
+      updated.replaceStale(batch);
     }
   }
 

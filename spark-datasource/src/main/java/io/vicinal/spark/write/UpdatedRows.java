@@ -1,18 +1,21 @@
 package io.vicinal.spark.write;
 
 import io.vicinal.api.EmbeddingSource;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.arrow.ColumnValues;
 import io.vicinal.arrow.SourceColumns;
 import io.vicinal.arrow.WriteBatches;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
@@ -23,11 +26,14 @@ import org.apache.arrow.vector.VectorSchemaRoot;
 final class UpdatedRows {
   private static final int ROWS_PER_LOOKUP = 512;
 
+  private final Consumer<SourceColumns> filler;
   private final VectorCollection collection;
   private final List<EmbeddingSource> sources;
   private final Map<RecordId, RecordId> formerIds = new HashMap<>();
 
-  UpdatedRows(VectorCollection collection) {
+  /** The filler embeds the texts that lack a vector. */
+  UpdatedRows(VectorCollection collection, Consumer<SourceColumns> filler) {
+    this.filler = filler;
     this.collection = collection;
     this.sources = SourceProperties.lenient(collection.schema());
   }
@@ -42,23 +48,30 @@ final class UpdatedRows {
   /**
    * Replaces each vector that equals the stored vector although its text has changed. If the new
    * text gets no vector, only a field that is not nullable keeps the former vector.
-   *
-   * @param fill embeds the texts of a batch that lack a vector
    */
-  void replaceStale(VectorSchemaRoot batch, Runnable fill) {
+  void replaceStale(VectorSchemaRoot batch) {
     Map<Integer, VectorRecord> stored = takeStored(batch);
-    List<SourceColumns> cleared = new ArrayList<>();
     for (EmbeddingSource source : sources) {
       SourceColumns columns = new SourceColumns(batch, source);
       if (columns.clearStale(stored)) {
-        cleared.add(columns);
+        filler.accept(columns);
+        if (!collection.schema().vectorField(source.field()).nullable()
+            && columns.vectorCount() < batch.getRowCount()) {
+          requireNoStandby(source);
+          columns.restore(stored);
+        }
       }
     }
-    if (!cleared.isEmpty()) {
-      fill.run();
-      cleared.stream()
-          .filter(each -> !collection.schema().vectorField(each.source().field()).nullable())
-          .forEach(each -> each.restore(stored));
+  }
+
+  /** The undo of a change of model can find a missing vector, but not a stale one. */
+  private void requireNoStandby(EmbeddingSource source) {
+    if (FieldSuccession.isStandby(collection.schema(), source.field())) {
+      throw new VicinalException(
+          ErrorCode.INVALID_RECORD,
+          ("Cannot update '%s' in '%s': the old model gave no vector for '%s', which is not"
+                  + " nullable. Set that vector too, or drop the field to end the change of model")
+              .formatted(source.column(), collection.name(), source.field()));
     }
   }
 

@@ -83,7 +83,6 @@ final class AppendTransaction implements Destination {
     upserts.forEach(upsert -> upsert.check(collection.schema()));
     VectorSchemaRoot batch = writes.encode(upserts, collection.allocator());
     buffer.add(batch);
-    embedding.fill(batch);
     long bytes =
         batch.getFieldVectors().stream().mapToLong(FieldVector::getBufferSize).sum()
             + (long) ROW_OVERHEAD * upserts.size();
@@ -108,6 +107,7 @@ final class AppendTransaction implements Destination {
   }
 
   private void buildSegments() {
+    buffer.forEach(embedding::fill);
     int threads = Runtime.getRuntime().availableProcessors();
     for (ShardRows rows : ShardRows.of(collection.spec(), buffer)) {
       segments.add(rows.seal(folder(), threads, collection.allocator()));

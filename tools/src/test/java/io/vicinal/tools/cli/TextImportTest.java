@@ -185,10 +185,10 @@ class TextImportTest {
         .contains("dimension 3", "--embed-model");
     Outcome plain = run("import", file.toString());
     assertThat(plain.out() + plain.err())
-        .contains("no search by 't' will find these records", "--embed-model");
+        .contains("the vectors of 't' are left to the node", "--embed-model");
     assertThat(records("films")).allMatch(film -> film.vectors().isEmpty());
 
-    assertThat(embed("films", file, "--embed", "title=t").err()).doesNotContain("no search by");
+    assertThat(embed("films", file, "--embed", "title=t").err()).doesNotContain("left to the node");
     assertThat(records("films"))
         .map(film -> film.vectors().get("t"))
         .containsExactly(vector("Up"), vector("Heat"));
