@@ -142,7 +142,7 @@ public record ShardWriter(
 
   @Override
   public void requireReadable(WriteGuard guard, CollectionSchema schema) {
-    if (guard.comparesTexts()) {
+    if (guard.backfill().isPresent()) {
       leader.features().require(Feature.EMBEDDING_SOURCES, "a backfill");
     }
     guard

@@ -82,7 +82,8 @@ final class ChangeResolver {
   private ResolvedBatch resolveRows(EntryBatch entry, Set<String> laterColumns) {
     VectorSchemaRoot batch = entry.changes();
     Optional<Predicate<StoredRow>> guard = entry.guard().map(each -> each.bind(schema));
-    Optional<String> compared = entry.guard().flatMap(WriteGuard::comparedColumn);
+    Optional<String> compared =
+        entry.guard().flatMap(WriteGuard::backfill).map(WriteGuard.Backfill::column);
     DocumentResolver documents =
         new DocumentResolver(
             schema, entry.rules(), records, DocumentChunks.of(entry, schema, records, budget));

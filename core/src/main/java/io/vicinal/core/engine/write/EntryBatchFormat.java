@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.types.pojo.Schema;
 
@@ -27,6 +28,8 @@ import org.apache.arrow.vector.types.pojo.Schema;
  * +--------+---------------+--------+------------+-------------------
  * | "VGRD" | filter length | filter ...          | Arrow message ...
  * +--------+---------------+---------------------+-------------------
+ * | "VFIL" | field length  | field ... | column length | column ... | Arrow message ...
+ * +--------+---------------+-----------+---------------+------------+-------------------
  * </pre>
  *
  * <p>Integers are little-endian. An Arrow message begins with four bytes 0xff, so that the marker
@@ -42,6 +45,7 @@ public final class EntryBatchFormat {
 
   private static final int MARKER = 'V' | 'T' << 8 | 'X' << 16 | 'N' << 24;
   private static final int GUARD_MARKER = 'V' | 'G' << 8 | 'R' << 16 | 'D' << 24;
+  private static final int BACKFILL_MARKER = 'V' | 'F' << 8 | 'I' << 16 | 'L' << 24;
 
   private EntryBatchFormat() {}
 
@@ -92,13 +96,20 @@ public final class EntryBatchFormat {
   }
 
   static byte[] header(WriteGuard guard) {
-    byte[] filter = guard.sql().getBytes(StandardCharsets.UTF_8);
-    return ByteBuffer.allocate(FILTER_OFFSET + filter.length)
-        .order(ByteOrder.LITTLE_ENDIAN)
-        .putInt(MARKER_OFFSET, GUARD_MARKER)
-        .putInt(FILTER_LENGTH_OFFSET, filter.length)
-        .put(FILTER_OFFSET, filter)
-        .array();
+    return guard
+        .backfill()
+        .map(names -> header(BACKFILL_MARKER, names.field(), names.column()))
+        .orElseGet(() -> header(GUARD_MARKER, guard.sql()));
+  }
+
+  private static byte[] header(int marker, String... texts) {
+    List<byte[]> encoded =
+        Stream.of(texts).map(text -> text.getBytes(StandardCharsets.UTF_8)).toList();
+    int length =
+        FILTER_LENGTH_OFFSET + encoded.stream().mapToInt(text -> Integer.BYTES + text.length).sum();
+    ByteBuffer header = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN).putInt(marker);
+    encoded.forEach(text -> header.putInt(text.length).put(text));
+    return header.array();
   }
 
   /** A copy of an Arrow message, behind the header of a guard. */
@@ -122,7 +133,8 @@ public final class EntryBatchFormat {
 
   /** Whether the bytes of a batch without an extension header have a guard. */
   public static boolean isGuarded(ByteBuffer bytes) {
-    return bytes.remaining() >= FILTER_OFFSET && marker(bytes) == GUARD_MARKER;
+    return bytes.remaining() >= FILTER_OFFSET
+        && (marker(bytes) == GUARD_MARKER || marker(bytes) == BACKFILL_MARKER);
   }
 
   private static int marker(ByteBuffer bytes) {
@@ -202,14 +214,23 @@ public final class EntryBatchFormat {
 
   /** Leaves the source at the message. */
   private static WriteGuard readGuard(ByteBuffer source, String location) {
-    int length = source.getInt(FILTER_LENGTH_OFFSET);
-    int most = source.limit() - FILTER_OFFSET;
-    if (length < 1 || length > most) {
+    boolean isBackfill = source.getInt(MARKER_OFFSET) == BACKFILL_MARKER;
+    source.position(FILTER_LENGTH_OFFSET);
+    return isBackfill
+        ? WriteGuard.ofBackfill(
+            readText(source, "a field", location), readText(source, "a column", location))
+        : new WriteGuard(readText(source, "a filter", location));
+  }
+
+  private static String readText(ByteBuffer source, String what, String location) {
+    int offset = source.position();
+    int length = source.remaining() < Integer.BYTES ? 0 : source.getInt();
+    if (length < 1 || length > source.remaining()) {
       throw new DamagedFileException(
-          location, FILTER_LENGTH_OFFSET, "a filter of 1.." + most + " bytes", length + " bytes");
+          location, offset, what + " of 1.." + source.remaining() + " bytes", length + " bytes");
     }
     byte[] text = new byte[length];
-    source.position(FILTER_OFFSET).get(text);
-    return new WriteGuard(new String(text, StandardCharsets.UTF_8));
+    source.get(text);
+    return new String(text, StandardCharsets.UTF_8);
   }
 }

@@ -9,12 +9,14 @@ import io.vicinal.api.filter.FilterText;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.api.internal.schema.FilterMapping;
+import io.vicinal.api.internal.schema.SchemaMapping;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.view.StoredRow;
 import io.vicinal.core.filter.FilterExtensions;
 import io.vicinal.core.filter.RowFilter;
 import io.vicinal.core.rows.RowGroup;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -26,17 +28,26 @@ import org.jspecify.annotations.Nullable;
  * applied only if its record passes the filter then, so it cannot undo a write that came after the
  * scan.
  *
- * <p>The guard of a backfill also compares texts. Each of its patches changes only a vector field,
- * and carries the text that the record must still have in the column that the filter names.
- *
- * @param sql the filter as the log has it, after {@value #SAME_TEXT} if texts are compared
+ * @param sql the filter
+ * @param backfill present if the write is a backfill, whose guard also compares texts
  */
-public record WriteGuard(String sql) {
+public record WriteGuard(String sql, Optional<Backfill> backfill) {
   /** A guard that no record passes. */
   static final WriteGuard NEVER = new WriteGuard("FALSE");
 
-  /** No filter begins like this. */
-  private static final String SAME_TEXT = "=";
+  /**
+   * Names the columns of a backfill. They are logged, because a lenient source is not part of a
+   * schema's version, so replicas may disagree on it.
+   *
+   * @param field the only field that the patches change
+   * @param column in which each patch carries the text that its record must still have
+   */
+  public record Backfill(String field, String column) {}
+
+  /** The guard of a filter in SQL. */
+  public WriteGuard(String sql) {
+    this(sql, Optional.empty());
+  }
 
   /** Takes the text as UTF-8 keeps it, so that what is validated is what a replay reads. */
   public WriteGuard {
@@ -50,34 +61,16 @@ public record WriteGuard(String sql) {
 
   /** The guard of the patches of a backfill. */
   public static WriteGuard ofBackfill(EmbeddingSource source) {
-    Filter missing = SourceProperties.unembedded(source.column(), Optional.of(source.field()));
-    return new WriteGuard(SAME_TEXT + FilterText.toSql(missing));
+    return ofBackfill(source.field(), source.column());
   }
 
-  /** Whether it is the guard of a backfill. */
-  public boolean comparesTexts() {
-    return sql.startsWith(SAME_TEXT);
-  }
-
-  /**
-   * The column whose texts the guard of a backfill compares. It is read from the filter, because a
-   * lenient source is not part of a schema's version, so replicas may disagree on it.
-   */
-  Optional<String> comparedColumn() {
-    return comparesTexts()
-            && filter() instanceof Filter.And both
-            && both.operands().get(1) instanceof Filter.Not hasText
-            && hasText.operand() instanceof Filter.IsNull text
-        ? Optional.of(text.field().name())
-        : Optional.empty();
+  static WriteGuard ofBackfill(String field, String column) {
+    Filter missing = SourceProperties.unembedded(column, Optional.of(field));
+    return new WriteGuard(FilterText.toSql(missing), Optional.of(new Backfill(field, column)));
   }
 
   private Filter filter() {
-    return FilterParser.parse(comparesTexts() ? sql.substring(SAME_TEXT.length()) : sql);
-  }
-
-  private WriteGuard with(Filter other) {
-    return new WriteGuard((comparesTexts() ? SAME_TEXT : "") + FilterText.toSql(other));
+    return FilterParser.parse(sql);
   }
 
   /** Names a part of the filter that release 0.2.0 cannot apply, if it has one. */
@@ -87,8 +80,16 @@ public record WriteGuard(String sql) {
 
   /** This guard for a later schema; empty if that has dropped or widened one of its columns. */
   Optional<WriteGuard> mapped(SchemaVersion own, SchemaVersion later) {
+    if (backfill.isPresent()) {
+      SchemaMapping names = new SchemaMapping(later, own);
+      Optional<String> column = names.sourceName(List.of(backfill.get().column()));
+      return names
+          .sourceName(List.of(backfill.get().field()))
+          .flatMap(field -> column.map(text -> ofBackfill(field, text)));
+    }
     // What is logged must be applied, even if this thread's request is refused or abandoned.
-    return RequestMeter.none().call(() -> FilterMapping.of(filter(), own, later).map(this::with));
+    return RequestMeter.none()
+        .call(() -> FilterMapping.of(filter(), own, later).map(WriteGuard::of));
   }
 
   /** A test of records, for one thread; throws if the filter does not fit the schema. */

@@ -87,6 +87,21 @@ class EntryBatchTest {
   }
 
   @Test
+  void theGuardOfABackfillNamesItsColumnsAndIsDamagedIfCut() {
+    WriteGuard guard = WriteGuard.ofBackfill("w", "é");
+    ByteBuffer bytes =
+        EntryBatchFormat.encode(new EntryBatch(changes, Optional.empty(), Optional.of(guard)));
+    EntryBatch read = decode(bytes);
+    read.changes().close();
+
+    assertThat(read.guard()).contains(guard);
+    assertThat(EntryBatchFormat.header(guard))
+        .asHexString()
+        .isEqualTo("5646494C" + "01000000" + "77" + "02000000" + "C3A9");
+    assertRefused(ErrorCode.DAMAGED_FILE, () -> decode(bytes.slice(0, 11)), "a column");
+  }
+
+  @Test
   void onlyABatchWithAMergeHasTheExtensionHeaderOfItsPage() {
     List<Mutation> merges = List.of(merge(1));
     byte[] golden = GoldenFile.read("extension/v1/merges.bin");
