@@ -36,6 +36,8 @@ final class BackfillRun implements VectorFiller.Calls, Patience {
   private final RefusedTexts refused;
   private final Job job;
   private final Pace pace;
+  private final MissingVectors missing;
+  private final WindowScan windows;
 
   private long rows;
   private long filled;
@@ -55,11 +57,18 @@ final class BackfillRun implements VectorFiller.Calls, Patience {
     this.refused = refused;
     this.job = job;
     this.pace = pace;
+    this.missing = new MissingVectors(collection, source);
+    this.windows = new WindowScan(missing, refused, System::nanoTime);
   }
 
   /** Returns once a scan has found nothing to embed. */
   BackfillResult run() {
-    MissingVectors missing = new MissingVectors(collection, source);
+    try (windows) {
+      return fillAll();
+    }
+  }
+
+  private BackfillResult fillAll() {
     TextSample total = retried(() -> missing.total(model.counter()));
     rows = total.texts();
     job.progress().addTotal(total.bytes());
@@ -71,7 +80,7 @@ final class BackfillRun implements VectorFiller.Calls, Patience {
             model.textsPerCall(),
             this);
     while (true) {
-      MissingVectors.Window window = retried(() -> missing.next(refused));
+      MissingVectors.Window window = retried(windows::next);
       report("");
       if (window.idsByText.isEmpty()) {
         proceed();
@@ -134,6 +143,7 @@ final class BackfillRun implements VectorFiller.Calls, Patience {
   /** The present schema, unless the job is to stop. */
   private CollectionSchema claimedSchema() {
     job.progress().checkCancelled();
+    windows.closeIfExpired();
     ShardedCollection present = claim.database().collection(claim.collection());
     CollectionSchema schema = present.schema();
     if (!present.uuid().equals(collection.uuid())

@@ -18,10 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 
-/**
- * Finds the work that a backfill has left: the records with a text and no vector. No scan stays
- * open while a model runs, because it would keep replaced segments on the disk.
- */
+/** Finds the work that a backfill has left: the records with a text and no vector. */
 record MissingVectors(VectorCollection collection, EmbeddingSource source) {
   private static final long MOST_WINDOW_BYTES = 16 << 20;
 
@@ -40,8 +37,16 @@ record MissingVectors(VectorCollection collection, EmbeddingSource source) {
 
   /** The next records whose texts the model has not refused. */
   Window next(RefusedTexts refused) {
+    try (RecordCursor records = scan()) {
+      return next(records, refused);
+    }
+  }
+
+  /** As above, from the position of a {@link #scan} on. */
+  Window next(RecordCursor records, RefusedTexts refused) {
     Window window = new Window();
-    scanWhile(
+    visitWhile(
+        records,
         (id, text) -> {
           Optional<String> reason = refused.reason(text);
           if (reason.isEmpty()) {
@@ -71,18 +76,25 @@ record MissingVectors(VectorCollection collection, EmbeddingSource source) {
     return text.getBytes(StandardCharsets.UTF_8).length;
   }
 
+  RecordCursor scan() {
+    return collection
+        .reading(ReadOptions.of(ReadLevel.LINEARIZABLE))
+        .scan(VectorFiller.scanOf(source));
+  }
+
   private void scanWhile(BiPredicate<RecordId, String> visitor) {
-    try (RecordCursor records =
-        collection
-            .reading(ReadOptions.of(ReadLevel.LINEARIZABLE))
-            .scan(VectorFiller.scanOf(source))) {
-      while (records.hasNext()) {
-        VectorRecord record = records.next();
-        if (record.attributes().get(source.column()) instanceof String text
-            && !text.isBlank()
-            && !visitor.test(record.id(), text)) {
-          return;
-        }
+    try (RecordCursor records = scan()) {
+      visitWhile(records, visitor);
+    }
+  }
+
+  private void visitWhile(RecordCursor records, BiPredicate<RecordId, String> visitor) {
+    while (records.hasNext()) {
+      VectorRecord record = records.next();
+      if (record.attributes().get(source.column()) instanceof String text
+          && !text.isBlank()
+          && !visitor.test(record.id(), text)) {
+        return;
       }
     }
   }
