@@ -96,6 +96,7 @@
             <includes>
               <include>src/main/java/**/*.java</include>
               <include>src/main/peers/*.java</include>
+              <include>src/main/node/*.java</include>
               <include>src/test/java/**/*.java</include>
               <include>src/test/peers/*.java</include>
             </includes>
