@@ -74,6 +74,14 @@ public final class AttributeIndexes {
     return new AttributeIndexes(this, isUnchanged, storedName);
   }
 
+  /** Indexes of the same rows with other vectors in a field. They need not be closed. */
+  public AttributeIndexes without(String vectorField) {
+    AttributeIndexes others =
+        new AttributeIndexes(base, isShared.and(column -> !column.equals(vectorField)), storedName);
+    others.close();
+    return others;
+  }
+
   /**
    * The rows that have one of some keys in a field; empty while the field has no index. Unless one
    * is stored, the call counts towards one, and may build it. The caller is a user of the segment's

@@ -99,6 +99,8 @@ public final class RowFilter {
   /** Of its MATCH conditions, whose texts are analyzed once. Never changed. */
   private final Map<Filter.Match, TextMatcher> matchers = new HashMap<>();
 
+  private final Set<String> testedForNull = new HashSet<>();
+
   /** Of its text, once somebody has asked; threads that race come to the same. */
   private int characters;
 
@@ -106,24 +108,31 @@ public final class RowFilter {
     this.filter = filter;
     this.verifies = verifies;
     this.hash = filter.hashCode();
-    addMatchers(filter);
+    prepare(filter);
   }
 
-  private void addMatchers(Filter part) {
+  private void prepare(Filter part) {
     if (part instanceof Filter.And and) {
-      and.operands().forEach(this::addMatchers);
+      and.operands().forEach(this::prepare);
     } else if (part instanceof Filter.Or or) {
-      or.operands().forEach(this::addMatchers);
+      or.operands().forEach(this::prepare);
     } else if (part instanceof Filter.Not not) {
-      addMatchers(not.operand());
+      prepare(not.operand());
     } else if (part instanceof Filter.Is is) {
-      addMatchers(is.operand());
+      prepare(is.operand());
+    } else if (part instanceof Filter.IsNull isNull) {
+      testedForNull.add(isNull.field().name());
     } else if (part instanceof Filter.Match match) {
       TextField field = TextField.of(match.field().name(), match.analyzer().orElseThrow());
       QueryTerms terms = QueryTerms.of(match.query(), field);
       RequestMeter.current().take(terms.memoryBytes());
       matchers.put(match, new TextMatcher(terms));
     }
+  }
+
+  /** Whether it tests a column for null, which is the only test of a vector field. */
+  public boolean testsForNull(String column) {
+    return testedForNull.contains(column);
   }
 
   /** Whether it has a MATCH. */

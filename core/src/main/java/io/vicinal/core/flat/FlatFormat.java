@@ -52,6 +52,11 @@ public final class FlatFormat implements VectorIndexFormat {
     return new FlatIndex(column.load(copies ? Residency.ALL : Residency.INDEX));
   }
 
+  /** An index that reads a column where it is. */
+  public static VectorIndex scanning(DenseColumn column) {
+    return new FlatIndex(column.load(Residency.NONE));
+  }
+
   @Override
   public long mergeBytes(VectorField field, int vectors, BuildMemory memory) {
     // Mapped vectors keep a factor each under cosine.

@@ -3,6 +3,7 @@ package io.vicinal.core.hnsw;
 import io.vicinal.api.FieldStatistics;
 import io.vicinal.api.IndexMemory;
 import io.vicinal.api.IndexType;
+import io.vicinal.api.Metric;
 import io.vicinal.api.Quantization;
 import io.vicinal.api.Storage;
 import io.vicinal.api.VectorField;
@@ -12,6 +13,7 @@ import io.vicinal.core.hnsw.calibration.RecallCalibrator;
 import io.vicinal.core.hnsw.graph.HnswGraph;
 import io.vicinal.core.hnsw.graph.HnswGraphFile;
 import io.vicinal.core.hnsw.graph.HnswVerifier;
+import io.vicinal.core.hnsw.merge.GraphPart;
 import io.vicinal.core.index.BuildMemory;
 import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.DenseColumn;
@@ -35,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.function.IntUnaryOperator;
 
 /**
  * Stores an {@link HnswIndex} in a segment: its graph, its quantized vectors where they pay, and
@@ -99,6 +102,29 @@ public final class HnswFormat implements VectorIndexFormat {
     VectorField field = merged(column.field(), options.memory());
     HnswIndex merged = HnswMerge.merge(field, graphs, column.vectors(), options.beforeRow());
     return store(merged, column, options, output);
+  }
+
+  @Override
+  public VectorIndex extend(
+      VectorIndex former,
+      IntUnaryOperator ordinals,
+      DenseColumn column,
+      BuildOptions options,
+      IndexOutput output) {
+    List<GraphPart> parts =
+        former instanceof HnswIndex index
+            ? List.of(GraphPart.renumbered(index.graph(), ordinals))
+            : List.of();
+    VectorField field = merged(column.field(), options.memory());
+    HnswIndex extended =
+        HnswMerge.merge(field, parts, column.size(), column.vectors(), options.beforeRow());
+    return store(extended, column, options, output);
+  }
+
+  /** A merge keeps no graph of inner products. */
+  @Override
+  public boolean canExtend(VectorField field) {
+    return field.metric() != Metric.DOT;
   }
 
   @Override

@@ -57,7 +57,7 @@ public final class HnswMerge {
   /** For each row: its new number, those of deleted rows, its tree, length and marks. */
   private static final int SCRATCH_BYTES = 24;
 
-  private final List<GraphPart> parts = new ArrayList<>();
+  private final List<GraphPart> parts;
   private final Runnable beforeRow;
   private final IndexVectors vectors;
   private final IndexVectors linkedOn;
@@ -72,15 +72,8 @@ public final class HnswMerge {
   private @Nullable QuantizedVectors codes;
 
   private HnswMerge(
-      VectorField field,
-      List<IndexPart<HnswIndex>> indexes,
-      VectorSource source,
-      Runnable beforeRow) {
-    int rows = 0;
-    for (IndexPart<HnswIndex> part : indexes) {
-      parts.add(GraphPart.of(part.index().graph(), part.isLive(), rows));
-      rows += parts.get(parts.size() - 1).live();
-    }
+      VectorField field, List<GraphPart> parts, int rows, VectorSource source, Runnable beforeRow) {
+    this.parts = parts;
     this.beforeRow = beforeRow;
     this.vectors = vectors(field, rows, source, beforeRow);
     this.linkedOn = LogPolarVectors.forLinking(vectors);
@@ -104,7 +97,19 @@ public final class HnswMerge {
    */
   public static HnswIndex merge(
       VectorField field, List<IndexPart<HnswIndex>> parts, VectorSource rows, Runnable beforeRow) {
-    HnswMerge merge = new HnswMerge(field, parts, rows, beforeRow);
+    List<GraphPart> graphs = new ArrayList<>();
+    int count = 0;
+    for (IndexPart<HnswIndex> part : parts) {
+      graphs.add(GraphPart.of(part.index().graph(), part.isLive(), count));
+      count += graphs.get(graphs.size() - 1).live();
+    }
+    return merge(field, graphs, count, rows, beforeRow);
+  }
+
+  /** As above, for so many rows, some of which may be in no part. */
+  static HnswIndex merge(
+      VectorField field, List<GraphPart> parts, int count, VectorSource rows, Runnable beforeRow) {
+    HnswMerge merge = new HnswMerge(field, parts, count, rows, beforeRow);
     merge.run();
     // Codes that are handed on save coding again, but stay on the heap while others are tried.
     boolean isFrugal = field.storage() == Storage.MAPPED;
@@ -197,6 +202,20 @@ public final class HnswMerge {
       if (part != kept) {
         insert(part);
       }
+    }
+    insertRowsWithoutPart();
+  }
+
+  private void insertRowsWithoutPart() {
+    BitSet inParts = new BitSet(vectors.size());
+    for (GraphPart part : parts) {
+      IntStream.range(0, part.size()).filter(part::isLive).map(part::number).forEach(inParts::set);
+    }
+    for (int row = inParts.nextClearBit(0);
+        row < vectors.size();
+        row = inParts.nextClearBit(row + 1)) {
+      beforeRow.run();
+      inserter.insert(row, codes, scratch);
     }
   }
 

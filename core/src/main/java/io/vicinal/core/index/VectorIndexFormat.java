@@ -5,6 +5,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.memory.Residency;
 import java.util.Optional;
+import java.util.function.IntUnaryOperator;
 
 /**
  * Stores one kind of index of dense vectors. Such an index also grows in memory before its segment
@@ -25,6 +26,26 @@ public interface VectorIndexFormat extends IndexFormat<DenseColumn, VectorIndex>
   /** The heap that an open index of so many vectors takes even with {@link Residency#NONE}. */
   default long fixedBytes(VectorField field, int vectors) {
     return 0;
+  }
+
+  /**
+   * Writes the index of a column that has all vectors of a former index, and others among them. It
+   * takes the heap of a merge.
+   *
+   * @param ordinals gives the ordinal in the column of each vector of the former index
+   */
+  default VectorIndex extend(
+      VectorIndex former,
+      IntUnaryOperator ordinals,
+      DenseColumn column,
+      BuildOptions options,
+      IndexOutput output) {
+    return write(column, options, output);
+  }
+
+  /** Whether {@link #extend} saves the work for the former vectors of a field. */
+  default boolean canExtend(VectorField field) {
+    return false;
   }
 
   /** The most heap that {@link #merge} takes for so many vectors, the merged index included. */

@@ -3,6 +3,7 @@ package io.vicinal.core.io;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.WritableByteChannel;
+import java.util.UUID;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,23 @@ public final class ChecksummedOutput implements WritableByteChannel {
       throw e;
     }
     return output;
+  }
+
+  /** Copies a framed file for another owner, and finishes the copy. Reading verifies the source. */
+  public static void copyFramed(
+      BlockFile source, StorageDirectory directory, String file, UUID owner) {
+    try (ChecksummedOutput output = create(directory, file)) {
+      long end = source.length() - FileFooter.LENGTH;
+      ByteBuffer bytes = ByteBuffer.allocate(BUFFER_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
+      for (long next = 0; next < end; next += BUFFER_LENGTH) {
+        source.read(next, bytes.clear().limit((int) Math.min(BUFFER_LENGTH, end - next)));
+        if (next == 0) {
+          FileHeader.putOwner(bytes, owner);
+        }
+        output.write(bytes.flip());
+      }
+      output.finish();
+    }
   }
 
   /** Writes the footer and makes the bytes durable; the name is the caller's to sync. */

@@ -81,12 +81,17 @@ public record FileHeader(FileKind kind, int version, UUID owner) {
     bytes.putLong(MAGIC_OFFSET, MAGIC);
     bytes.putInt(KIND_OFFSET, kind.code());
     bytes.putInt(VERSION_OFFSET, version);
+    bytes.putInt(RESERVED_OFFSET, 0);
+    putOwner(bytes, owner);
+    target.put(bytes);
+  }
+
+  /** Sets the owner and the checksum of the header that a little-endian buffer begins with. */
+  static void putOwner(ByteBuffer bytes, UUID owner) {
     // Big-endian, this once: a hex dump then shows the owner as logs and directories do.
     bytes.putLong(OWNER_OFFSET, Long.reverseBytes(owner.getMostSignificantBits()));
     bytes.putLong(OWNER_OFFSET + Long.BYTES, Long.reverseBytes(owner.getLeastSignificantBits()));
-    bytes.putInt(RESERVED_OFFSET, 0);
     bytes.putInt(CHECKSUM_OFFSET, checksum(bytes));
-    target.put(bytes);
   }
 
   /**

@@ -46,6 +46,18 @@ public final class RowGroup implements AutoCloseable {
 
   private record View(RowGroup source, RowMapping mapping, Supplier<VectorSchemaRoot> columns) {}
 
+  /** What it shows, if these are another row group's rows with one column from memory. */
+  private final @Nullable Overlay overlay;
+
+  private record Overlay(RowGroup source, FieldVector column) {
+    VectorSchemaRoot columns() {
+      VectorSchemaRoot base = source.columns();
+      List<FieldVector> columns = new ArrayList<>(base.getFieldVectors());
+      columns.replaceAll(each -> each.getName().equals(column.getName()) ? column : each);
+      return new VectorSchemaRoot(base.getSchema(), columns, base.getRowCount());
+    }
+  }
+
   private volatile @Nullable CachedColumn cachedIds;
 
   /** Most searches want the attributes that the one before wanted. */
@@ -74,16 +86,17 @@ public final class RowGroup implements AutoCloseable {
     this.root = root;
     this.users = new ReferenceCount(this::free);
     this.view = null;
+    this.overlay = null;
     this.verified = stored != null && stored.isVerifiedOnUse() ? new ConcurrentHashMap<>() : null;
   }
 
-  private RowGroup(View view) {
-    RowGroup source = view.source();
+  private RowGroup(RowGroup source, @Nullable View view, @Nullable Overlay overlay) {
     this.rowCount = source.rowCount;
     this.stored = source.stored;
     this.users = source.users;
     this.verifiesIds = source.verifiesIds;
     this.view = view;
+    this.overlay = overlay;
     this.verified = source.verified == null ? null : new ConcurrentHashMap<>();
   }
 
@@ -123,7 +136,19 @@ public final class RowGroup implements AutoCloseable {
 
   /** As {@link #as}, with columns that somebody else makes and frees. */
   RowGroup reading(RowMapping mapping, Supplier<VectorSchemaRoot> columns) {
-    return new RowGroup(new View(this, mapping, columns));
+    return new RowGroup(this, new View(this, mapping, columns), null);
+  }
+
+  /** The same rows with a column in place of that of its name, which the caller keeps alive. */
+  RowGroup with(FieldVector column) {
+    return new RowGroup(this, view, new Overlay(this, column));
+  }
+
+  /** The column that {@link #with} has put in place of one; the row group need not be open. */
+  Optional<FieldVector> overlaid(String name) {
+    return Optional.ofNullable(overlay)
+        .map(Overlay::column)
+        .filter(column -> column.getName().equals(name));
   }
 
   /** Whether it can be read as it is. Only encrypted rows for which there is no room cannot. */
@@ -151,6 +176,9 @@ public final class RowGroup implements AutoCloseable {
         retain();
       }
       return this;
+    }
+    if (overlay != null) {
+      return overlay.source().open(withIds).with(overlay.column());
     }
     return view == null
         ? new RowGroup(rowCount, Objects.requireNonNull(stored).partialCopy(), null, withIds)
@@ -204,9 +232,10 @@ public final class RowGroup implements AutoCloseable {
     return known.records();
   }
 
-  /** Finds a column of vectors in the file of a row group that is in its stored schema. */
+  /** Finds a column of vectors in the file of a row group. */
   CachedColumn locate(String name) {
-    return Objects.requireNonNull(stored).layout().locate(name);
+    String storedName = view == null ? name : view.mapping().unconverted(name).orElseThrow();
+    return Objects.requireNonNull(stored).layout().locate(storedName);
   }
 
   /** Whether each read of its file may take a round trip. */
@@ -264,7 +293,10 @@ public final class RowGroup implements AutoCloseable {
 
   private synchronized VectorSchemaRoot loadOnce() {
     VectorSchemaRoot loaded = root;
-    if (loaded == null && view != null) {
+    if (loaded == null && overlay != null) {
+      loaded = overlay.columns();
+      root = loaded;
+    } else if (loaded == null && view != null) {
       loaded = view.columns().get();
       root = loaded;
     } else if (loaded == null) {
@@ -348,7 +380,7 @@ public final class RowGroup implements AutoCloseable {
     return columns().getFieldVectors().stream().mapToLong(RowGroup::memoryBytes).sum();
   }
 
-  private static long memoryBytes(FieldVector column) {
+  static long memoryBytes(FieldVector column) {
     return column.getFieldBuffers().stream().mapToLong(ArrowBuf::capacity).sum()
         + column.getChildrenFromFields().stream().mapToLong(RowGroup::memoryBytes).sum();
   }

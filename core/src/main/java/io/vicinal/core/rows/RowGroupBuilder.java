@@ -52,11 +52,7 @@ public final class RowGroupBuilder implements AutoCloseable {
   public static RowGroup copy(VectorSchemaRoot batch, BitSet rows, BufferAllocator allocator) {
     try (RowGroupBuilder builder =
         forRowsOf(batch, batch.getSchema(), rows.cardinality(), allocator)) {
-      for (int from = rows.nextSetBit(0); from >= 0; ) {
-        int end = rows.nextClearBit(from);
-        builder.append(batch, from, end - from);
-        from = rows.nextSetBit(end);
-      }
+      builder.append(batch, rows);
       return builder.finish();
     }
   }
@@ -85,6 +81,15 @@ public final class RowGroupBuilder implements AutoCloseable {
       ColumnCopy.append(column(source, target), from, count, target, rows);
     }
     rows += count;
+  }
+
+  /** Copies some rows from such a batch. */
+  public void append(VectorSchemaRoot source, BitSet selected) {
+    for (int from = selected.nextSetBit(0); from >= 0; ) {
+      int end = selected.nextClearBit(from);
+      append(source, from, end - from);
+      from = selected.nextSetBit(end);
+    }
   }
 
   /** Copies a run of rows from a batch without sequence numbers; all get the one given. */

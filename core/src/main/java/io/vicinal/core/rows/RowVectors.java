@@ -122,6 +122,10 @@ public final class RowVectors implements VectorSource {
   /** The vectors of a row group, by their rows in it. */
   private VectorSource open(RowGroup rowGroup) {
     int dimension = field.dimension();
+    Optional<FieldVector> overlaid = rowGroup.overlaid(field.name());
+    if (overlaid.isPresent()) {
+      return VectorColumn.of(overlaid.get(), field)::read;
+    }
     if (!rowGroup.isInMemory()) {
       return rowGroup.locate(field.name()).vectors(dimension);
     }

@@ -1,8 +1,10 @@
 package io.vicinal.core.rows;
 
 import io.vicinal.api.RecordId;
+import io.vicinal.api.VectorField;
 import io.vicinal.api.internal.schema.SchemaRef;
 import io.vicinal.core.key.Keys;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -44,9 +46,9 @@ public final class Rows {
     this.source = this;
   }
 
-  private Rows(Rows source, RowMapping mapping) {
+  private Rows(Rows source, List<RowGroup> rowGroups) {
     this.afterFreed = source.afterFreed;
-    this.rowGroups = source.rowGroups.stream().map(rowGroup -> rowGroup.as(mapping)).toList();
+    this.rowGroups = List.copyOf(rowGroups);
     this.starts = source.starts;
     this.count = source.count;
     this.isRemote = source.isRemote;
@@ -56,7 +58,16 @@ public final class Rows {
 
   /** The same rows in another version of the schema. A user of either is a user of both. */
   public Rows as(RowMapping mapping) {
-    return source.projections.computeIfAbsent(mapping.target(), ref -> new Rows(source, mapping));
+    return source.projections.computeIfAbsent(
+        mapping.target(),
+        ref -> new Rows(source, source.rowGroups.stream().map(each -> each.as(mapping)).toList()));
+  }
+
+  /** The same rows with other columns of a field, by row group, for a user of all of them. */
+  public Rows with(VectorField field, Map<Integer, OverlayColumn> columns) {
+    List<RowGroup> overlaid = new ArrayList<>(rowGroups);
+    columns.forEach((index, column) -> overlaid.set(index, column.on(rowGroups.get(index), field)));
+    return new Rows(source, overlaid);
   }
 
   private void free() {

@@ -8,6 +8,7 @@ import io.vicinal.core.attribute.AttributeFormat;
 import io.vicinal.core.attribute.StoredAttributes;
 import io.vicinal.core.flat.FlatFormat;
 import io.vicinal.core.hnsw.HnswFormat;
+import io.vicinal.core.index.DenseColumn;
 import io.vicinal.core.index.IndexFormat;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.index.VectorIndexFormat;
@@ -50,8 +51,13 @@ public final class IndexFormats {
   private IndexFormats() {}
 
   /** The index of a dense field that was added after a segment was written. */
-  static VectorIndex empty(VectorField field) {
+  public static VectorIndex empty(VectorField field) {
     return FLAT.builder(field, 0).index();
+  }
+
+  /** The index of a column whose vectors are in no stored index yet. */
+  public static VectorIndex scanning(DenseColumn column) {
+    return FlatFormat.scanning(column);
   }
 
   /** Every format that this release reads. */

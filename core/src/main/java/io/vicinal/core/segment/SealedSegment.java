@@ -11,11 +11,14 @@ import io.vicinal.api.internal.schema.SchemaMapping;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.attribute.AttributeIndexes;
 import io.vicinal.core.attribute.StoredAttributes;
+import io.vicinal.core.index.IndexOutput;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.index.VectorIndexFormat;
+import io.vicinal.core.io.ChecksummedOutput;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.key.Keys;
 import io.vicinal.core.memory.BlockCache;
 import io.vicinal.core.memory.Demand;
@@ -285,6 +288,22 @@ public final class SealedSegment implements Segment {
         .sourceName(List.of(vectorField))
         .map(name -> fieldIndex(name).format())
         .filter(format -> !format.requiredExtensions().isEmpty());
+  }
+
+  /**
+   * Copies the files of a field's index to a segment with the same vectors, and returns the index.
+   * Unless that is mapped, it outlives this segment.
+   */
+  public VectorIndex copyIndex(String vectorField, IndexOutput output) {
+    VectorField field = fieldIndex(vectorField).field();
+    for (String name : files.names(field)) {
+      output.write(
+          name.substring(name.lastIndexOf('.') + 1),
+          (directory, copy, owner) ->
+              ChecksummedOutput.copyFramed(inputs.file(name), directory, copy, owner));
+    }
+    files.metadata(field).map(StoredJson::node).ifPresent(output::metadata);
+    return index(vectorField);
   }
 
   /** What the segment consists of. */

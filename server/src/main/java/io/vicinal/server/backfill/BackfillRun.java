@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
 final class BackfillRun implements VectorFiller.Calls, Patience {
   private static final Logger logger = LoggerFactory.getLogger(BackfillRun.class);
 
+  /** Fewer records are quickly indexed again, and quickly scanned. */
+  private static final int LEAST_FLUSHED_ROWS = 10_000;
+
   private final BackfillClaim claim;
   private final ShardedCollection collection;
   private final EmbeddingSource source;
@@ -73,22 +76,42 @@ final class BackfillRun implements VectorFiller.Calls, Patience {
     rows = total.texts();
     job.progress().addTotal(total.bytes());
     logger.info("job {} embeds {} records with about {} tokens", job.id(), rows, total.tokens());
+    // Only sealed records keep their place, and with it the indexes of their other fields.
+    if (rows >= LEAST_FLUSHED_ROWS) {
+      flush();
+    }
     VectorFiller filler =
         new VectorFiller(
             collection.schema().vectorField(source.field()),
             source.column(),
             model.textsPerCall(),
             this);
+    long flushed = 0;
     while (true) {
       MissingVectors.Window window = retried(windows::next);
       report("");
-      if (window.idsByText.isEmpty()) {
+      if (window.idsByText.isEmpty() && filled - flushed >= LEAST_FLUSHED_ROWS) {
+        // The field gets its index before searches change to it. Then the scan is repeated.
+        flush();
+        flushed = filled;
+      } else if (window.idsByText.isEmpty()) {
         proceed();
         window.refusals.forEach(each -> logger.warn("job {} has no vector for {}", job.id(), each));
         return new BackfillResult(filled, embedded, window.refused, window.refusals);
       }
       filler.fill(window.idsByText.values().iterator());
     }
+  }
+
+  private void flush() {
+    report("; writing segments");
+    retried(
+        () -> {
+          collection.flush();
+          return true;
+        });
+    // The pauses have already allowed for this indexing.
+    pace.beginStep();
   }
 
   @Override

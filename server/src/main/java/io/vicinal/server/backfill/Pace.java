@@ -1,6 +1,7 @@
 package io.vicinal.server.backfill;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.internal.rules.SourceProperties;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -16,8 +17,8 @@ import java.util.function.Supplier;
  * Pauses a backfill between its steps, to a rate or to a share of the node's processors.
  *
  * <p>A step costs the CPU time of its thread, which includes a local model but no waiting for an
- * endpoint. Other threads index the rewritten records later, so that cost is estimated from the
- * dimensions. For one thread.
+ * endpoint. Other threads index the vectors later, so that cost is estimated from the dimensions.
+ * For one thread.
  */
 final class Pace {
   private static final double PROCESSOR_SHARE = 0.1;
@@ -50,6 +51,11 @@ final class Pace {
   void awaitStep(Supplier<CollectionSchema> schema, String field) {
     long cpu = threads.getCurrentThreadCpuTime() - stepStartCpu;
     pauseUntil(() -> stepStart + stepNanos(schema.get(), field, cpu));
+    beginStep();
+  }
+
+  /** Forgets the cost of the work until now. */
+  void beginStep() {
     stepStart = System.nanoTime();
     stepStartCpu = threads.getCurrentThreadCpuTime();
     rows = 0;
@@ -63,8 +69,11 @@ final class Pace {
     if (rows == 0 || !mayBeSearched.getAsBoolean()) {
       return 0;
     }
+    // The records of a complete field are written again, with all their vectors.
+    boolean indexesAll = EmbeddingSource.isComplete(schema, field);
     long components =
         schema.vectorFields().stream()
+            .filter(each -> indexesAll || each.name().equals(field))
             .mapToLong(each -> Math.max(LEAST_COMPONENTS, each.dimension()))
             .sum();
     double processors = PROCESSOR_SHARE * Runtime.getRuntime().availableProcessors();

@@ -28,6 +28,7 @@ import io.vicinal.core.engine.snapshot.SnapshotReader;
 import io.vicinal.core.engine.view.CheckpointState;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.KnownDamage;
+import io.vicinal.core.engine.view.VectorOverlay;
 import io.vicinal.core.engine.write.BatchOutcome;
 import io.vicinal.core.engine.write.DisplacedRecords;
 import io.vicinal.core.engine.write.EngineState;
@@ -427,7 +428,10 @@ public final class CollectionEngine implements AutoCloseable {
   /** Memory that the records take, for metrics: it waits for nobody. */
   public MemoryUse memoryUse() {
     return new MemoryUse(
-        state.growingBytes(), state.sealedMemory(), snapshots.memoryBytes(), rowSets.bytes());
+        state.growingBytes() + state.overlays().stream().mapToLong(VectorOverlay::bytes).sum(),
+        state.sealedMemory(),
+        snapshots.memoryBytes(),
+        rowSets.bytes());
   }
 
   /** Vectors that searches scan, since they are in no graph yet; asking waits for nobody. */

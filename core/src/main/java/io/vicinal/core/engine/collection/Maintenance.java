@@ -33,6 +33,7 @@ public final class Maintenance {
   private final Compactor compactor;
   private final Lifetime lifetime;
   private final SpaceReclaimPolicy policy = new SpaceReclaimPolicy();
+  private final OverlayPolicy overlays = new OverlayPolicy();
   private final MemoryReclaimer reclaimer;
   private final BackgroundTask sealing;
   private final BackgroundTask merging;
@@ -94,7 +95,8 @@ public final class Maintenance {
     // An entry is logged, so it is applied even if no room can be made.
     options.budget().growing().makeRoom();
     T outcome = state.indexer().append(entry);
-    if (isFull(1)) {
+    // Overlays hold up no writer: without room in the budget, a backfill moves its rows instead.
+    if (isFull(1) || OverlayPolicy.areFull(state.overlays(), options.storage())) {
       sealLater();
     }
     options.budget().growing().relieve();
@@ -146,13 +148,17 @@ public final class Maintenance {
   }
 
   /**
-   * Takes back the space of dead rows and superseded files in the background, when that is due. To
-   * be called about once a second, by one thread at a time.
+   * Takes back the space of dead rows, overlays and superseded files in the background, when that
+   * is due. To be called about once a second, by one thread at a time.
    *
    * @param now nanoseconds, as of {@link System#nanoTime}
    */
   public void recoverSpace(long now) {
     if (sealing.isPending()) {
+      return;
+    }
+    if (overlays.areDue(state.overlays(), state.schemas().history().current(), now)) {
+      sealLater();
       return;
     }
     SpaceReclaimPolicy.Step step;

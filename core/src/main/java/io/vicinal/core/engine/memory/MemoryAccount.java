@@ -9,6 +9,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.engine.growing.GrowingSegment;
 import io.vicinal.core.engine.view.SegmentView;
+import io.vicinal.core.engine.view.VectorOverlay;
 import io.vicinal.core.manifest.Tombstones;
 import io.vicinal.core.memory.Demand;
 import io.vicinal.core.memory.MemoryBudget;
@@ -53,7 +54,10 @@ public final class MemoryAccount {
     return budget;
   }
 
-  /** Bytes of the segments that are not sealed, with the room that their indexes have for more. */
+  /**
+   * Bytes of the overlays and of the segments that are not sealed, with the room that their indexes
+   * have for more.
+   */
   public long growingBytes() {
     return growing.bytes();
   }
@@ -65,7 +69,7 @@ public final class MemoryAccount {
 
   /** Tells the budget of the segments of a new view, and of the tombstones beside them. */
   public void count(List<SegmentView> segments, Tombstones tombstones) {
-    long bytes = 0;
+    long bytes = SegmentView.overlays(segments).mapToLong(VectorOverlay::bytes).sum();
     Demand total = new Demand(tombstones.heapBytes(), 0);
     for (SegmentView view : segments) {
       if (view.segment() instanceof SealedSegment sealed) {

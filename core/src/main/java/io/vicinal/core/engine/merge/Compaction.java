@@ -126,7 +126,9 @@ record Compaction(List<SegmentView> sources) {
 
   /**
    * The segments with the merged one in place of the sources. Rows of the sources that were deleted
-   * since the compaction was chosen are deleted in the merged segment.
+   * since the compaction was chosen are deleted in the merged segment. So are the rows that a
+   * backfill has filled since: their source stays for them alone, until the next checkpoint writes
+   * them.
    */
   List<SegmentView> applyTo(List<SegmentView> segments, SealedSegment merged) {
     RoaringBitmap deleted = new RoaringBitmap();
@@ -141,6 +143,9 @@ record Compaction(List<SegmentView> sources) {
     for (SegmentView segment : segments) {
       if (sources.stream().noneMatch(source -> source.segment() == segment.segment())) {
         replaced.add(segment);
+      } else if (!segment.filled().isEmpty()) {
+        replaced.add(
+            segment.withDeleted(RoaringBitmap.flip(segment.filled(), 0L, segment.rows().count())));
       }
     }
     return replaced;
@@ -151,11 +156,12 @@ record Compaction(List<SegmentView> sources) {
     for (SegmentView segment : segments) {
       if (segment.segment() == source.segment()) {
         RoaringBitmap since = RoaringBitmap.andNot(segment.deleted(), source.deleted());
+        since.or(segment.filled());
         since.forEach((int row) -> deleted.add(firstRow + row - source.deleted().rank(row)));
         return;
       }
     }
-    // A checkpoint has dropped the source since, because all of its rows were deleted.
+    // A checkpoint has dropped the source since, because all of its rows were deleted or moved.
     deleted.add((long) firstRow, (long) firstRow + source.liveRows());
   }
 

@@ -332,11 +332,7 @@ public final class Compactor {
       List<SegmentView> sources, TextIndexes.Key key) {
     List<IndexPart<TextIndex>> parts = new ArrayList<>();
     for (SegmentView source : sources) {
-      source
-          .segment()
-          .storedName(key.column())
-          .flatMap(name -> source.segment().textIndexes().stored(key.named(name)))
-          .ifPresent(index -> parts.add(new IndexPart<>(index, source::isLive)));
+      source.storedText(key).ifPresent(index -> parts.add(new IndexPart<>(index, source::isLive)));
     }
     return parts.size() == sources.size() ? parts : List.of();
   }

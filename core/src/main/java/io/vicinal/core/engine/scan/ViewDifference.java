@@ -21,12 +21,12 @@ import org.roaringbitmap.RoaringBitmap;
 /**
  * Lists the changes between the records of two views. For one thread.
  *
- * <p>Segments never change, so a row that exists in both views is no change, and bitmaps tell that
- * without a look at it. Each other row is looked up by its id in the other view. Rows that a
- * compaction has moved are among these, and so the two are compared by their values: the outcome
- * depends on the records alone, not on how a replica has merged them. The sequence numbers of rows
- * would not do, since those of segments that were built elsewhere are all 0, and those of a shard
- * begin anew after a split or a restoration.
+ * <p>Segments never change, so a row that exists in both views is no change unless an overlay has
+ * filled it, and bitmaps tell that without a look at it. Each other row is looked up by its id in
+ * the other view. Rows that a compaction has moved are among these, and so the two are compared by
+ * their values: the outcome depends on the records alone, not on how a replica has merged them. The
+ * sequence numbers of rows would not do, since those of segments that were built elsewhere are all
+ * 0, and those of a shard begin anew after a split or a restoration.
  */
 public final class ViewDifference {
   private final List<SegmentView> before;
@@ -157,7 +157,8 @@ public final class ViewDifference {
       RoaringBitmap unshared = own.live();
       others.stream()
           .filter(other -> isSame(own.segment(), other.segment()))
-          .forEach(other -> unshared.andNot(other.live()));
+          .forEach(other -> unshared.andNot(RoaringBitmap.andNot(other.live(), other.filled())));
+      unshared.or(own.filled());
       return unshared;
     }
 

@@ -41,9 +41,14 @@ public final class AcceptedRows {
   private SegmentMatches find(SegmentView view, FilterPlanner planner) {
     Segment segment = view.segment();
     SchemaRef schema = segment.schema().ref();
-    boolean isSealed = segment.stored() instanceof SealedSegment;
+    boolean isConstant =
+        segment.stored() instanceof SealedSegment
+            && view.overlay()
+                .flatMap(overlay -> overlay.fieldIn(segment.schema()))
+                .filter(field -> planner.filter().testsForNull(field.name()))
+                .isEmpty();
     Optional<RowSet> known =
-        isSealed ? remembered.find(segment.id(), schema, planner.filter()) : Optional.empty();
+        isConstant ? remembered.find(segment.id(), schema, planner.filter()) : Optional.empty();
     if (known.isPresent()) {
       return new SegmentMatches(view, planner.filter(), known.get(), remembered);
     }
@@ -52,7 +57,7 @@ public final class AcceptedRows {
         plan.isPresent()
             ? RowSet.copyOf(plan.get().rows().get())
             : RowSet.copyOf(planner.filter().matches(view.rows()));
-    if (isSealed && (matches.count() > FEW_ROWS || plan.filter(Plan::isNegligible).isEmpty())) {
+    if (isConstant && (matches.count() > FEW_ROWS || plan.filter(Plan::isNegligible).isEmpty())) {
       remembered.put(segment.id(), schema, planner.filter(), matches);
     }
     return new SegmentMatches(view, planner.filter(), matches, null);

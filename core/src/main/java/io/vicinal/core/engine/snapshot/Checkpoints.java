@@ -13,6 +13,7 @@ import io.vicinal.core.engine.growing.IndexBuilders;
 import io.vicinal.core.engine.view.CheckpointState;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
+import io.vicinal.core.engine.view.VectorOverlay;
 import io.vicinal.core.engine.write.EngineState;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.StorageDirectory;
@@ -224,6 +225,14 @@ public final class Checkpoints {
   public synchronized void checkpoint() {
     forgetExpired();
     CheckpointState captured = state.freeze();
+    try {
+      write(captured);
+    } finally {
+      SegmentView.overlays(captured.segments()).forEach(VectorOverlay::release);
+    }
+  }
+
+  private void write(CheckpointState captured) {
     // A merge may have ended with a segment of which every row was deleted meanwhile.
     if (captured.position().equals(saved.position())
         && captured.purge().equals(saved.purge())
@@ -236,12 +245,14 @@ public final class Checkpoints {
         drop(segment);
       } else if (segment.segment() instanceof GrowingSegment growing) {
         sealed.add(seal(segment, growing));
+      } else if (segment.overlay().isPresent()) {
+        sealed.addAll(writeOverlay(segment, captured));
       } else {
         sealed.add(segment);
       }
     }
     List<SegmentView> before = saved.segments();
-    publish(captured.with(captured.nextSegmentId(), sealed));
+    publish(captured.with(state.nextSegmentId(), sealed));
     release(before, sealed);
   }
 
@@ -400,6 +411,32 @@ public final class Checkpoints {
     return view;
   }
 
+  /**
+   * Returns the segments that have the records of one with an overlay, and puts them in its place.
+   * Deletes and fills since the capture carry over.
+   */
+  private List<SegmentView> writeOverlay(SegmentView frozen, CheckpointState captured) {
+    SchemaVersion version = state.schemas().version(captured.schemaId());
+    OverlayWriter.Replacement written =
+        new OverlayWriter(state, directory, writers.apply(version), captured, frozen).write();
+    state.replace(
+        present ->
+            present.stream()
+                .flatMap(
+                    each ->
+                        each.segment() == frozen.segment()
+                            ? written.of(each).stream()
+                            : Stream.of(each))
+                .toList());
+    written.segment().ifPresent(segment -> segment.chargeTo(state.budget()));
+    List<SegmentView> parts =
+        written.of(frozen).stream().filter(each -> each.liveRows() > 0).toList();
+    if (parts.stream().noneMatch(each -> each.segment() == frozen.segment())) {
+      drop(frozen);
+    }
+    return parts;
+  }
+
   /** Takes a segment out of the state; no entry brings a deleted row back. */
   private void drop(SegmentView dead) {
     state.replace(
@@ -465,10 +502,11 @@ public final class Checkpoints {
             deleted));
   }
 
-  /** Lets go of the segments that are in the first list only. */
-  private static void release(List<SegmentView> before, List<SegmentView> after) {
+  /** Lets go of the segments that are in the first list only, and not in the state. */
+  private void release(List<SegmentView> before, List<SegmentView> after) {
     for (SegmentView segment : before) {
-      if (after.stream().noneMatch(kept -> kept.segment() == segment.segment())) {
+      if (after.stream().noneMatch(kept -> kept.segment() == segment.segment())
+          && !state.has(segment.segment())) {
         segment.segment().release();
       }
     }

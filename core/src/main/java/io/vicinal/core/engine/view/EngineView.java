@@ -37,6 +37,7 @@ public final class EngineView implements AutoCloseable {
     this.users =
         new ReferenceCount(
             () -> {
+              SegmentView.overlays(this.segments).forEach(VectorOverlay::release);
               this.segments.forEach(segment -> segment.rows().release());
               freed.run();
             });
@@ -58,6 +59,7 @@ public final class EngineView implements AutoCloseable {
       List<SegmentView> segments,
       Runnable freed) {
     segments.forEach(segment -> segment.rows().retain());
+    SegmentView.overlays(segments).forEach(VectorOverlay::retain);
     return new EngineView(position, transactions, schema, segments, freed);
   }
 

@@ -3,6 +3,7 @@ package io.vicinal.core.engine.view;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.SegmentStatistics;
 import io.vicinal.api.TextField;
+import io.vicinal.api.VectorField;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.rows.Rows;
@@ -15,7 +16,9 @@ import io.vicinal.core.text.TextColumn;
 import io.vicinal.core.text.TextIndex;
 import io.vicinal.core.text.TextIndexes;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
@@ -24,8 +27,22 @@ import org.roaringbitmap.RoaringBitmap;
  * @param segment the segment, which may have got more rows since
  * @param rows its rows at that moment
  * @param deleted those of them that were deleted or replaced; never changed
+ * @param overlay vectors that its files lack. Segment and rows show them only after {@link #as}
  */
-public record SegmentView(Segment segment, Rows rows, RoaringBitmap deleted) {
+public record SegmentView(
+    Segment segment, Rows rows, RoaringBitmap deleted, Optional<VectorOverlay> overlay) {
+  /** A view without an overlay. */
+  public SegmentView(Segment segment, Rows rows, RoaringBitmap deleted) {
+    this(segment, rows, deleted, Optional.empty());
+  }
+
+  /** The rows that exist and have a vector in the overlay, in a bitmap that is the caller's. */
+  public RoaringBitmap filled() {
+    return overlay
+        .map(some -> RoaringBitmap.andNot(some.filled(), deleted))
+        .orElseGet(RoaringBitmap::new);
+  }
+
   /** Rows that exist. */
   public int liveRows() {
     return rows.count() - deleted.getCardinality();
@@ -52,6 +69,13 @@ public record SegmentView(Segment segment, Rows rows, RoaringBitmap deleted) {
         .storedName(field.name())
         .map(name -> segment.textIndexes().covering(name, column, budget))
         .orElse(List.of());
+  }
+
+  /** The index of a text column in its files, if it has one. */
+  public Optional<TextIndex> storedText(TextIndexes.Key key) {
+    return segment
+        .storedName(key.column())
+        .flatMap(name -> segment.textIndexes().stored(key.named(name)));
   }
 
   /** How many rows {@link #text} would have to analyze. */
@@ -98,7 +122,15 @@ public record SegmentView(Segment segment, Rows rows, RoaringBitmap deleted) {
   }
 
   public SegmentView with(Segment otherSegment, Rows otherRows) {
-    return new SegmentView(otherSegment, otherRows, deleted);
+    return new SegmentView(otherSegment, otherRows, deleted, overlay);
+  }
+
+  public SegmentView withDeleted(RoaringBitmap others) {
+    return new SegmentView(segment, rows, others, overlay);
+  }
+
+  public SegmentView withOverlay(Optional<VectorOverlay> other) {
+    return new SegmentView(segment, rows, deleted, other);
   }
 
   /** Some segments as they are stored, in a version of the schema. */
@@ -106,8 +138,18 @@ public record SegmentView(Segment segment, Rows rows, RoaringBitmap deleted) {
     return stored.stream().map(each -> each.as(version)).toList();
   }
 
-  /** This view of a segment as it is stored, in a version of the schema. */
+  /** This view of a segment as it is stored, in a version of the schema and with its overlay. */
   public SegmentView as(SchemaVersion version) {
+    SegmentView projected = projected(version);
+    Optional<VectorField> field = overlay.flatMap(some -> some.fieldIn(version));
+    if (field.isEmpty()) {
+      return projected;
+    }
+    Rows overlaid = projected.rows.with(field.get(), overlay.orElseThrow().columns());
+    return with(new OverlaidSegment(projected.segment, overlaid, field.get()), overlaid);
+  }
+
+  private SegmentView projected(SchemaVersion version) {
     if (segment.schema().ref().equals(version.ref())) {
       return this;
     }
@@ -117,6 +159,11 @@ public record SegmentView(Segment segment, Rows rows, RoaringBitmap deleted) {
 
   /** With every row deleted. */
   public SegmentView emptied() {
-    return new SegmentView(segment, rows, RoaringBitmap.bitmapOfRange(0, rows.count()));
+    return withDeleted(RoaringBitmap.bitmapOfRange(0, rows.count()));
+  }
+
+  /** The overlays of some segments. */
+  public static Stream<VectorOverlay> overlays(List<SegmentView> segments) {
+    return segments.stream().flatMap(each -> each.overlay.stream());
   }
 }

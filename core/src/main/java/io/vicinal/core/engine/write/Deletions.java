@@ -47,7 +47,7 @@ final class Deletions {
     List<SegmentView> applied = new ArrayList<>();
     for (int i = 0; i < segments.size(); i++) {
       SegmentView segment = segments.get(i);
-      applied.add(new SegmentView(segment.segment(), segment.rows(), bitmaps.get(i)));
+      applied.add(segment.withDeleted(bitmaps.get(i)));
     }
     return applied;
   }

@@ -16,6 +16,7 @@ import io.vicinal.core.engine.view.CheckpointState;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.KnownDamage;
 import io.vicinal.core.engine.view.SegmentView;
+import io.vicinal.core.engine.view.VectorOverlay;
 import io.vicinal.core.index.VectorIndexFormat;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.manifest.PurgeState;
@@ -377,6 +378,11 @@ public final class EngineState {
     return growingBytes;
   }
 
+  /** The present overlays, to be measured and not read. Asking waits for no entry. */
+  public List<VectorOverlay> overlays() {
+    return SegmentView.overlays(view.segments()).toList();
+  }
+
   /** That of the sealed segments. */
   public SegmentMemory sealedMemory() {
     return view.segments().stream()
@@ -401,7 +407,8 @@ public final class EngineState {
   /**
    * Ends the growing segment, if it has rows, and begins another.
    *
-   * @return the segments as of the present position, none of which gets more rows
+   * @return the segments as of the present position, none of which gets more rows. The caller
+   *     releases their overlays
    */
   public synchronized CheckpointState freeze() {
     requireUsable();
@@ -418,6 +425,7 @@ public final class EngineState {
   }
 
   private CheckpointState captured(List<SegmentView> segments) {
+    SegmentView.overlays(segments).forEach(VectorOverlay::retain);
     return new CheckpointState(
         view.position(),
         view.transactions(),

@@ -16,15 +16,26 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  * @param removed the chunks that their documents no longer have; deleted after the changes
  * @param memory of the changes, to be released after their use
  * @param conflict why it is refused
+ * @param filledField present if the changes only give vectors to records that lack them in this
+ *     field, and an overlay may take those
  */
 record ResolvedBatch(
     Optional<VectorSchemaRoot> changes,
     Set<RecordId> removed,
     Optional<RowGroup> memory,
-    Optional<Conflict> conflict) {
+    Optional<Conflict> conflict,
+    Optional<String> filledField) {
   /** A transaction that was committed before: neither changes nor a conflict. */
   static final ResolvedBatch REPLAY =
       new ResolvedBatch(Optional.empty(), Set.of(), Optional.empty(), Optional.empty());
+
+  private ResolvedBatch(
+      Optional<VectorSchemaRoot> changes,
+      Set<RecordId> removed,
+      Optional<RowGroup> memory,
+      Optional<Conflict> conflict) {
+    this(changes, removed, memory, conflict, Optional.empty());
+  }
 
   static ResolvedBatch of(RowGroup changes, Set<RecordId> removed) {
     return new ResolvedBatch(
@@ -39,6 +50,10 @@ record ResolvedBatch(
   static ResolvedBatch refused(ErrorCode code, String message) {
     return new ResolvedBatch(
         Optional.empty(), Set.of(), Optional.empty(), Optional.of(new Conflict(code, message)));
+  }
+
+  ResolvedBatch filling(Optional<String> field) {
+    return changes.isEmpty() ? this : new ResolvedBatch(changes, removed, memory, conflict, field);
   }
 
   void release() {

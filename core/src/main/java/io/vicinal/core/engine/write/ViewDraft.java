@@ -11,6 +11,8 @@ import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.view.StoredRow;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.rows.OpenRowGroups;
+import io.vicinal.core.rows.RowGroup;
+import io.vicinal.core.rows.RowGroupBuilder;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.transaction.AttemptFences;
@@ -27,6 +29,7 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Schema;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -45,6 +48,7 @@ public final class ViewDraft implements AutoCloseable {
   private final BufferAllocator allocator;
   private final MemoryBudget budget;
   private final List<SealedSegment> added = new ArrayList<>();
+  private final List<OverlayDraft> overlays = new ArrayList<>();
   private final OpenRowGroups rowGroups = new OpenRowGroups();
   private List<SegmentView> segments;
   private Writers writers;
@@ -87,25 +91,57 @@ public final class ViewDraft implements AutoCloseable {
     List<ResolvedBatch> resolved = new ArrayList<>();
     try (MappedBatches mapped = new MappedBatches(schemas, version, allocator)) {
       resolve(batches, mapped, resolved);
-      EntryApplier entry = new EntryApplier(sequenceNumber, segments, growing);
-      entry.appendRows(
-          resolved.stream().flatMap(batch -> batch.changes().stream()).toList(),
-          schema,
-          columns,
-          allocator);
       List<BatchOutcome> outcomes = new ArrayList<>();
-      for (ResolvedBatch batch : resolved) {
-        BatchOutcome outcome = entry.applyChanges(batch);
+      if (resolved.stream().allMatch(batch -> batch.filledField().isEmpty())) {
+        outcomes.addAll(apply(resolved));
+      } else {
+        // Where a record is depends on the batches before.
+        for (ResolvedBatch batch : resolved) {
+          outcomes.add(
+              batch.filledField().isPresent() ? fill(batch) : apply(List.of(batch)).get(0));
+        }
+      }
+      for (BatchOutcome outcome : outcomes) {
         upserted += outcome.counts().upserted();
         deleted += outcome.counts().deleted();
-        hasRefused |= batch.conflict().isPresent();
-        outcomes.add(outcome);
+        hasRefused |= outcome.conflict().isPresent();
       }
-      segments = entry.outcome();
       return outcomes;
     } finally {
       resolved.forEach(ResolvedBatch::release);
     }
+  }
+
+  private List<BatchOutcome> apply(List<ResolvedBatch> resolved) {
+    EntryApplier entry = new EntryApplier(sequenceNumber, segments, growing);
+    entry.appendRows(
+        resolved.stream().flatMap(batch -> batch.changes().stream()).toList(),
+        schema,
+        columns,
+        allocator);
+    List<BatchOutcome> outcomes = new ArrayList<>();
+    resolved.forEach(batch -> outcomes.add(entry.applyChanges(batch)));
+    segments = entry.outcome();
+    return outcomes;
+  }
+
+  /** Applies a batch of a backfill. Only the records that no overlay takes are written again. */
+  private BatchOutcome fill(ResolvedBatch batch) {
+    VectorSchemaRoot records = batch.changes().orElseThrow();
+    OverlayDraft draft =
+        new OverlayDraft(segments, version, batch.filledField().orElseThrow(), allocator, budget);
+    overlays.add(draft);
+    BitSet declined = draft.take(records);
+    segments = draft.outcome();
+    if (!declined.isEmpty()) {
+      RowGroup moved = RowGroupBuilder.copy(records, declined, allocator);
+      try {
+        apply(List.of(ResolvedBatch.plain(moved.columns())));
+      } finally {
+        moved.release();
+      }
+    }
+    return BatchOutcome.of(new WriteResult(sequenceNumber, records.getRowCount(), 0));
   }
 
   /** Adds what each batch comes to after those before it. */
@@ -113,7 +149,7 @@ public final class ViewDraft implements AutoCloseable {
       List<EntryBatch> batches, MappedBatches mapped, List<ResolvedBatch> resolved) {
     BiFunction<EntryBatch, Set<String>, ResolvedBatch> resolution =
         ChangeResolver.isNeeded(schema, batches)
-            ? resolver()::resolve
+            ? resolution(resolver())
             : (batch, laterColumns) -> ResolvedBatch.plain(batch.changes());
     for (EntryBatch batch : batches) {
       ResolvedBatch next =
@@ -134,6 +170,13 @@ public final class ViewDraft implements AutoCloseable {
         writers = writers.after(batch.transaction().get(), batch.time());
       }
     }
+  }
+
+  private BiFunction<EntryBatch, Set<String>, ResolvedBatch> resolution(ChangeResolver resolver) {
+    return (batch, laterColumns) -> {
+      Optional<String> field = OverlayDraft.fieldOf(batch, version, schemas.history().current());
+      return resolver.resolve(batch, laterColumns).filling(field);
+    };
   }
 
   AttemptFences fences() {
@@ -229,6 +272,7 @@ public final class ViewDraft implements AutoCloseable {
   @Override
   public void close() {
     rowGroups.close();
+    overlays.forEach(OverlayDraft::close);
     added.forEach(SealedSegment::release);
   }
 }

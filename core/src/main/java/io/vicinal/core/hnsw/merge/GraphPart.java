@@ -4,10 +4,12 @@ import io.vicinal.core.hnsw.graph.HnswGraph;
 import io.vicinal.core.vector.IntTable;
 import java.util.BitSet;
 import java.util.function.IntPredicate;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * Maps the live nodes of one source graph to their numbers in the merged graph. The nodes keep
- * their order, and the numbers have no gaps. Immutable.
+ * their order, and the numbers have gaps only if no node is deleted. Immutable.
  */
 public final class GraphPart {
   private final HnswGraph graph;
@@ -46,6 +48,12 @@ public final class GraphPart {
       numbers[node] = isLive.test(node) ? next++ : IntTable.NONE;
     }
     return new GraphPart(graph, numbers, first, next - first);
+  }
+
+  /** A part without deleted nodes, between which the merged graph has other rows. */
+  public static GraphPart renumbered(HnswGraph graph, IntUnaryOperator number) {
+    int[] numbers = IntStream.range(0, graph.size()).map(number).toArray();
+    return new GraphPart(graph, numbers, numbers.length == 0 ? 0 : numbers[0], numbers.length);
   }
 
   /** The graph as it was. */
