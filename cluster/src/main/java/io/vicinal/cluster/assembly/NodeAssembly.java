@@ -55,7 +55,6 @@ import io.vicinal.core.engine.ExpiryClock;
 import io.vicinal.core.engine.memory.DatabaseMemory;
 import io.vicinal.core.io.DamageRemedy;
 import io.vicinal.core.io.StorageDirectory;
-import io.vicinal.core.memory.MemoryPart;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -107,10 +106,7 @@ public final class NodeAssembly {
       DataDirectory.NODE.require(home);
       DiskGuard disk =
           new DiskGuard(
-              home,
-              membership.node(),
-              () -> options.budget().used(MemoryPart.GROWING),
-              System::nanoTime);
+              home, membership.node(), options.budget().growing()::unsealedBytes, System::nanoTime);
       // Even the lock needs room.
       disk.start();
       closer.add(home.lock()::close);

@@ -69,7 +69,8 @@ final class IdleLog {
       schedule(Step.ROLL, now);
     } else if (next == Step.ROLL && isTrimmed && now - dueAt >= 0) {
       next = Step.NONE;
-      if (isMostlySealed(unsealedBytes)) {
+      // Overlays take too long for this thread. Their own checkpoint schedules this step again.
+      if (isMostlySealed(unsealedBytes) && !engine.maintenance().hasOverlays()) {
         engine.checkpoint();
         log.roll();
         schedule(Step.APPEND, now);

@@ -84,6 +84,7 @@ public final class LogMaintenance {
     if (!durable.equals(seen)) {
       // What was applied while a segment was sealed is counted as if it were in it.
       seen = durable;
+      notBefore = now;
       bytesThen = appliedBytes.getAsLong();
       since = now;
     } else if (durable.equals(engine.applied())) {
@@ -104,6 +105,12 @@ public final class LogMaintenance {
   }
 
   private void checkpoint(long now) {
+    if (engine.maintenance().hasOverlays()) {
+      // The logs of other shards wait for this thread. A success ends the pause.
+      notBefore = now + RETRY_NANOS;
+      engine.maintenance().sealLater();
+      return;
+    }
     try {
       engine.checkpoint();
     } catch (RuntimeException | Error e) {

@@ -2,7 +2,7 @@ package io.vicinal.core.bulk;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.core.engine.RowGroupLimits;
-import io.vicinal.core.engine.merge.LiveRows;
+import io.vicinal.core.engine.scan.LiveRows;
 import io.vicinal.core.engine.scan.RowSelection;
 import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.rows.RowGroup;

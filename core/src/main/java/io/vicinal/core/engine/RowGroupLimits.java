@@ -2,6 +2,8 @@ package io.vicinal.core.engine;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.internal.request.RequestMeter;
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.memory.MemoryPart;
 import org.apache.arrow.vector.BaseFixedWidthVector;
 import org.apache.arrow.vector.BaseVariableWidthVector;
 import org.apache.arrow.vector.FieldVector;
@@ -30,6 +32,9 @@ public record RowGroupLimits(int rows, long bytes) {
   /** Far below what a message may have, which leaves room for columns that are added. */
   private static final long MOST_BATCH_BYTES = 16L << 20;
 
+  /** So many row groups fit into the share of merges. */
+  private static final int COPIES = 8;
+
   /** The limits of a collection: not more rows than have room for their vectors. */
   public static RowGroupLimits of(CollectionSchema schema) {
     return of(schema, MOST_BYTES);
@@ -38,10 +43,18 @@ public record RowGroupLimits(int rows, long bytes) {
   /** As above, where memory may be too short for row groups of the usual size. */
   public static RowGroupLimits of(CollectionSchema schema, long room) {
     long bytes = Math.min(MOST_BYTES, room);
-    long bytesPerRow =
-        schema.vectorFields().stream().mapToLong(f -> (long) f.dimension() * Float.BYTES).sum();
-    int rows = (int) Math.max(1, Math.min(MOST_ROWS, bytes / bytesPerRow));
+    int rows = (int) Math.max(1, Math.min(MOST_ROWS, bytes / vectorBytes(schema)));
     return new RowGroupLimits(rows, bytes);
+  }
+
+  /** The limits for copying rows in the memory of merges. */
+  public static RowGroupLimits ofCopies(CollectionSchema schema, MemoryBudget budget) {
+    return of(schema, Math.min(budget.limit(MemoryPart.MERGES), budget.limits().direct()) / COPIES);
+  }
+
+  /** The size of all dense vectors of one row, as they are written. */
+  public static long vectorBytes(CollectionSchema schema) {
+    return schema.vectorFields().stream().mapToLong(f -> (long) f.dimension() * Float.BYTES).sum();
   }
 
   /**

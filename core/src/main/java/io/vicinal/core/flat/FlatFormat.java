@@ -19,6 +19,7 @@ import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.memory.Residency;
 import io.vicinal.core.vector.ChunkLayout;
 import io.vicinal.core.vector.HeapVectors;
+import io.vicinal.core.vector.MappedVectors;
 import io.vicinal.core.vector.SharedWork;
 import io.vicinal.core.vector.VectorSource;
 import java.util.List;
@@ -52,9 +53,12 @@ public final class FlatFormat implements VectorIndexFormat {
     return new FlatIndex(column.load(copies ? Residency.ALL : Residency.INDEX));
   }
 
-  /** An index that reads a column where it is. */
+  /** An index that reads a column where it is, and nothing before a search. */
   public static VectorIndex scanning(DenseColumn column) {
-    return new FlatIndex(column.load(Residency.NONE));
+    VectorField field = column.field();
+    return new FlatIndex(
+        MappedVectors.withoutHeap(
+            MetricDistance.of(field.metric()), field.dimension(), column.size(), column.vectors()));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.vicinal.core.io;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import java.util.function.LongSupplier;
 
 /**
  * Defines the free bytes of a disk at which each kind of work stops, so that the work which makes
@@ -80,7 +81,15 @@ public record DiskLevels(long size, int logs) {
 
   /** The same directory, where a write fails as {@link #requireRoom} does. */
   public static StorageDirectory guard(StorageDirectory directory, String action) {
+    return guard(directory, () -> 0, action);
+  }
+
+  /** As above, and leaves so many more bytes free. */
+  public static StorageDirectory guard(
+      StorageDirectory directory, LongSupplier kept, String action) {
     return new PacedDirectory(
-        directory, WritePace.of(Long.MAX_VALUE), () -> requireRoom(directory, 0, action));
+        directory,
+        WritePace.of(Long.MAX_VALUE),
+        () -> requireRoom(directory, kept.getAsLong(), action));
   }
 }

@@ -1,10 +1,12 @@
 package io.vicinal.core.memory;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
 
 /**
@@ -15,6 +17,7 @@ import java.util.function.ToLongFunction;
 public final class GrowingSegments {
   private final MemoryBudget budget;
   private final Set<Owner> owners = ConcurrentHashMap.newKeySet();
+  private final AtomicLong filledRowBytes = new AtomicLong();
 
   /** An engine, which charges its growing segments to {@link MemoryPart#GROWING} itself. */
   public interface Owner {
@@ -23,6 +26,9 @@ public final class GrowingSegments {
 
     /** Of these, what no seal that is under way or waits for a thread will free. */
     long openBytes();
+
+    /** Whether a seal also writes the overlays of a backfill, which takes much longer. */
+    boolean hasOverlays();
 
     /** Has them sealed in the background. */
     void sealLater();
@@ -45,6 +51,16 @@ public final class GrowingSegments {
     owners.remove(owner);
   }
 
+  /** Counts a change in the stored size of the rows that have a vector in an overlay. */
+  public void addFilledRowBytes(long change) {
+    filledRowBytes.addAndGet(change);
+  }
+
+  /** About the disk space that sealing everything needs. Filled rows may be written as a whole. */
+  public long unsealedBytes() {
+    return budget.used(MemoryPart.GROWING) + filledRowBytes.get();
+  }
+
   private boolean isFull() {
     return budget.used(MemoryPart.GROWING) >= budget.limit(MemoryPart.GROWING);
   }
@@ -59,9 +75,17 @@ public final class GrowingSegments {
       return true;
     }
     boolean sealed = true;
+    List<Owner> slow = new ArrayList<>();
     for (Map.Entry<Owner, Long> each : largestFirst(Owner::growingBytes)) {
-      if (isFull()) {
+      if (each.getKey().hasOverlays()) {
+        slow.add(each.getKey());
+      } else if (isFull()) {
         sealed &= each.getKey().seal();
+      }
+    }
+    for (Owner owner : slow) {
+      if (isFull()) {
+        sealed &= owner.seal();
       }
     }
     return sealed || !isFull();

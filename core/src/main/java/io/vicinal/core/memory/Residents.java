@@ -3,6 +3,7 @@ package io.vicinal.core.memory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -88,6 +89,15 @@ public final class Residents {
   public void shrink() {
     if (budget.used(MemoryPart.SEALED) > room(Priority.VECTORS)) {
       evict();
+    }
+  }
+
+  /** Moves superseded indexes to mapped files, before so many more bytes would evict others. */
+  public synchronized void giveWay(List<Resident> superseded, long bytes) {
+    for (Resident resident : superseded) {
+      if (!hasRoom(bytes) && canLeave(resident, resident.residency())) {
+        move(resident, resident.lowest());
+      }
     }
   }
 

@@ -69,6 +69,7 @@ public final class SealedSegment implements Segment {
   private final ProjectedSegment.Cache projections = new ProjectedSegment.Cache();
   private final KeyIndex keys;
   private volatile @Nullable SchemaVersion followed;
+  private volatile boolean isRewritten;
 
   private SealedSegment(
       SegmentFiles files, FileChecksum descriptorChecksum, SegmentInputs inputs, Rows rows) {
@@ -233,6 +234,21 @@ public final class SealedSegment implements Segment {
       index.leaveWithRows(budget.residents());
       budget.residents().add(index);
     }
+  }
+
+  /**
+   * Notes that a copy has taken its place, before the copy is charged. The two may share indexes,
+   * so this one lets go of its own unless the budget has room to count both.
+   */
+  public void giveWayTo(SealedSegment copy, MemoryBudget budget) {
+    isRewritten = true;
+    long bytes = copy.residents().stream().mapToLong(Resident::bytes).sum();
+    budget.residents().giveWay(residents(), bytes + copy.inputs.fixedBytes());
+  }
+
+  /** Whether it has {@linkplain #giveWayTo given way} to a copy. */
+  public boolean isRewritten() {
+    return isRewritten;
   }
 
   private void chargeFiles(MemoryBudget budget) {

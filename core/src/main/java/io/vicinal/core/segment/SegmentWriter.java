@@ -98,6 +98,11 @@ public final class SegmentWriter {
     this.cache = cache;
   }
 
+  /** The same writer below another directory. */
+  public SegmentWriter in(StorageDirectory other) {
+    return new SegmentWriter(other, version, allocator, options, segmentVersions, cache);
+  }
+
   /**
    * Writes a segment, durably, and opens it.
    *

@@ -74,6 +74,7 @@ final class BackfillRun implements VectorFiller.Calls, Patience {
   private BackfillResult fillAll() {
     TextSample total = retried(() -> missing.total(model.counter()));
     rows = total.texts();
+    pace.expect(rows / collection.shards());
     job.progress().addTotal(total.bytes());
     logger.info("job {} embeds {} records with about {} tokens", job.id(), rows, total.tokens());
     // Only sealed records keep their place, and with it the indexes of their other fields.

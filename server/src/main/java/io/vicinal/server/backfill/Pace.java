@@ -3,6 +3,7 @@ package io.vicinal.server.backfill;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.internal.rules.SourceProperties;
+import io.vicinal.core.engine.view.VectorOverlay;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
@@ -34,9 +35,15 @@ final class Pace {
   private long stepStart = System.nanoTime();
   private long stepStartCpu = threads.getCurrentThreadCpuTime();
   private long rows;
+  private long shardRows;
 
   Pace(BooleanSupplier mayBeSearched) {
     this.mayBeSearched = mayBeSearched;
+  }
+
+  /** Notes how many records each shard has to fill. They may all be in one segment. */
+  void expect(long rowsPerShard) {
+    shardRows = rowsPerShard;
   }
 
   void wrote(int records) {
@@ -69,8 +76,9 @@ final class Pace {
     if (rows == 0 || !mayBeSearched.getAsBoolean()) {
       return 0;
     }
-    // The records of a complete field are written again, with all their vectors.
-    boolean indexesAll = EmbeddingSource.isComplete(schema, field);
+    // The records of a complete field or a large segment are written again, with all their vectors.
+    boolean indexesAll =
+        EmbeddingSource.isComplete(schema, field) || !VectorOverlay.canPay(shardRows, schema);
     long components =
         schema.vectorFields().stream()
             .filter(each -> indexesAll || each.name().equals(field))

@@ -95,8 +95,10 @@ public final class Maintenance {
     // An entry is logged, so it is applied even if no room can be made.
     options.budget().growing().makeRoom();
     T outcome = state.indexer().append(entry);
-    // Overlays hold up no writer: without room in the budget, a backfill moves its rows instead.
-    if (isFull(1) || OverlayPolicy.areFull(state.overlays(), options.storage())) {
+    // Full overlays cause no back pressure: far over their limits, a backfill moves its rows.
+    if (isFull(1)
+        || OverlayPolicy.areFull(
+            state.overlays(), state.account().filledRowBytes(), options.storage())) {
       sealLater();
     }
     options.budget().growing().relieve();
@@ -124,6 +126,11 @@ public final class Maintenance {
   /** Seals the growing segment in the background, unless that is under way. */
   public void sealLater() {
     sealing.start(this::checkpoint);
+  }
+
+  /** Whether a checkpoint has to index the vectors of a backfill, which can take minutes. */
+  public boolean hasOverlays() {
+    return !state.overlays().isEmpty();
   }
 
   /** Whether a seal in the background is under way or waits for a thread. */

@@ -44,6 +44,11 @@ final class MemoryReclaimer implements GrowingSegments.Owner {
   }
 
   @Override
+  public boolean hasOverlays() {
+    return maintenance.hasOverlays();
+  }
+
+  @Override
   public void sealLater() {
     maintenance.sealLater();
   }

@@ -23,10 +23,13 @@ final class OverlayPolicy {
   private long changedAt;
   private OptionalLong triedAt = OptionalLong.empty();
 
-  /** Whether they have reached the limits of a growing segment. */
-  static boolean areFull(List<VectorOverlay> overlays, StorageOptions limits) {
+  /**
+   * Whether they, with the stored bytes of their rows, have reached the limits of a growing
+   * segment.
+   */
+  static boolean areFull(List<VectorOverlay> overlays, long rowBytes, StorageOptions limits) {
     return rows(overlays) >= limits.maxGrowingRows()
-        || overlays.stream().mapToLong(VectorOverlay::filledBytes).sum()
+        || rowBytes + overlays.stream().mapToLong(VectorOverlay::filledBytes).sum()
             >= limits.maxGrowingBytes();
   }
 

@@ -32,6 +32,7 @@ public final class MemoryAccount {
   private final Reservation growing;
   private volatile List<VectorField> inMemory;
   private volatile Demand demand = Demand.NONE;
+  private volatile long filledRowBytes;
 
   public MemoryAccount(MemoryBudget budget, CollectionSchema schema) {
     this.budget = budget;
@@ -62,6 +63,11 @@ public final class MemoryAccount {
     return growing.bytes();
   }
 
+  /** The sum of {@link SegmentView#filledRowBytes}. */
+  public long filledRowBytes() {
+    return filledRowBytes;
+  }
+
   /** What the present records cannot do without. */
   public Demand demand() {
     return demand;
@@ -80,6 +86,9 @@ public final class MemoryAccount {
       }
     }
     growing.set(bytes);
+    long filled = segments.stream().mapToLong(SegmentView::filledRowBytes).sum();
+    budget.growing().addFilledRowBytes(filled - filledRowBytes);
+    filledRowBytes = filled;
     budget.addDemand(total.minus(demand));
     demand = total;
   }

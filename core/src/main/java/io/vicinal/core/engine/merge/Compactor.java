@@ -8,6 +8,7 @@ import io.vicinal.core.engine.Lifetime;
 import io.vicinal.core.engine.RowGroupLimits;
 import io.vicinal.core.engine.memory.IndexChoice;
 import io.vicinal.core.engine.merge.Compaction.Policy;
+import io.vicinal.core.engine.scan.LiveRows;
 import io.vicinal.core.engine.snapshot.Checkpoints;
 import io.vicinal.core.engine.view.CheckpointState;
 import io.vicinal.core.engine.view.EngineView;
@@ -65,7 +66,7 @@ public final class Compactor {
   private final MergeRoom disk;
   private final Semaphore running = new Semaphore(1);
 
-  /** The compaction whose indexes are being built, until they prove to be of the wrong kind. */
+  /** The compaction whose indexes are being built, until it is given up. */
   private final AtomicReference<@Nullable MergeTarget> building = new AtomicReference<>();
 
   public Compactor(
@@ -216,7 +217,19 @@ public final class Compactor {
   private Job choose(CheckpointState saved, Policy ofGraphs, Reservation reservation) {
     MergeTarget target = target(saved, ofGraphs);
     List<SegmentView> outdated = state.indexChoice().outdated(target.version(), saved.segments());
-    return new Job(memory.choose(saved.segments(), outdated, target, reservation), target);
+    return new Job(
+        memory.choose(settled(saved.segments()), settled(outdated), target, reservation), target);
+  }
+
+  /** Leaves out the segments that a backfill is replacing. */
+  private List<SegmentView> settled(List<SegmentView> segments) {
+    return segments.stream()
+        .filter(each -> !isRewritten(each) && !state.hasOverlay(each.segment()))
+        .toList();
+  }
+
+  private static boolean isRewritten(SegmentView source) {
+    return ((SealedSegment) source.segment().stored()).isRewritten();
   }
 
   /** A segment without a live row is left to the next checkpoint, which drops it. */
@@ -252,7 +265,7 @@ public final class Compactor {
         if (building.get() != null || e.code() != ErrorCode.JOB_CANCELLED) {
           throw e;
         }
-        logger.debug("a compaction was given up for another kind of index", e);
+        logger.debug("a compaction was given up", e);
         return true;
       }
       try {
@@ -274,6 +287,8 @@ public final class Compactor {
       List<SegmentView> sources, MergeTarget target, Reservation reservation) {
     SchemaVersion schema = target.version();
     RowGroupLimits limits = memory.limits(schema.schema());
+    // A purge may choose a rewritten source after a failed checkpoint, and would choose it again.
+    List<SegmentView> watched = sources.stream().filter(each -> !isRewritten(each)).toList();
     try (LiveRows rows =
         new LiveRows(sources, SegmentSchema.of(schema.schema()), limits, allocator)) {
       return writers
@@ -283,20 +298,27 @@ public final class Compactor {
               () -> rows,
               row -> true,
               (column, options, output) -> {
+                requireWanted(watched);
                 VectorIndexFormat format = target.format(column.field());
                 BuildOptions granted =
                     new BuildOptions(
                         options.work(),
                         memory.grant(column, format, reservation),
-                        this::requireWanted);
+                        () -> requireWanted(watched));
                 return mergeIndexes(sources, format, column, granted, output);
               },
               new SegmentWriter.Texts(target.texts(), key -> textParts(sources, key)));
     }
   }
 
-  private void requireWanted() {
+  private void requireWanted(List<SegmentView> sources) {
     lifetime.requireOpen();
+    for (SegmentView source : sources) {
+      if (isRewritten(source)) {
+        building.set(null);
+        throw new VicinalException(ErrorCode.JOB_CANCELLED, "a backfill has rewritten a source");
+      }
+    }
     if (building.get() == null) {
       throw new VicinalException(ErrorCode.JOB_CANCELLED, "the field gets another kind of index");
     }

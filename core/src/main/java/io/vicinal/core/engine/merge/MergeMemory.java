@@ -39,9 +39,6 @@ final class MergeMemory {
   /** The length of a row in a text index, as it is collected and kept. */
   private static final int TEXT_BYTES = 9;
 
-  /** So many row groups of rows fit into the share of merges. */
-  private static final int ROW_GROUPS = 8;
-
   private final String location;
 
   private final MemoryBudget budget;
@@ -62,8 +59,7 @@ final class MergeMemory {
 
   /** Those of the row groups in which the rows are copied. */
   RowGroupLimits limits(CollectionSchema schema) {
-    return RowGroupLimits.of(
-        schema, Math.min(budget.limit(MemoryPart.MERGES), budget.limits().direct()) / ROW_GROUPS);
+    return RowGroupLimits.ofCopies(schema, budget);
   }
 
   /** Whether the last choice left out a compaction for which there may be room later. */

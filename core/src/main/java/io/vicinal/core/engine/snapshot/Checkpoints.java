@@ -69,6 +69,8 @@ public final class Checkpoints {
   private final Function<SchemaVersion, SegmentWriter> writers;
   private final InstantSource clock;
   private final Map<Long, ManifestSegment> entries = new HashMap<>();
+  private final RewriteBudget rewrites = new RewriteBudget();
+  private final RewriteRoom room;
   private CheckpointState saved;
   private long sequenceBase;
   private volatile LogPosition durable;
@@ -85,6 +87,7 @@ public final class Checkpoints {
     this.manifests = manifests;
     this.writers = writers;
     this.clock = clock;
+    this.room = new RewriteRoom(directory, manifests, state.budget());
     this.saved = saved;
     this.durable = saved.position();
     manifests.current().segments().forEach(segment -> entries.put(segment.id(), segment));
@@ -239,6 +242,8 @@ public final class Checkpoints {
         && saved.segments().stream().allMatch(segment -> segment.liveRows() > 0)) {
       return;
     }
+    rewrites.begin(captured.segments());
+    long overlaidBytes = 0;
     List<SegmentView> sealed = new ArrayList<>();
     for (SegmentView segment : captured.segments()) {
       if (segment.liveRows() == 0) {
@@ -246,6 +251,7 @@ public final class Checkpoints {
       } else if (segment.segment() instanceof GrowingSegment growing) {
         sealed.add(seal(segment, growing));
       } else if (segment.overlay().isPresent()) {
+        overlaidBytes += segment.bytes();
         sealed.addAll(writeOverlay(segment, captured));
       } else {
         sealed.add(segment);
@@ -254,6 +260,10 @@ public final class Checkpoints {
     List<SegmentView> before = saved.segments();
     publish(captured.with(state.nextSegmentId(), sealed));
     release(before, sealed);
+    if (overlaidBytes > 0) {
+      // A shard that is being filled is not idle, so nothing else deletes the former copies early.
+      room.makeRoom(overlaidBytes);
+    }
   }
 
   /**
@@ -418,7 +428,7 @@ public final class Checkpoints {
   private List<SegmentView> writeOverlay(SegmentView frozen, CheckpointState captured) {
     SchemaVersion version = state.schemas().version(captured.schemaId());
     OverlayWriter.Replacement written =
-        new OverlayWriter(state, directory, writers.apply(version), captured, frozen).write();
+        new OverlayWriter(state, room, writers.apply(version), captured, frozen).write(rewrites);
     state.replace(
         present ->
             present.stream()
@@ -428,6 +438,9 @@ public final class Checkpoints {
                             ? written.of(each).stream()
                             : Stream.of(each))
                 .toList());
+    if (written.segment().isPresent() && written.moved().isEmpty()) {
+      ((SealedSegment) frozen.segment()).giveWayTo(written.segment().get(), state.budget());
+    }
     written.segment().ifPresent(segment -> segment.chargeTo(state.budget()));
     List<SegmentView> parts =
         written.of(frozen).stream().filter(each -> each.liveRows() > 0).toList();

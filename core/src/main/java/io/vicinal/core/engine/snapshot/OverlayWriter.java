@@ -1,8 +1,12 @@
 package io.vicinal.core.engine.snapshot;
 
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Storage;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.schema.SchemaVersion;
+import io.vicinal.core.engine.RowGroupLimits;
+import io.vicinal.core.engine.scan.LiveRows;
 import io.vicinal.core.engine.scan.RowSelection;
 import io.vicinal.core.engine.view.CheckpointState;
 import io.vicinal.core.engine.view.SegmentView;
@@ -15,10 +19,9 @@ import io.vicinal.core.index.IndexOutput;
 import io.vicinal.core.index.IndexPart;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.index.VectorIndexFormat;
-import io.vicinal.core.io.DiskLevels;
-import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.memory.Reservation;
+import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.SegmentSchema;
 import io.vicinal.core.rows.VectorOrdinals;
 import io.vicinal.core.segment.IndexFormats;
@@ -28,6 +31,7 @@ import io.vicinal.core.sparse.SealedPostings;
 import io.vicinal.core.text.TextIndex;
 import io.vicinal.core.text.TextIndexes;
 import io.vicinal.core.vector.HeapVectors;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,7 +40,10 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
+import org.apache.arrow.vector.types.pojo.Schema;
 import org.roaringbitmap.RoaringBitmap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes the {@link VectorOverlay} of one segment for a checkpoint, in one of two ways.
@@ -49,23 +56,19 @@ import org.roaringbitmap.RoaringBitmap;
  * </ul>
  */
 final class OverlayWriter {
-  /**
-   * A rewrite copies at most so many rows for each filled one, which bounds write amplification.
-   */
-  private static final int MOST_COPIED = 16;
+  private static final Logger logger = LoggerFactory.getLogger(OverlayWriter.class);
 
   /** An index that is built anew gets at most so many former vectors for each filled one. */
   private static final int MOST_REINDEXED = 4;
 
   private final EngineState state;
-  private final StorageDirectory directory;
+  private final RewriteRoom room;
   private final SegmentWriter writer;
   private final boolean isPurging;
   private final SchemaVersion version;
   private final Map<String, VectorIndexFormat> formats;
   private final VectorOverlay overlay;
   private final RoaringBitmap filled;
-  private final long filledInShard;
   private final SegmentView overlaid;
   private final SegmentView stored;
 
@@ -98,38 +101,52 @@ final class OverlayWriter {
   /** A writer of one of the captured segments, in the captured schema. */
   OverlayWriter(
       EngineState state,
-      StorageDirectory directory,
+      RewriteRoom room,
       SegmentWriter writer,
       CheckpointState captured,
       SegmentView segment) {
     this.state = state;
-    this.directory = directory;
+    this.room = room;
     this.writer = writer;
     this.isPurging = captured.purge().isPending();
     this.version = state.schemas().version(captured.schemaId());
     this.formats = state.indexChoice().formats(version, captured.segments());
     this.overlay = segment.overlay().orElseThrow();
     this.filled = segment.filled();
-    this.filledInShard =
-        captured.segments().stream().mapToLong(each -> each.filled().getLongCardinality()).sum();
     this.overlaid = segment.as(version);
     this.stored = segment.withOverlay(Optional.empty()).as(version);
   }
 
-  Replacement write() {
+  Replacement write(RewriteBudget budget) {
     if (filled.isEmpty()) {
       return new Replacement(overlay, Optional.empty(), filled);
     }
     try (Reservation memory = state.budget().charge(MemoryPart.MERGES, 0)) {
       Optional<VectorField> field = overlay.fieldIn(version);
       // A rewrite would carry deleted values into a segment that the purge does not know.
-      return field.isPresent() && !isPurging && pays(field.get()) && fits(field.get(), memory)
-          ? new Replacement(overlay, Optional.of(rewrite(field.get(), memory)), new RoaringBitmap())
-          : new Replacement(overlay, Optional.of(move(memory)), filled);
+      if (field.isPresent()
+          && !isPurging
+          && pays(field.get(), budget)
+          && fits(field.get(), memory)) {
+        try (RowSelection all = select(new RoaringBitmap());
+            CopiedRowGroups rows = new CopiedRowGroups(all, columns(), state.allocator())) {
+          return new Replacement(
+              overlay, Optional.of(rewrite(rows, field.get(), memory)), new RoaringBitmap());
+        } catch (VicinalException e) {
+          if (e.code() != ErrorCode.STORAGE_FAILURE) {
+            throw e;
+          }
+          logger.warn(
+              "the filled rows of segment {} move, because its rewrite failed: {}",
+              sealed().id(),
+              e.getMessage());
+        }
+      }
+      return new Replacement(overlay, Optional.of(move(memory)), filled);
     }
   }
 
-  private boolean pays(VectorField field) {
+  private boolean pays(VectorField field, RewriteBudget budget) {
     long count = filled.getLongCardinality();
     int rows = stored.rows().count();
     VectorOrdinals former = stored.ordinals(field.name());
@@ -137,16 +154,15 @@ final class OverlayWriter {
     // Each happens once, and a move would leave searches with one more segment.
     boolean isFirst = former.size() == 0;
     boolean isLast = former.count(stored.live()) + count == stored.liveRows();
-    return (isLast || rows <= MOST_COPIED * (isFirst ? filledInShard : count))
-        // A compaction would keep no graph of a segment that is mostly deleted.
-        && stored.liveRows() >= rows / 2
-        && (format(field).canExtend(field) || former.size() <= MOST_REINDEXED * count);
+    // A compaction would keep no graph of a segment that is mostly deleted.
+    return stored.liveRows() >= rows / 2
+        && (format(field).canExtend(field) || former.size() <= MOST_REINDEXED * count)
+        && (RewriteBudget.paysItself(overlaid)
+            || ((isFirst || isLast) && budget.trySpend(overlaid)));
   }
 
   private boolean fits(VectorField field, Reservation memory) {
-    DiskLevels levels = DiskLevels.of(directory);
-    long disk = stored.bytes() + 2 * overlay.filledBytes() + levels.headroom();
-    return (levels.size() == 0 || disk <= directory.freeBytes())
+    return room.makeRoom(stored.bytes() + 2 * overlay.filledBytes())
         && memory.tryResize(rewriteBytes(field));
   }
 
@@ -159,9 +175,10 @@ final class OverlayWriter {
         + 2 * (stored.bytes() + overlay.bytes()) / stored.rows().rowGroups().size();
   }
 
-  private SealedSegment rewrite(VectorField field, Reservation memory) {
+  private SealedSegment rewrite(Iterator<RowGroup> rows, VectorField field, Reservation memory) {
     return write(
-        new RoaringBitmap(),
+        writer.in(room.guarded()),
+        rows,
         stored::isLive,
         (column, options, output) -> {
           String name = column.field().name();
@@ -195,11 +212,20 @@ final class OverlayWriter {
   }
 
   private SealedSegment move(Reservation memory) {
-    return write(
-        RoaringBitmap.flip(filled, 0L, stored.rows().count()),
-        row -> true,
-        (column, options, output) -> build(column, options, output, memory),
-        key -> List.of());
+    RowGroupLimits limits = RowGroupLimits.ofCopies(version.schema(), state.budget());
+    double share = filled.getCardinality() / (double) stored.rows().count();
+    memory.set(
+        Math.min(limits.bytes(), overlaid.filledRowBytes() + overlay.filledBytes())
+            + (long) (share * SealedPostings.bytesToBuild(sealed().postingBytes())));
+    RoaringBitmap others = RoaringBitmap.flip(filled, 0L, stored.rows().count());
+    try (LiveRows rows = new LiveRows(select(others), columns(), limits, state.allocator())) {
+      return write(
+          writer,
+          rows,
+          row -> true,
+          (column, options, output) -> build(column, options, output, memory),
+          key -> List.of());
+    }
   }
 
   /** Extends an empty index, because that keeps to the memory which it is granted. */
@@ -229,18 +255,22 @@ final class OverlayWriter {
   }
 
   private SealedSegment write(
-      RoaringBitmap leftOut,
+      SegmentWriter target,
+      Iterator<RowGroup> rows,
       IntPredicate exists,
       SegmentWriter.VectorIndexWriter indexes,
       Function<TextIndexes.Key, List<IndexPart<TextIndex>>> textParts) {
     SegmentWriter.Texts texts =
         new SegmentWriter.Texts(state.indexChoice().texts(version), textParts);
-    try (RowSelection rows =
-            RowSelection.of(overlaid.rows(), leftOut, Optional.empty(), OptionalLong.empty());
-        CopiedRowGroups copies =
-            new CopiedRowGroups(rows, SegmentSchema.of(version.schema()), state.allocator())) {
-      return writer.write(state.takeSegmentId(), () -> copies, exists, indexes, texts);
-    }
+    return target.write(state.takeSegmentId(), () -> rows, exists, indexes, texts);
+  }
+
+  private RowSelection select(RoaringBitmap leftOut) {
+    return RowSelection.of(overlaid.rows(), leftOut, Optional.empty(), OptionalLong.empty());
+  }
+
+  private Schema columns() {
+    return SegmentSchema.of(version.schema());
   }
 
   private SealedSegment sealed() {

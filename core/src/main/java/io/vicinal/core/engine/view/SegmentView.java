@@ -43,6 +43,13 @@ public record SegmentView(
         .orElseGet(RoaringBitmap::new);
   }
 
+  /** About the part of its files that belongs to the rows of its overlay. */
+  public long filledRowBytes() {
+    return overlay
+        .map(some -> bytes() / rows.count() * some.filled().getLongCardinality())
+        .orElse(0L);
+  }
+
   /** Rows that exist. */
   public int liveRows() {
     return rows.count() - deleted.getCardinality();

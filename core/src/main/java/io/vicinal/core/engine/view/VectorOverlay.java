@@ -1,9 +1,11 @@
 package io.vicinal.core.engine.view;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.internal.schema.SchemaMapping;
 import io.vicinal.api.internal.schema.SchemaVersion;
+import io.vicinal.core.engine.RowGroupLimits;
 import io.vicinal.core.rows.OverlayColumn;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +26,12 @@ public record VectorOverlay(
     VectorField field,
     RoaringBitmap filled,
     Map<Integer, OverlayColumn> columns) {
+  /** Rewrites copy at most so many rows for each filled one. */
+  public static final int MOST_COPIED = 16;
+
+  /** By default, a node makes a checkpoint after 256 MiB of log. */
+  public static final long MOST_SEGMENT_BYTES = MOST_COPIED * (256L << 20);
+
   public VectorOverlay {
     columns = Map.copyOf(columns);
   }
@@ -37,6 +45,14 @@ public record VectorOverlay(
         .sourceName(List.of(field))
         .filter(name -> !EmbeddingSource.isComplete(current.schema(), name))
         .isPresent();
+  }
+
+  /**
+   * Whether enough of a segment with so many rows can be filled between two checkpoints to pay for
+   * its rewrite. A fill takes the room of all vector fields in the log.
+   */
+  public static boolean canPay(long rows, CollectionSchema schema) {
+    return rows * RowGroupLimits.vectorBytes(schema) <= MOST_SEGMENT_BYTES;
   }
 
   /** The field in another version of the schema, if that has it. */

@@ -383,6 +383,12 @@ public final class EngineState {
     return SegmentView.overlays(view.segments()).toList();
   }
 
+  /** Whether a segment has an overlay at present. */
+  public boolean hasOverlay(Segment segment) {
+    return view.segments().stream()
+        .anyMatch(each -> each.segment() == segment && each.overlay().isPresent());
+  }
+
   /** That of the sealed segments. */
   public SegmentMemory sealedMemory() {
     return view.segments().stream()

@@ -4,6 +4,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.core.engine.RowGroupLimits;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.view.VectorOverlay;
 import io.vicinal.core.key.Keys;
@@ -41,13 +42,18 @@ final class OverlayDraft implements AutoCloseable {
   /** Overlays are sparse if they take so many times the size of their vectors. */
   private static final int SPARSE_FACTOR = 4;
 
-  private static final long MOST_COLUMN_BYTES = 128 << 20;
+  /** Of all vectors of a row group. A rewrite keeps the row groups, so each field enlarges them. */
+  private static final long MOST_GROUP_BYTES = 192 << 20;
+
+  /** Of a shard's filled rows, which one checkpoint may have to move: two full growing segments. */
+  private static final long MOST_FILLED_ROW_BYTES = 2L << 30;
 
   private final List<SegmentView> segments;
   private final SchemaVersion version;
   private final VectorField field;
   private final BufferAllocator allocator;
   private final Map<Integer, SegmentDraft> drafts = new HashMap<>();
+  private final boolean isFull;
   private long room;
 
   /** A draft for a field, on top of the stored segments of a view. */
@@ -61,6 +67,8 @@ final class OverlayDraft implements AutoCloseable {
     this.version = version;
     this.field = version.schema().vectorField(field);
     this.allocator = allocator;
+    this.isFull =
+        segments.stream().mapToLong(SegmentView::filledRowBytes).sum() >= MOST_FILLED_ROW_BYTES;
     boolean isDense =
         SegmentView.overlays(segments)
                 .mapToLong(each -> SPARSE_FACTOR * each.filledBytes() - each.bytes())
@@ -122,7 +130,10 @@ final class OverlayDraft implements AutoCloseable {
 
   /** A segment has an overlay for one field at a time. */
   private boolean accepts(SegmentView segment) {
-    return segment.segment() instanceof SealedSegment
+    return !isFull
+        && segment.segment() instanceof SealedSegment sealed
+        && sealed.rowBytes() <= VectorOverlay.MOST_SEGMENT_BYTES
+        && VectorOverlay.canPay(segment.rows().count(), version.schema())
         && segment.overlay().stream()
             .allMatch(overlay -> overlay.fieldIn(version).equals(Optional.of(field)));
   }
@@ -170,7 +181,8 @@ final class OverlayDraft implements AutoCloseable {
         return former.successor();
       }
       long rows = segment.rows().rowGroups().get(rowGroup).rowCount();
-      if (rows * field.dimension() * Float.BYTES > Math.min(room, MOST_COLUMN_BYTES)) {
+      if (rows * field.dimension() * Float.BYTES > room
+          || rows * RowGroupLimits.vectorBytes(version.schema()) > MOST_GROUP_BYTES) {
         return null;
       }
       RowGroup stored = segment.as(version).rows().rowGroups().get(rowGroup);

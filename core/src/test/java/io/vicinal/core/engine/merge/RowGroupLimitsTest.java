@@ -15,6 +15,7 @@ import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.RowGroupLimits;
 import io.vicinal.core.engine.collection.EngineFixture;
 import io.vicinal.core.engine.growing.GrowingSegment;
+import io.vicinal.core.engine.scan.LiveRows;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.write.RowGatherer;
 import io.vicinal.core.rows.RowGroup;

@@ -209,6 +209,18 @@ final class BackfillTrial implements AutoCloseable {
     return lines.stream().sorted().toList();
   }
 
+  /** Compares the records that some other directories have together. */
+  void compareWith(List<StorageDirectory> parts) {
+    List<VectorRecord> found = new ArrayList<>();
+    for (StorageDirectory part : parts) {
+      try (CollectionEngine other = CollectionEngine.open(part, schemas, options, allocator)) {
+        found.addAll(scan(other.reader(), ScanRequest.ALL));
+      }
+    }
+    found.sort(Comparator.comparing(VectorRecord::id));
+    assertThat(found).isEqualTo(scan(ordinary.reader(), ScanRequest.ALL));
+  }
+
   void compare() {
     compare(engine.reader(), ordinary.reader());
   }

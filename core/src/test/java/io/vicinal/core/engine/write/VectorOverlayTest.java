@@ -4,20 +4,30 @@ import static java.util.stream.IntStream.range;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.vicinal.api.Attribute;
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.IndexType;
+import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Neighbor;
 import io.vicinal.api.Precision;
+import io.vicinal.api.ScalarType;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.SegmentStatistics;
+import io.vicinal.api.Snapshot;
+import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.core.encryption.TestKeys;
 import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.engine.collection.EngineOptions;
+import io.vicinal.core.engine.collection.EnginePurge;
+import io.vicinal.core.engine.view.VectorOverlay;
+import io.vicinal.core.io.DiskLevels;
 import io.vicinal.core.io.FaultyDirectory;
+import io.vicinal.core.io.ForwardingDirectory;
 import io.vicinal.core.io.PowerFailure;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.manifest.Manifest.ManifestSegment;
@@ -27,6 +37,7 @@ import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.segment.SegmentFiles;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +53,7 @@ import org.apache.arrow.memory.RootAllocator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -130,6 +142,169 @@ final class VectorOverlayTest {
       trial.change(List.of(new SchemaChange.Drop(List.of("x"))));
       trial.apply(trial.fills(range(100, 300), "w"));
       trial.compareAround(trial.engine::checkpoint);
+    }
+  }
+
+  @Test
+  void filledRowsCountAsUnsealedWithAllTheirColumns() {
+    try (BackfillTrial trial = loaded(disk, IndexType.HNSW, 1, 200)) {
+      trial.apply(trial.fills(range(0, 100), "w"));
+      long stored = trial.engine.reader().contents().segments().get(0).bytes();
+      assertThat(budget.growing().unsealedBytes() - budget.used(MemoryPart.GROWING))
+          .isBetween(stored / 2 - 100, stored / 2);
+      trial.engine.checkpoint();
+      assertThat(budget.growing().unsealedBytes()).isZero();
+    }
+  }
+
+  @Test
+  void aWriterWithoutMemorySealsOtherShardsFirst() {
+    try (BackfillTrial large = loaded(disk, IndexType.HNSW, 1, 200);
+        BackfillTrial small = loaded(FaultyDirectory.create(), IndexType.HNSW, 1, 4)) {
+      large.apply(large.fills(range(0, 100), "w"), large.upserts(range(200, 400)));
+      small.apply(small.upserts(range(0, 1)));
+      budget.charge(
+          MemoryPart.GROWING, budget.limit(MemoryPart.GROWING) - budget.used(MemoryPart.GROWING));
+
+      assertThat(budget.growing().makeRoom()).isTrue();
+      assertThat(small.engine.durable()).isEqualTo(small.engine.applied());
+      assertThat(large.engine.maintenance().hasOverlays()).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"128, true", "768, false"})
+  void aMillionRowsPayForARewriteOnlyWithNarrowVectors(int dimension, boolean pays) {
+    CollectionSchema schema =
+        CollectionSchema.ofTable(
+            List.of(
+                new Attribute("id", ScalarType.INT64, false),
+                VectorField.of("v", dimension, Metric.COSINE),
+                VectorField.of("w", dimension, Metric.COSINE)),
+            List.of("id"));
+    assertThat(VectorOverlay.canPay(1_000_000, schema)).isEqualTo(pays);
+  }
+
+  @Test
+  void segmentsShareOneBudgetOfCopiedRows() {
+    try (BackfillTrial trial = loaded(disk, IndexType.HNSW, 1, 200)) {
+      trial.apply(trial.upserts(range(200, 400)));
+      trial.engine.checkpoint();
+      trial.apply(trial.fills(range(190, 210), "w"));
+      trial.engine.checkpoint();
+      assertThat(segments(trial)).containsExactly(200L, 190L, 10L);
+    }
+  }
+
+  @Test
+  void theLastRowMovesIfNoFillHasPaidForARewrite() {
+    try (BackfillTrial trial = loaded(disk, IndexType.HNSW, 1, 200)) {
+      trial.apply(trial.fills(range(0, 199), "w"));
+      trial.engine.checkpoint();
+      trial.engine.close();
+      trial.reopen(disk);
+      trial.apply(trial.fills(range(199, 200), "w"));
+      trial.engine.checkpoint();
+      assertThat(segments(trial)).containsExactly(199L, 1L);
+    }
+  }
+
+  @Test
+  void aRewriteThatLosesItsRoomBecomesAMoveAndFormerCopiesGo() {
+    SizedDisk sized = new SizedDisk(disk);
+    try (BackfillTrial trial = loaded(sized, IndexType.HNSW, 1, 200)) {
+      trial.apply(trial.fills(range(0, 100), "w"));
+      trial.engine.checkpoint();
+      assertThat(segments(trial)).containsExactly(200L);
+
+      trial.apply(trial.fills(range(100, 150), "w"));
+      during(trial.engine::checkpoint, () -> sized.free = DiskLevels.of(sized).headroom());
+      assertThat(segments(trial)).containsExactly(150L, 50L);
+
+      trial.apply(trial.fills(range(0, 200), "x"));
+      trial.engine.checkpoint();
+      assertThat(disk.subdirectories()).hasSameSizeAs(segments(trial));
+      trial.compare();
+    }
+  }
+
+  @Test
+  void aSegmentIsNotCompactedWhileItHasAnOverlay() {
+    try (BackfillTrial trial = loaded(disk, IndexType.HNSW, 1, 200)) {
+      trial.apply(trial.batch(range(0, 60), Mutation.Delete::new));
+      trial.engine.checkpoint();
+      trial.apply(trial.fills(range(60, 100), "w"));
+      assertThat(trial.engine.maintenance().compact()).isZero();
+      trial.engine.checkpoint();
+      assertThat(trial.engine.maintenance().compact()).isOne();
+    }
+  }
+
+  @Test
+  void aCompactionIsGivenUpOnceItsSourceIsRewritten() {
+    try (BackfillTrial trial = loaded(disk, IndexType.HNSW, 1, 200)) {
+      trial.apply(trial.batch(range(0, 60), Mutation.Delete::new));
+      trial.engine.checkpoint();
+      during(
+          trial.engine.maintenance()::compact,
+          () -> {
+            trial.apply(trial.fills(range(60, 100), "w"));
+            trial.engine.checkpoint();
+          });
+      assertThat(ManifestStore.open(disk, 2).current().segments()).hasSize(1);
+      trial.compare();
+    }
+  }
+
+  @Test
+  void aSharedIndexStaysOnTheHeapWithoutRoomToCountItTwice() {
+    try (BackfillTrial trial = loaded(disk, IndexType.HNSW, 1, ROWS)) {
+      long held = budget.used(MemoryPart.SEALED);
+      long others = budget.limit(MemoryPart.SEALED) - held * 3 / 2;
+      budget.charge(MemoryPart.SEALED, others);
+      trial.apply(trial.fills(range(0, 100), "w"));
+      trial.engine.checkpoint();
+      assertThat(segments(trial)).containsExactly((long) ROWS);
+      assertThat(budget.used(MemoryPart.SEALED) - others).isGreaterThanOrEqualTo(held);
+    }
+  }
+
+  @Test
+  void aSplitHasTheVectorsOfAnOverlay() {
+    try (BackfillTrial trial = loaded(disk, IndexType.HNSW, 1, 200)) {
+      trial.apply(trial.fills(range(0, 100), "w"));
+      List<StorageDirectory> parts = List.of(disk.subdirectory("a"), disk.subdirectory("b"));
+      trial.engine.divideState(parts, key -> (int) (key & 1));
+      trial.compareWith(parts);
+    }
+  }
+
+  @Test
+  void theFilesOfASnapshotHaveTheVectorsOfAnOverlay() {
+    try (BackfillTrial trial = loaded(disk, IndexType.HNSW, 1, 200)) {
+      trial.apply(trial.fills(range(0, 100), "w"));
+      Snapshot snapshot =
+          trial
+              .engine
+              .snapshots()
+              .create(new Snapshot("backup", Instant.EPOCH, Optional.empty(), 0, 0));
+      StorageDirectory copy = disk.subdirectory("copy");
+      trial.engine.snapshots().copy(snapshot, copy, List.of());
+      trial.compareWith(List.of(copy));
+    }
+  }
+
+  @Test
+  void aPurgeKeepsTheVectorsOfAnOverlayAndNoDeletedRow() {
+    try (BackfillTrial trial = loaded(disk, IndexType.HNSW, 1, 200)) {
+      trial.apply(
+          trial.fills(range(0, 100), "w"), trial.batch(range(95, 105), Mutation.Delete::new));
+      EnginePurge purge = trial.engine.maintenance().purge();
+      purge.rewrite(purge.begin());
+      List<ManifestSegment> stored = ManifestStore.open(disk, 2).current().segments();
+      assertThat(stored.stream().mapToLong(ManifestSegment::rows).sum()).isEqualTo(190);
+      assertThat(disk.subdirectories()).hasSameSizeAs(stored);
+      trial.compare();
     }
   }
 
@@ -318,6 +493,30 @@ final class VectorOverlayTest {
             .with(seed % 2 == 0 ? Precision.FLOAT16 : Precision.FLOAT32));
     trial.add(BackfillTrial.field("x"));
     return trial;
+  }
+
+  /** Reports a size, and the free bytes that a test sets. */
+  private static final class SizedDisk extends ForwardingDirectory {
+    long free = 1L << 30;
+
+    SizedDisk(StorageDirectory directory) {
+      super(directory);
+    }
+
+    @Override
+    public StorageDirectory subdirectory(String name) {
+      return directory.subdirectory(name);
+    }
+
+    @Override
+    public long totalBytes() {
+      return 1L << 30;
+    }
+
+    @Override
+    public long freeBytes() {
+      return free;
+    }
   }
 
   private static List<Long> segments(BackfillTrial trial) {

@@ -1,7 +1,6 @@
-package io.vicinal.core.engine.merge;
+package io.vicinal.core.engine.scan;
 
 import io.vicinal.core.engine.RowGroupLimits;
-import io.vicinal.core.engine.scan.RowSelection;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.RowGroupBuilder;
@@ -17,8 +16,8 @@ import org.apache.arrow.vector.types.pojo.Schema;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the live rows of a compaction's sources into full row groups. A row group is valid until
- * the next one is asked for. For one thread.
+ * Copies the live rows of some segments into full row groups. A row group is valid until the next
+ * one is asked for. For one thread.
  */
 public final class LiveRows implements Iterator<RowGroup>, AutoCloseable {
   private final Schema columns;
@@ -28,7 +27,8 @@ public final class LiveRows implements Iterator<RowGroup>, AutoCloseable {
   private int row;
   private @Nullable RowGroup handedOut;
 
-  LiveRows(
+  /** Selects the live rows of some segments. */
+  public LiveRows(
       List<SegmentView> sources, Schema columns, RowGroupLimits limits, BufferAllocator allocator) {
     this(
         RowSelection.of(sources, Optional.empty(), OptionalLong.empty()),
