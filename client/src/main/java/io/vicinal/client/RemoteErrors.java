@@ -115,7 +115,11 @@ final class RemoteErrors {
         yield effect == Effect.WRITE
             ? error(
                 ErrorCode.UNKNOWN_OUTCOME,
-                "the connection to " + uri + " broke after a write was sent, " + detail,
+                "the connection to "
+                    + uri
+                    + " broke or timed out after a write was sent, so check"
+                    + " whether the write took effect, "
+                    + detail,
                 flight)
             : error(ErrorCode.UNAVAILABLE, "no response from " + uri + ", " + detail, flight);
       }

@@ -254,6 +254,20 @@ final class EmbeddingSourcesTest {
     assertThat(repair(row, folder.toString())).isZero();
   }
 
+  @Test
+  void theNodeEmbedsForARepairWithAnotherModel(@TempDir Path folder) throws IOException {
+    create("node_repair");
+    try (MockEndpoint endpoint = MockEndpoint.start()) {
+      spark.sql(
+          """
+          CALL vec.system.verify("SELECT 1L AS id, 'A pump' AS title", 'node_repair',
+            map('repair', 'true', 'embed-model', '%s'))"""
+              .formatted(endpoint.folder(folder)));
+    }
+
+    assertEmbedded("node_repair", Map.of("A pump", 1L));
+  }
+
   private long repair(String source, String target) {
     return spark
         .sql(

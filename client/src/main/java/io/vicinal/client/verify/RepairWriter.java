@@ -5,6 +5,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.Condition;
 import io.vicinal.api.DocumentKey;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
@@ -13,7 +14,6 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.internal.document.DocumentBatch;
-import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.api.internal.rules.TombstoneRules;
 import io.vicinal.api.internal.size.WireSize;
@@ -158,13 +158,13 @@ public final class RepairWriter {
     bytes = 0;
   }
 
-  /** A repair has one model, so during a change of model the node embeds for the other. */
+  /** A repair has one model, and the node embeds the strict sources of all others. */
   private List<float[]> embed(String field, List<String> texts) {
     try {
       return embedder.embed(field, texts);
     } catch (VicinalException e) {
       if (e.code() != ErrorCode.INVALID_CONFIGURATION
-          || !FieldSuccession.mayLeaveToNode(schema, field)) {
+          || EmbeddingSource.in(schema, field).isEmpty()) {
         throw e;
       }
       return List.of();

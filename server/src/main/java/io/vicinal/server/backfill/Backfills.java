@@ -2,12 +2,14 @@ package io.vicinal.server.backfill;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingSource;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.backfill.BackfillProperties;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.api.internal.rules.ColumnProperties;
+import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.job.Job;
@@ -220,6 +222,11 @@ public final class Backfills {
       refused.compute(key, (same, former) -> result.refused() == 0 ? null : texts);
       claim.release(job, result);
       return result;
+    } catch (VicinalException e) {
+      if (e.code() != ErrorCode.UNAVAILABLE || !hasOtherColumn(collection, claim)) {
+        throw e;
+      }
+      return runClaimed(claim, job);
     } finally {
       if (texts.isFull()) {
         claim.stop(BackfillClaim.runnerOf(job), "the model has refused too many texts");
@@ -227,6 +234,17 @@ public final class Backfills {
         claim.suspend(BackfillClaim.runnerOf(job), "it was cancelled");
       }
     }
+  }
+
+  /** Whether the field's source now names another column, as it does after a rename. */
+  private boolean hasOtherColumn(ShardedCollection before, BackfillClaim claim) {
+    EmbeddingSource former = claim.properties().source(before.schema());
+    ShardedCollection present = database.collection(claim.collection());
+    return present.uuid().equals(before.uuid())
+        && SourceProperties.all(present.schema()).stream()
+            .anyMatch(
+                each ->
+                    each.field().equals(former.field()) && !each.column().equals(former.column()));
   }
 
   /** Whether the nodes fill the missing vectors of a source without a request. */

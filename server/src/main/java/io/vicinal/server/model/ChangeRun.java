@@ -167,13 +167,15 @@ record ChangeRun(
 
   /** What is left of the plan in a later schema. */
   private ChangePlan replanned(CollectionSchema schema) {
+    // An added field has its source in the schema, which follows a renamed column.
+    boolean isAdded = schema.findVectorField(plan.source().field()).isPresent();
     ModelChangeRequest same =
         new ModelChangeRequest(
             model.name(),
             null,
             plan.fields().former(),
             plan.source().field(),
-            plan.source().column(),
+            isAdded ? null : plan.source().column(),
             null,
             null,
             null);

@@ -146,7 +146,9 @@ public final class ModelChanges {
       throw refusal(
           name,
           fields,
-          "it has no vector for %d of the records that searches find now".formatted(gaps));
+          ("it has no vector for %d of the records that searches find now, and the node's log"
+                  + " names any text that the old model has refused")
+              .formatted(gaps));
     }
   }
 

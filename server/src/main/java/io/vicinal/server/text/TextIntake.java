@@ -133,7 +133,7 @@ public final class TextIntake {
     return Optional.of(Printable.of(warning));
   }
 
-  /** For a client: skips a field of a change of model if it lacks that field's model. */
+  /** For a client: skips a field whose model it lacks, if the collection has several. */
   public void leaveMissingModelsToNode() {
     isClient = true;
   }

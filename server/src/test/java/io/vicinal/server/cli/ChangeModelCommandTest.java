@@ -346,6 +346,26 @@ class ChangeModelCommandTest {
   }
 
   @Test
+  void aChangeFollowsARenamedTextColumn() {
+    RemoteCollection films = create("retitled");
+    films.upsert(LongStream.range(10, 200).mapToObj(id -> film(id, "Reel " + id)).toList());
+    setProperty("retitled", "vicinal.embedding.v_2.backfill-rate", Optional.of("1"));
+    String change = startJob("retitled/change-model", "{'model': '" + second + "'}");
+    awaitJob(change, "filled 'v_2'");
+
+    database.updateSchema(
+        "retitled",
+        List.of(
+            new SchemaChange.Rename(List.of("title"), "name"),
+            new SchemaChange.SetProperty(
+                "vicinal.embedding.v_2.backfill-rate", Optional.of("100000"))));
+
+    awaitJob(change, "activeField");
+    assertThat(films.currentSchema().layout().properties())
+        .containsEntry("vicinal.embedding.v_2.switched", "true");
+  }
+
+  @Test
   void oneCancelStopsARepeatedChangeAndItsWaiters() {
     RemoteCollection films = create("cancelled");
     films.upsert(LongStream.range(10, 200).mapToObj(id -> film(id, "Film " + id)).toList());

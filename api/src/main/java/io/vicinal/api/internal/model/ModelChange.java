@@ -42,7 +42,10 @@ public final class ModelChange {
     for (VectorField field : after.vectorFields()) {
       Optional<String> now = EmbeddingModel.nameIn(after, field.name());
       boolean changed =
-          EmbeddingModel.nameIn(before, field.name())
+          // Spark sets the properties of a field before it adds the field.
+          before
+              .findVectorField(field.name())
+              .flatMap(any -> EmbeddingModel.nameIn(before, field.name()))
               .map(name -> new EmbeddingModel(name, field.dimension()))
               .filter(former -> now.filter(former::isNamed).isEmpty())
               .isPresent();

@@ -59,9 +59,15 @@ public record FieldSuccession(String former, String successor, boolean switched)
     return allIn(schema).stream().anyMatch(each -> each.switched && each.former.equals(field));
   }
 
-  /** Whether a field has a strict source and is in a change, so a tool may lack its model. */
+  /**
+   * Whether a field has a strict source beside another model, which a tool with one model may have
+   * instead.
+   */
   public static boolean mayLeaveToNode(CollectionSchema schema, String field) {
-    return of(schema, field).isPresent() && SourceProperties.read(schema, field).isPresent();
+    long models =
+        SourceProperties.all(schema).stream().map(EmbeddingSource::model).distinct().count();
+    return (models > 1 || of(schema, field).isPresent())
+        && SourceProperties.read(schema, field).isPresent();
   }
 
   /** The one of the two fields that searches by text use. */
