@@ -57,7 +57,8 @@ public record SourceColumns(VectorSchemaRoot batch, EmbeddingSource source) {
         (row, record) -> {
           if (!vectors().isNull(row)
               && !text(row).equals(record.attributes().getOrDefault(source.column(), ""))
-              && DenseVector.of(vector(row)).equals(record.vectors().get(source.field()))) {
+              && Objects.equals(
+                  DenseVector.of(vector(row)), record.vectors().get(source.field()))) {
             vectors().setNull(row);
           }
         });
