@@ -112,7 +112,8 @@ final class EmbeddingSourcesTest {
   void anUpdateOfALenientSourceReplacesOnlyStaleVectors() {
     create("lenient_updates", "lenient");
     spark.sql(
-        "INSERT INTO vec.lenient_updates SELECT id, 'Own', array_repeat(1F, 384) FROM range(0, 5, 1, 1)");
+        "INSERT INTO vec.lenient_updates SELECT id, 'Own', array_repeat(1F, 384)"
+            + " FROM range(0, 5, 1, 1)");
 
     spark.sql(
         """
