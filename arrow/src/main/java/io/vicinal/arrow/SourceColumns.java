@@ -7,6 +7,7 @@ import io.vicinal.api.IdType;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.internal.rules.ChunkDigest;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,35 +46,40 @@ public record SourceColumns(VectorSchemaRoot batch, EmbeddingSource source) {
     }
   }
 
-  /**
-   * Removes each vector that the row's stored record has for another text.
-   *
-   * @param stored records by the position of their row
-   * @return whether any vector was removed
-   */
-  public boolean clearStale(Map<Integer, VectorRecord> stored) {
-    int before = vectorCount();
-    stored.forEach(
-        (row, record) -> {
-          if (!vectors().isNull(row)
-              && !text(row).equals(record.attributes().getOrDefault(source.column(), ""))
-              && Objects.equals(
-                  DenseVector.of(vector(row)), record.vectors().get(source.field()))) {
-            vectors().setNull(row);
-          }
-        });
-    return vectorCount() < before;
+  /** The positions of the rows that have a vector. */
+  public List<Integer> rowsWithVector() {
+    return IntStream.range(0, batch.getRowCount())
+        .filter(row -> !vectors().isNull(row))
+        .boxed()
+        .toList();
   }
 
-  /** Gives each row without a vector the vector of its stored record. */
-  public void restore(Map<Integer, VectorRecord> stored) {
-    stored.forEach(
-        (row, record) -> {
-          DenseVector former = record.vectors().get(source.field());
-          if (former != null && vectors().isNull(row)) {
-            set(row, former.toArray());
-          }
-        });
+  /** The id, the text and the vector of a row that has a vector. */
+  public VectorRecord record(IdType type, int row) {
+    return new VectorRecord(
+        ColumnValues.readId(type, WriteBatches.ids(batch), row),
+        Map.of(source.field(), DenseVector.of(vector(row))),
+        Map.of(source.column(), text(row)));
+  }
+
+  /**
+   * Replaces the vectors of some rows with those of their texts.
+   *
+   * @param filler embeds the {@link #missingTexts}
+   * @return the rows that keep their vector, because their text has got none
+   */
+  public List<Integer> embedAgain(Collection<Integer> rows, Runnable filler) {
+    // A null leaves the components in place.
+    rows.forEach(vectors()::setNull);
+    filler.run();
+    List<Integer> unembedded = rows.stream().filter(vectors()::isNull).toList();
+    unembedded.forEach(vectors()::setNotNull);
+    return unembedded;
+  }
+
+  /** Removes the vector of one row. */
+  public void clearRow(int row) {
+    vectors().setNull(row);
   }
 
   private float[] vector(int row) {

@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.RecordId;
 import io.vicinal.api.TextQuery;
 import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.client.RemoteDatabase;
 import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.spark.directory.DirectoryLoad;
 import io.vicinal.spark.functions.FolderModel;
-import io.vicinal.spark.write.SourceVectors;
+import io.vicinal.spark.write.TaskEmbedding;
 import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.apache.spark.sql.api.java.UDF1;
+import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -97,7 +103,7 @@ final class EmbeddingSourcesTest {
     create("read_back");
     spark.sql("INSERT INTO vec.read_back VALUES (1, 'A pump', NULL)");
 
-    try (Warnings warnings = Warnings.of(SourceVectors.class)) {
+    try (Warnings warnings = Warnings.of(TaskEmbedding.class)) {
       spark.sql("UPDATE vec.read_back SET title = 'Stocks fell'");
       assertThat(warnings.messages()).singleElement().asString().contains("'title' is embedded");
     }
@@ -127,6 +133,106 @@ final class EmbeddingSourcesTest {
     assertEmbedded("lenient_updates", Map.of("A pump", 2L));
     assertThat(spark.rows("SELECT id, v[0] FROM vec.lenient_updates WHERE id < 4 ORDER BY id"))
         .hasToString("[[1,2.0], [2,null], [3,1.0]]");
+  }
+
+  @Test
+  void anUpdateEmbedsItsTextAlthoughAnotherWriterChangesTheRecord() {
+    create("raced", "lenient");
+    spark.catalog("tiny_batches", spark.uri(), Map.of("write-batch-rows", "2"));
+    String uri = spark.uri();
+    UDF1<Long, String> race =
+        id -> {
+          try (RemoteDatabase other = RemoteDatabase.connect(uri)) {
+            VectorRecord changed =
+                new VectorRecord(RecordId.of(id), Map.of(), Map.of("title", "Stocks fell"));
+            other
+                .collection("raced")
+                .write(
+                    List.of(
+                        id == 0
+                            ? new Mutation.Delete(changed.id())
+                            : new Mutation.Upsert(changed)));
+          }
+          return "A pump";
+        };
+    spark.session().udf().register("race", race, DataTypes.StringType);
+    String merge =
+        "MERGE INTO tiny_batches.raced t USING (SELECT * FROM range(0, 4, 1, 1)) s ON t.id = s.id"
+            + " WHEN MATCHED THEN UPDATE SET title = race(t.id)";
+
+    for (String statement :
+        List.of(
+            "UPDATE tiny_batches.raced SET title = race(id)",
+            merge,
+            merge
+                + " WHEN NOT MATCHED THEN INSERT (id) VALUES (s.id)"
+                + " WHEN NOT MATCHED BY SOURCE THEN DELETE")) {
+      spark.sql(
+          "INSERT INTO vec.raced SELECT id, 'Own', array_repeat(1F, 384) FROM range(0, 3, 1, 1)");
+      spark.sql(statement);
+      assertEmbedded("raced", Map.of("A pump", 3L));
+    }
+  }
+
+  @Test
+  void rowsThatAreWrittenBackLeaveNoStaleVectorInAStandbyField() throws Exception {
+    spark.sql(
+        """
+        CREATE TABLE vec.standby TBLPROPERTIES ('vicinal.embedding.v.mode' = 'lenient',
+          'vector.v.dimension' = '384', 'vector.w.dimension' = '1',
+          'vicinal.embedding.v.source' = 'title', 'embedding.v.model' = 'all-MiniLM-L6-v2')
+        AS SELECT id, 'Own' AS title, array_repeat(1F, 384) AS v, array(1F) AS w
+        FROM range(0, 3, 1, 1)""");
+    spark.sql(
+        "ALTER TABLE vec.standby SET TBLPROPERTIES ('vicinal.embedding.w.replaces' = 'v',"
+            + " 'vicinal.embedding.w.switched' = 'true')");
+
+    spark
+        .sql("SELECT id, IF(id = 0, 'A pump', title) AS title, v, w FROM vec.standby")
+        .writeTo("vec.standby")
+        .append();
+    spark.sql("UPDATE vec.standby SET title = 'Other', v = array_repeat(2F, 384) WHERE id = 2");
+
+    assertEmbedded("standby", Map.of("A pump", 1L));
+    assertThat(spark.rows("SELECT v[0] FROM vec.standby WHERE id > 0 ORDER BY id"))
+        .hasToString("[[1.0], [2.0]]");
+    assertThatThrownBy(() -> spark.sql("UPDATE vec.standby SET title = ''"))
+        .hasStackTraceContaining("drop the field");
+  }
+
+  @Test
+  void anUpdateFindsStaleVectorsInColumnsOfOtherTypesAndNames() {
+    spark.sql(
+        """
+        CREATE TABLE vec.odd_updates
+          (id BIGINT NOT NULL, `a.b` VARCHAR(20), v ARRAY<DOUBLE>, _scanned_v INT)
+        TBLPROPERTIES ('vector.v.dimension' = '384', 'vicinal.embedding.v.mode' = 'lenient',
+          'vicinal.embedding.v.source' = 'a.b', 'embedding.v.model' = 'all-MiniLM-L6-v2')""");
+    spark.sql("INSERT INTO vec.odd_updates VALUES (1, 'Own', array_repeat(1.1D, 384), 7)");
+
+    spark.sql("UPDATE vec.odd_updates SET `a.b` = 'A pump'");
+
+    assertThat(spark.rows("SELECT v[0] < 1, _scanned_v FROM vec.odd_updates"))
+        .hasToString("[[true,7]]");
+  }
+
+  @Test
+  void theScannedColumnsHinderNeitherSchemaEvolutionNorJoins() {
+    Dialect.assume("4.2");
+    create("evolving", "lenient");
+    spark.sql("INSERT INTO vec.evolving VALUES (1, 'Own', array_repeat(1F, 384))");
+
+    spark.sql(
+        """
+        MERGE WITH SCHEMA EVOLUTION INTO vec.evolving t USING (SELECT 1L AS id, 5 AS stars) s
+        ON t.id = s.id WHEN MATCHED THEN UPDATE SET title = 'A pump', stars = s.stars""");
+
+    assertEmbedded("evolving", Map.of("A pump", 1L));
+    String join =
+        """
+        SELECT d.stars, d._distance > 0 FROM (SELECT array_repeat(1F, 384) AS q) JOIN vec.evolving d
+        APPROX NEAREST 1 BY SIMILARITY vector_cosine_similarity(q, d.v)""";
+    assertThat(spark.rows(join)).hasToString("[[5,true]]");
   }
 
   @Test

@@ -79,24 +79,6 @@ record EmbeddedColumn(CollectionSchema schema, String text, String vector) {
     return new VectorRecord(record.id(), all, record.sparseVectors(), record.attributes());
   }
 
-  /**
-   * Has a patch that brings the text and no vector remove the stored vector. This is for the old
-   * field of a change of model: an undo can find a missing vector, but not a stale one.
-   */
-  Mutation withoutStaleVector(Mutation change) {
-    if (change instanceof Mutation.Partial patch
-        && patch.fields().contains(text)
-        && lacksVector(patch.changes())
-        && !schema.vectorField(vector).nullable()) {
-      throw new VicinalException(
-          ErrorCode.INVALID_RECORD,
-          ("Cannot patch '%s' of record %s: the old model gave no vector for '%s', which is not"
-                  + " nullable. Send that vector too, or drop the field to end the change of model")
-              .formatted(text, change.id(), vector));
-    }
-    return change instanceof Mutation.Partial ? fill(change, Map.of()) : change;
-  }
-
   private Optional<String> textOf(VectorRecord record) {
     int inKey = schema.key().names().indexOf(text);
     Object value =

@@ -9,19 +9,27 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.model.ReportedFields;
+import io.vicinal.api.internal.model.StaleVectors;
+import io.vicinal.api.internal.model.StaleVectors.Verdict;
 import io.vicinal.api.internal.rules.ChunkDigest;
 import io.vicinal.api.internal.rules.ReplaceRules;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Removes the vectors that may not be those of their source's text, so that the text is embedded.
- * It reads no stored record, so a repeated write has the same outcome.
+ * For a strict source it reads no stored record, so a repeated write has the same outcome.
  */
 final class SentVectors {
   private static final Logger logger = LoggerFactory.getLogger(SentVectors.class);
@@ -80,12 +88,60 @@ final class SentVectors {
    * @throws VicinalException {@link ErrorCode#INVALID_RECORD} for a vector without its text
    */
   Mutation withoutUnproven(Mutation change) {
-    if (change instanceof Mutation.Replace replace
-        && replace.inherited().contains(source.field())) {
+    if (inheritsVector(change)) {
       return change;
     }
     return ChangedRecords.map(
         change, record -> isUnproven(record) ? discardVector(record, change) : record);
+  }
+
+  /**
+   * For a write to a standby field that names no model: applies the verdicts of {@link
+   * StaleVectors}.
+   *
+   * @param model returns the vectors of those texts that it can embed
+   */
+  List<Mutation> withoutStale(
+      List<Mutation> changes, Function<List<String>, Map<String, float[]>> model) {
+    StaleVectors rule = new StaleVectors(collection, source);
+    List<VectorRecord> sent =
+        changes.stream().flatMap(this::rewritten).filter(this::isUnproven).toList();
+    List<Verdict> verdicts = rule.judge(sent);
+    List<Integer> changed =
+        IntStream.range(0, sent.size())
+            .filter(i -> verdicts.get(i) != Verdict.UNCHANGED)
+            .boxed()
+            .toList();
+    Map<String, float[]> vectors =
+        model.apply(
+            changed.stream()
+                .map(sent::get)
+                .map(rule::textOf)
+                .filter(text -> !text.isBlank())
+                .toList());
+    IdentityHashMap<VectorRecord, VectorRecord> edits = new IdentityHashMap<>();
+    for (int i : changed) {
+      VectorRecord record = sent.get(i);
+      float[] vector = vectors.get(rule.textOf(record));
+      if (vector != null || verdicts.get(i) == Verdict.STALE) {
+        edits.put(record, withVector(record, vector));
+      }
+    }
+    return changes.stream()
+        .map(change -> ChangedRecords.map(change, record -> edits.getOrDefault(record, record)))
+        .toList();
+  }
+
+  /** The records of a change that write the text and do not inherit the vector. */
+  Stream<VectorRecord> rewritten(Mutation change) {
+    return writesText(change) && !inheritsVector(change)
+        ? ChangedRecords.of(change)
+        : Stream.empty();
+  }
+
+  private boolean inheritsVector(Mutation change) {
+    return change instanceof Mutation.Replace replace
+        && replace.inherited().contains(source.field());
   }
 
   private boolean isUnproven(VectorRecord record) {
@@ -122,8 +178,13 @@ final class SentVectors {
   }
 
   private VectorRecord withoutVector(VectorRecord record) {
+    return withVector(record, null);
+  }
+
+  private VectorRecord withVector(VectorRecord record, float @Nullable [] vector) {
     Map<String, DenseVector> vectors = new HashMap<>(record.vectors());
-    vectors.remove(source.field());
+    vectors.compute(
+        source.field(), (field, sent) -> vector == null ? null : DenseVector.of(vector));
     return new VectorRecord(record.id(), vectors, record.sparseVectors(), record.attributes());
   }
 }

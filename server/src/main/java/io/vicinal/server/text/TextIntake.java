@@ -13,6 +13,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.DocumentBatch;
+import io.vicinal.api.internal.model.StaleVectors;
 import io.vicinal.api.internal.model.TextVectors;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.api.internal.rules.FieldSuccession;
@@ -110,6 +111,7 @@ public final class TextIntake {
     return !input.documents()
         && columns.isEmpty()
         && sources.stream().allMatch(this::isVouchedFor)
+        && lenient.stream().noneMatch(this::distrustsVectors)
         && Stream.concat(sources.stream(), lenient.stream())
             .map(EmbeddingSource::field)
             .allMatch(sentFields);
@@ -190,7 +192,15 @@ public final class TextIntake {
       filled = embed(column, filled);
     }
     filled = filled.stream().map(this::stored).toList();
-    return embedSources(input.documents() ? chunk(filled, mostBytes) : filled);
+    filled = input.documents() ? chunk(filled, mostBytes) : filled;
+    for (EmbeddingSource source : lenient) {
+      if (distrustsVectors(source)) {
+        filled =
+            new SentVectors(collection, source)
+                .withoutStale(filled, texts -> embedAgain(source.field(), texts));
+      }
+    }
+    return embedSources(filled);
   }
 
   /** A patch by filter, with the vectors of the sources that it changes. Throws as the above. */
@@ -206,11 +216,7 @@ public final class TextIntake {
   /** The vectors that upserts of some texts would get in one field. Throws as the above. */
   public SourceTexts.Answer vectorsOf(SourceTexts texts) {
     VectorField field = schema.vectorField(texts.field());
-    EmbeddingSource source =
-        SourceProperties.all(schema).stream()
-            .filter(each -> each.field().equals(field.name()))
-            .findFirst()
-            .orElse(null);
+    EmbeddingSource source = SourceProperties.find(schema, field.name()).orElse(null);
     if (source == null) {
       // A lenient source can be unset under a running writer.
       return new SourceTexts.Answer(
@@ -252,13 +258,40 @@ public final class TextIntake {
     }
     for (EmbeddingSource source : lenient) {
       filled = fillMissing(source, filled);
-      if (!isClient && FieldSuccession.isStandby(collection.schema(), source.field())) {
-        EmbeddedColumn column =
-            new EmbeddedColumn(collection.schema(), source.column(), source.field());
-        filled = filled.stream().map(column::withoutStaleVector).toList();
+      if (FieldSuccession.isStandby(collection.schema(), source.field())) {
+        filled = withoutFormerVectors(source, filled);
       }
     }
     return filled;
+  }
+
+  private boolean distrustsVectors(EmbeddingSource source) {
+    return new StaleVectors(collection, source).isStandby() && !isVouchedFor(source);
+  }
+
+  /** A failure of the model must not fail a write that brings its own vectors. */
+  private Map<String, float[]> embedAgain(String field, List<String> texts) {
+    if (texts.isEmpty() || !hasModel(field)) {
+      return Map.of();
+    }
+    chargeVectors(field, texts.size());
+    Map<String, float[]> vectors = calls(field).embedLeniently(texts, embedded).vectors();
+    embedded += vectors.size();
+    return vectors;
+  }
+
+  /**
+   * Has each patch whose text got no vector remove the stored one, even if the model is missing.
+   */
+  private List<Mutation> withoutFormerVectors(EmbeddingSource source, List<Mutation> changes) {
+    changes.stream()
+        .flatMap(new SentVectors(collection, source)::rewritten)
+        .filter(record -> !record.vectors().containsKey(source.field()))
+        .map(VectorRecord::id)
+        .forEach(new StaleVectors(collection, source)::checkUnembedded);
+    EmbeddedColumn column =
+        new EmbeddedColumn(collection.schema(), source.column(), source.field());
+    return changes.stream().map(change -> column.fill(change, Map.of())).toList();
   }
 
   private boolean isLeftToNode(EmbeddedColumn column, List<Mutation> changes) {
@@ -352,9 +385,12 @@ public final class TextIntake {
   /** The texts that need a vector, whose room is charged to the request. */
   private List<String> chargedTexts(EmbeddedColumn column, List<Mutation> changes) {
     List<String> texts = changes.stream().flatMap(column::texts).toList();
-    long vectorBytes = (long) Float.BYTES * schema.vectorField(column.vector()).dimension();
-    RequestMeter.current().take(2 * vectorBytes * texts.size());
+    chargeVectors(column.vector(), texts.size());
     return texts;
+  }
+
+  private void chargeVectors(String field, int count) {
+    RequestMeter.current().take(2L * Float.BYTES * schema.vectorField(field).dimension() * count);
   }
 
   private List<Mutation> embed(EmbeddedColumn column, List<Mutation> changes) {

@@ -39,6 +39,7 @@ public record ArrowColumns(
     List<String> fields =
         stored.stream()
             .filter(name -> !name.equals(schema.idColumn()) && schema.fieldNames().contains(name))
+            .distinct()
             .toList();
     return new ArrowColumns(columns, stored, fields, schema.idColumn());
   }

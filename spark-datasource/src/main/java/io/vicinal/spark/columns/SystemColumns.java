@@ -29,7 +29,7 @@ public final class SystemColumns {
     return switch (usual) {
       case KeyColumn.NAME -> schema.idColumn();
       case COMMIT_VERSION -> schema.systemColumn(ChangeColumns.SEQUENCE_NUMBER);
-      default -> schema.systemColumn(usual);
+      default -> ScannedColumn.originalOf(usual).orElseGet(() -> schema.systemColumn(usual));
     };
   }
 }

@@ -3,13 +3,13 @@ package io.vicinal.spark.sync;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CommitMode;
-import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.internal.rules.FieldSuccession;
+import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.spark.checkpoint.CheckpointCollection;
 import io.vicinal.spark.connection.CachedReads;
@@ -277,7 +277,7 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
   /** Names the model of a declared field that this sync embeds, so that its vectors are kept. */
   private WriteSettings writing(CollectionSchema schema) {
     ColumnMapping mapping = source.mapping();
-    return EmbeddingSource.in(schema, mapping.vector())
+    return SourceProperties.find(schema, mapping.vector())
         .filter(
             declared ->
                 declared.column().equalsIgnoreCase(mapping.text())

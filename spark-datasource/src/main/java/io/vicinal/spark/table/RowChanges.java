@@ -2,7 +2,9 @@ package io.vicinal.spark.table;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.KeyColumn;
+import io.vicinal.spark.columns.ScannedColumn;
 import io.vicinal.spark.write.AtomicWrite;
 import io.vicinal.spark.write.Evolution;
 import io.vicinal.spark.write.PreparedWrite;
@@ -10,6 +12,7 @@ import io.vicinal.spark.write.Replacement;
 import io.vicinal.spark.write.WriteDestination;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.spark.sql.connector.expressions.Expressions;
 import org.apache.spark.sql.connector.expressions.NamedReference;
 import org.apache.spark.sql.connector.read.ScanBuilder;
@@ -53,6 +56,19 @@ record RowChanges(
   }
 
   @Override
+  public NamedReference[] requiredMetadataAttributes() {
+    return scanned()
+        .map(column -> Expressions.column(ColumnNames.quoted(column.name())))
+        .toArray(NamedReference[]::new);
+  }
+
+  private Stream<ScannedColumn> scanned() {
+    return command == Command.DELETE
+        ? Stream.empty()
+        : ScannedColumn.allOf(table.collection().schema()).stream();
+  }
+
+  @Override
   public ScanBuilder newScanBuilder(CaseInsensitiveStringMap options) {
     return table.newScanBuilder(options);
   }
@@ -66,7 +82,9 @@ record RowChanges(
         AtomicWrite write =
             AtomicWrite.of(
                 destination,
-                table.writeSettings(info).withoutSentModels(),
+                table
+                    .writeSettings(info)
+                    .forUpdates(scanned().map(ScannedColumn::original).toList()),
                 info,
                 table.defaults(),
                 Replacement.NONE);

@@ -12,6 +12,7 @@ import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.spark.columns.DistanceColumn;
 import io.vicinal.spark.columns.KeyColumn;
+import io.vicinal.spark.columns.ScannedColumn;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.connection.CachedReads;
 import io.vicinal.spark.connection.CollectionHandle;
@@ -41,6 +42,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.apache.spark.sql.connector.catalog.Column;
 import org.apache.spark.sql.connector.catalog.MetadataColumn;
 import org.apache.spark.sql.connector.catalog.SupportsDeleteV2;
@@ -159,9 +161,11 @@ public sealed class VicinalTable
 
   @Override
   public MetadataColumn[] metadataColumns() {
-    return new MetadataColumn[] {
-      DistanceColumn.of(collection.schema()), KeyColumn.of(collection.schema())
-    };
+    CollectionSchema schema = collection.schema();
+    return Stream.<MetadataColumn>concat(
+            Stream.of(DistanceColumn.of(schema), KeyColumn.of(schema)),
+            ScannedColumn.allOf(schema).stream())
+        .toArray(MetadataColumn[]::new);
   }
 
   @Override

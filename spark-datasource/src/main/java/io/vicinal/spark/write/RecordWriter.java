@@ -29,6 +29,7 @@ final class RecordWriter implements DataWriter<InternalRow> {
   private final Supplier<BatchWriter> opener;
   private final StructType columns;
   private final WriteSettings settings;
+  private final TaskEmbedding embedding;
   private final List<RowBatch> batches = new ArrayList<>();
   private final ArrayDeque<Sent> sent = new ArrayDeque<>();
   private @Nullable BatchWriter writer;
@@ -49,6 +50,7 @@ final class RecordWriter implements DataWriter<InternalRow> {
     this.collection = collection;
     this.opener = opener;
     this.settings = settings;
+    this.embedding = new TaskEmbedding(settings.sources(), collection);
     this.columns = columns;
     this.current = newBatch();
   }
@@ -98,7 +100,7 @@ final class RecordWriter implements DataWriter<InternalRow> {
 
   private void send() {
     VectorSchemaRoot batch = current.finish();
-    settings.sources().fill(batch, collection);
+    embedding.fill(batch);
     sent.add(new Sent(current, open().append(batch)));
   }
 

@@ -21,7 +21,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.spark.TaskContext;
@@ -48,8 +47,7 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
   private final RemoteStaging staging;
   private final IdSample ids;
   private final WriteSettings settings;
-
-  private final Consumer<VectorSchemaRoot> nodeEmbedding;
+  private final TaskEmbedding embedding;
   private final int tasks;
   private final BuildProgress progress;
 
@@ -80,9 +78,8 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
     this.staging = staging;
     this.ids = new IdSample(tasks);
     this.settings = settings;
-
-    this.nodeEmbedding = settings.sources().throughNode(collection);
-    this.updated = new UpdatedRows(collection, settings.sources().lenientFiller(collection));
+    this.embedding = new TaskEmbedding(settings.sources(), collection);
+    this.updated = new UpdatedRows(schema, columns, settings.sources().scanned());
     this.tasks = tasks;
     this.progress = progress;
     this.chunks = replacesDocuments ? new DistinctKeys(collection.name(), schema, columns) : null;
@@ -124,7 +121,7 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
     // First, so that a row that is refused leaves its record as it is.
     RecordId after = add(row);
     RecordId before = id(id);
-    updated.add(before, after);
+    updated.add(rows.count() - 1, metadata, row);
     stageIfFull();
     if (before.equals(after)) {
       return;
@@ -187,10 +184,8 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
   }
 
   private void embed() {
-    for (VectorSchemaRoot batch : rows.batches()) {
-      settings.sources().fill(batch, collection);
-      updated.replaceStale(batch);
-    }
+    rows.batches().forEach(embedding::fill);
+    updated.replaceStale(rows.batches(), embedding);
   }
 
   private void stagePlain() {
@@ -202,7 +197,7 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
     embed();
     for (VectorSchemaRoot batch : rows.batches()) {
       task.ifPresent(TaskContext::killTaskIfInterrupted);
-      nodeEmbedding.accept(batch);
+      embedding.completeThroughNode(batch);
     }
     stageSegments();
     sealedBytes += rows.bytes();

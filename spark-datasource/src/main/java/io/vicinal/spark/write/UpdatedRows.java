@@ -1,105 +1,81 @@
 package io.vicinal.spark.write;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingSource;
-import io.vicinal.api.ErrorCode;
-import io.vicinal.api.Projection;
-import io.vicinal.api.RecordId;
-import io.vicinal.api.VectorCollection;
-import io.vicinal.api.VectorRecord;
-import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.rules.FieldSuccession;
+import io.vicinal.api.internal.model.StaleVectors.Verdict;
 import io.vicinal.api.internal.rules.SourceProperties;
-import io.vicinal.arrow.ColumnValues;
 import io.vicinal.arrow.SourceColumns;
-import io.vicinal.arrow.WriteBatches;
+import io.vicinal.spark.write.row.RowCheck;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.Objects;
 import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.types.StructType;
+import org.apache.spark.unsafe.types.UTF8String;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the stale vectors in the rows of an UPDATE or a MERGE. Spark writes whole rows, so a row
- * with a new text still has its former vector, which a lenient source would store.
+ * with a new text still has its former vector, which a lenient source would store. Each row is
+ * compared with what the statement has read, so other writers cannot affect the outcome.
  */
 final class UpdatedRows {
-  private static final int ROWS_PER_LOOKUP = 512;
+  private final CollectionSchema schema;
+  private final StructType columns;
+  private final List<String> scanned;
 
-  private final Consumer<SourceColumns> filler;
-  private final VectorCollection collection;
-  private final List<EmbeddingSource> sources;
-  private final Map<RecordId, RecordId> formerIds = new HashMap<>();
+  /** Null if no source is compared, as in a DELETE, whose rows have no columns. */
+  private final @Nullable RowCheck check;
 
-  /** The filler embeds the texts that lack a vector. */
-  UpdatedRows(VectorCollection collection, Consumer<SourceColumns> filler) {
-    this.filler = filler;
-    this.collection = collection;
-    this.sources = SourceProperties.lenient(collection.schema());
+  /** For each source, the positions of the buffered rows with a stale vector. */
+  private final Map<EmbeddingSource, BitSet> stale = new HashMap<>();
+
+  /** See {@link SourceVectors#scanned}. */
+  UpdatedRows(CollectionSchema schema, StructType columns, List<String> scanned) {
+    this.schema = schema;
+    this.columns = columns;
+    this.scanned = scanned;
+    SourceProperties.lenient(schema).stream()
+        .filter(source -> scanned.contains(source.column()) && scanned.contains(source.field()))
+        .forEach(source -> stale.put(source, new BitSet()));
+    this.check = stale.isEmpty() ? null : new RowCheck(schema, columns);
   }
 
-  /** Notes that the row with the id {@code after} was read from the record {@code before}. */
-  void add(RecordId before, RecordId after) {
-    if (!sources.isEmpty()) {
-      formerIds.put(after, before);
-    }
+  /** Examines the updated row at a position of the buffer. */
+  void add(int position, InternalRow metadata, InternalRow row) {
+    stale.forEach((source, rows) -> rows.set(position, isStale(source, metadata, row)));
   }
 
-  /**
-   * Replaces each vector that equals the stored vector although its text has changed. If the new
-   * text gets no vector, only a field that is not nullable keeps the former vector.
-   */
-  void replaceStale(VectorSchemaRoot batch) {
-    Map<Integer, VectorRecord> stored = takeStored(batch);
-    for (EmbeddingSource source : sources) {
-      SourceColumns columns = new SourceColumns(batch, source);
-      if (columns.clearStale(stored)) {
-        filler.accept(columns);
-        if (!collection.schema().vectorField(source.field()).nullable()
-            && columns.vectorCount() < batch.getRowCount()) {
-          requireNoStandby(source);
-          columns.restore(stored);
-        }
-      }
-    }
+  private boolean isStale(EmbeddingSource source, InternalRow metadata, InternalRow row) {
+    int vector = scanned.indexOf(source.field());
+    UTF8String formerText = text(metadata, scanned.indexOf(source.column()));
+    return !metadata.isNullAt(vector)
+        && !formerText.equals(text(row, columns.fieldIndex(source.column())))
+        && Objects.requireNonNull(check)
+            .hasVector(
+                row, schema.vectorField(source.field()), metadata.getArray(vector).toFloatArray());
   }
 
-  /** The undo of a change of model can find a missing vector, but not a stale one. */
-  private void requireNoStandby(EmbeddingSource source) {
-    if (FieldSuccession.isStandby(collection.schema(), source.field())) {
-      throw new VicinalException(
-          ErrorCode.INVALID_RECORD,
-          ("Cannot update '%s' in '%s': the old model gave no vector for '%s', which is not"
-                  + " nullable. Set that vector too, or drop the field to end the change of model")
-              .formatted(source.column(), collection.name(), source.field()));
-    }
+  private static UTF8String text(InternalRow row, int ordinal) {
+    return row.isNullAt(ordinal) ? UTF8String.EMPTY_UTF8 : row.getUTF8String(ordinal);
   }
 
-  /** Returns the stored record of each updated row by the row's position, and forgets the rows. */
-  private Map<Integer, VectorRecord> takeStored(VectorSchemaRoot batch) {
-    Map<RecordId, Integer> rows = new HashMap<>();
-    for (int row = 0; row < batch.getRowCount() && !formerIds.isEmpty(); row++) {
-      RecordId id = ColumnValues.readId(collection.schema().idType(), WriteBatches.ids(batch), row);
-      RecordId former = formerIds.remove(id);
-      if (former != null) {
-        rows.put(former, row);
-      }
-    }
-    List<RecordId> ids = List.copyOf(rows.keySet());
-    Map<Integer, VectorRecord> stored = new HashMap<>();
-    for (int from = 0; from < ids.size(); from += ROWS_PER_LOOKUP) {
-      collection
-          .get(ids.subList(from, Math.min(ids.size(), from + ROWS_PER_LOOKUP)), textsAndVectors())
-          .forEach(record -> stored.put(rows.get(record.id()), record));
-    }
-    return stored;
-  }
-
-  private Projection textsAndVectors() {
-    return Projection.of(
-        sources.stream()
-            .flatMap(source -> Stream.of(source.column(), source.field()))
-            .distinct()
-            .toArray(String[]::new));
+  /** Replaces the stale vectors in all batches of the buffer, and forgets their rows. */
+  void replaceStale(List<VectorSchemaRoot> batches, TaskEmbedding embedding) {
+    stale.forEach(
+        (source, rows) -> {
+          int first = 0;
+          for (VectorSchemaRoot batch : batches) {
+            Map<Integer, Verdict> verdicts = new HashMap<>();
+            rows.get(first, first + batch.getRowCount()).stream()
+                .forEach(row -> verdicts.put(row, Verdict.STALE));
+            embedding.replace(new SourceColumns(batch, source), verdicts);
+            first += batch.getRowCount();
+          }
+          rows.clear();
+        });
   }
 }

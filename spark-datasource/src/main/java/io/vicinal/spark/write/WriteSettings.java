@@ -60,15 +60,19 @@ public record WriteSettings(
   public WriteSettings withVectorsOf(EmbeddingSource source) {
     Map<String, String> models = new HashMap<>(sources.sentModels());
     models.put(source.field(), source.model());
-    return withSentModels(models);
+    return withSources(models, sources.scanned());
   }
 
-  /** The same for rows that were read from the table, whose vectors may be of former texts. */
-  public WriteSettings withoutSentModels() {
-    return withSentModels(Map.of());
+  /**
+   * The same for rows that were read from the table, whose vectors may be of former texts.
+   *
+   * @param scanned see {@link SourceVectors#scanned}
+   */
+  public WriteSettings forUpdates(List<String> scanned) {
+    return withSources(Map.of(), scanned);
   }
 
-  private WriteSettings withSentModels(Map<String, String> models) {
+  private WriteSettings withSources(Map<String, String> models, List<String> scanned) {
     return new WriteSettings(
         isDirect,
         batchRows,
@@ -77,6 +81,6 @@ public record WriteSettings(
         keepFor,
         onError,
         bulk,
-        new SourceVectors(sources.model(), models));
+        new SourceVectors(sources.model(), models, scanned));
   }
 }

@@ -8,6 +8,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Expiry;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.SourceProperties;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -64,8 +65,8 @@ final class ExportedProperties {
         }
         notes.accept(problem);
       } else if (found.isPresent()) {
-        EmbeddingSource.in(target.schema(), field.name())
-            .ifPresent(source -> matching.put(source.field(), source.model()));
+        Optional.ofNullable(SourceProperties.models(target.schema()).get(field.name()))
+            .ifPresent(model -> matching.put(field.name(), model));
       }
     }
     return matching;

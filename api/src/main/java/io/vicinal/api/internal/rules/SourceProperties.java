@@ -87,14 +87,23 @@ public final class SourceProperties {
     return Stream.concat(EmbeddingSource.allIn(schema).stream(), lenient(schema).stream()).toList();
   }
 
+  /** The source of a field, in either mode. */
+  public static Optional<EmbeddingSource> find(CollectionSchema schema, String field) {
+    return all(schema).stream().filter(source -> source.field().equals(field)).findFirst();
+  }
+
   /** Whether any field has a source, in either mode. */
   public static boolean hasAny(CollectionSchema schema) {
     return !EmbeddingSource.allIn(schema).isEmpty() || !lenient(schema).isEmpty();
   }
 
-  /** The model of each field that has a source. */
+  /** The model of each field that keeps a sent vector only if the writer names that model. */
   public static Map<String, String> models(CollectionSchema schema) {
-    return EmbeddingSource.allIn(schema).stream()
+    return all(schema).stream()
+        .filter(
+            source ->
+                read(schema, source.field()).isPresent()
+                    || FieldSuccession.isStandby(schema, source.field()))
         .collect(Collectors.toMap(EmbeddingSource::field, EmbeddingSource::model));
   }
 

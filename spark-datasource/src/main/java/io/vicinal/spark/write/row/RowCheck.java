@@ -218,6 +218,13 @@ public final class RowCheck {
     }
   }
 
+  /** Whether an admitted row has exactly these components in a vector field. */
+  public boolean hasVector(InternalRow row, VectorField field, float[] components) {
+    int ordinal = columns.ordinal(field);
+    return !row.isNullAt(ordinal)
+        && Arrays.equals(vector(id(row), field, row, ordinal), components);
+  }
+
   private float[] vector(RecordId id, VectorField field, InternalRow row, int ordinal) {
     float[] components;
     if (columns.at(ordinal).dataType() instanceof ArrayType type) {
