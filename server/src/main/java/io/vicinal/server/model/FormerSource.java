@@ -13,6 +13,7 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.Filter;
+import io.vicinal.api.internal.model.TextVectors;
 import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.server.text.DocumentModel;
@@ -20,6 +21,7 @@ import io.vicinal.server.text.EmbeddingCalls;
 import io.vicinal.server.text.Patience;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +41,7 @@ record FormerSource(EmbeddingSource source) {
   /** Whether a field serves searches by text, but keeps its vectors when the texts change. */
   static boolean isMissing(CollectionSchema schema, String field) {
     return EmbeddingModel.nameIn(schema, field).isPresent()
-        && SourceProperties.all(schema).stream().noneMatch(each -> each.field().equals(field));
+        && SourceProperties.find(schema, field).isEmpty();
   }
 
   /** The source to try. There is none after the switch, because vectors may be stale by then. */
@@ -55,8 +57,8 @@ record FormerSource(EmbeddingSource source) {
     List<VectorRecord> records = recordsWithVector(collection);
     try {
       DocumentModel model = node.models().of(node.database(), collection, source.field());
-      EmbeddingCalls calls = new EmbeddingCalls(model, patience);
-      if (2 * records.stream().filter(each -> matches(calls, each)).count() >= records.size()) {
+      Map<String, float[]> vectors = embed(new EmbeddingCalls(model, patience), records);
+      if (2 * records.stream().filter(each -> matches(vectors, each)).count() >= records.size()) {
         return true;
       }
       warn(collection, "its vectors are not those of '" + source.column() + "'");
@@ -94,14 +96,29 @@ record FormerSource(EmbeddingSource source) {
     return records;
   }
 
-  private boolean matches(EmbeddingCalls calls, VectorRecord record) {
-    DenseVector stored = record.vectors().get(source.field());
-    if (stored == null || !(record.attributes().get(source.column()) instanceof String text)) {
-      return false;
+  private Map<String, float[]> embed(EmbeddingCalls calls, List<VectorRecord> records) {
+    List<String> left =
+        new ArrayList<>(
+            records.stream().map(this::textOf).filter(text -> !text.isBlank()).toList());
+    TextVectors all = new TextVectors();
+    // The calls end early at a refused text.
+    while (!left.isEmpty()) {
+      // A call that has a vector to lose waits out an outage, which must not cost the undo.
+      all.addAll(calls.embed(left, /* earlier= */ 1));
+      left.removeAll(all.vectors().keySet());
+      left.removeAll(all.refusals().keySet());
     }
-    // A call that has a vector to lose waits out an outage, which must not cost the undo.
-    float[] embedded = calls.embed(List.of(text), /* earlier= */ 1).vectors().get(text);
-    if (embedded == null) {
+    return all.vectors();
+  }
+
+  private String textOf(VectorRecord record) {
+    return record.attributes().get(source.column()) instanceof String text ? text : "";
+  }
+
+  private boolean matches(Map<String, float[]> vectors, VectorRecord record) {
+    DenseVector stored = record.vectors().get(source.field());
+    float[] embedded = vectors.get(textOf(record));
+    if (stored == null || embedded == null) {
       return false;
     }
     double error = 0;

@@ -137,8 +137,9 @@ public final class ModelChanges {
     }
     long gaps = countGaps(collection, fields);
     if (gaps > 0
-        && SourceProperties.all(collection.schema()).stream()
-            .anyMatch(source -> source.field().equals(fields.former()) && models.has(source))) {
+        && SourceProperties.find(collection.schema(), fields.former())
+            .filter(models::has)
+            .isPresent()) {
       BackfillResult unused = backfills.run(name, fields.former(), job);
       gaps = countGaps(collection, fields);
     }

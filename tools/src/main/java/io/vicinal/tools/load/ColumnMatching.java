@@ -176,10 +176,9 @@ final class ColumnMatching {
   private boolean hasSourceOf(TableColumn column) {
     CollectionSchema schema = collection.schema();
     return column.nullable()
-        && SourceProperties.all(schema).stream()
-            .anyMatch(
-                source ->
-                    source.field().equals(column.name()) && sources.containsKey(source.column()));
+        && SourceProperties.find(schema, column.name())
+            .filter(source -> sources.containsKey(source.column()))
+            .isPresent();
   }
 
   private static String unembedded(Chunking chunking) {
