@@ -61,18 +61,19 @@ record BackfillClaim(ShardedDatabase database, String collection, BackfillProper
 
   /** Replaces an expected runner, and says whether the field has the next one afterwards. */
   boolean replace(Optional<String> expected, String next) {
-    List<SchemaChange> changes = List.of(properties.setRunner(Optional.of(next)));
-    return properties
-        .runner(properties.changeIfRunBy(database, collection, expected, changes))
-        .equals(Optional.of(next));
+    CollectionSchema changed =
+        properties.changeIfRunBy(
+            database, collection, expected, present -> List.of(properties.claim(present, next)));
+    return properties.runner(changed).equals(Optional.of(next));
   }
 
   /**
-   * Stops the backfill of an incomplete field. That of a complete field only pauses, because
-   * nothing shows that such a field lacks vectors.
+   * Stops the backfill of an incomplete or manual field. That of any other field only pauses,
+   * because nothing shows that such a field lacks vectors.
    */
   void suspend(String runner, String reason) {
-    if (!EmbeddingSource.isComplete(schema(), properties.field())) {
+    CollectionSchema schema = schema();
+    if (properties.isManual(schema) || !EmbeddingSource.isComplete(schema, properties.field())) {
       stop(runner, reason);
     } else if (replace(Optional.of(runner), BackfillProperties.PAUSED)) {
       logger.warn(
@@ -86,7 +87,7 @@ record BackfillClaim(ShardedDatabase database, String collection, BackfillProper
     }
   }
 
-  /** Gives the field back to the nodes, unless the lease has been renewed or replaced. */
+  /** Ends a lease, unless it has been renewed or replaced. */
   void expire(String lease) {
     logger.info(
         "the backfill '{}' of collection '{}' has expired", Printable.of(lease), collection);
@@ -94,7 +95,7 @@ record BackfillClaim(ShardedDatabase database, String collection, BackfillProper
         collection,
         present ->
             properties.lease(present).equals(Optional.of(lease))
-                ? List.of(properties.setRunner(Optional.empty()))
+                ? List.of(properties.release(present))
                 : List.of());
   }
 
@@ -112,12 +113,19 @@ record BackfillClaim(ShardedDatabase database, String collection, BackfillProper
 
   /** Ends a job's claim. The field becomes complete in the same step, unless texts were refused. */
   void release(Job job, BackfillResult result) {
-    SchemaChange released = properties.setRunner(Optional.empty());
+    properties.changeIfRunBy(
+        database, collection, Optional.of(runnerOf(job)), present -> releasing(present, result));
+  }
+
+  /** On an incomplete field, {@code manual} only defers the backfill that has now run. */
+  private List<SchemaChange> releasing(CollectionSchema schema, BackfillResult result) {
+    SchemaChange released =
+        EmbeddingSource.isComplete(schema, properties.field())
+            ? properties.release(schema)
+            : properties.setRunner(Optional.empty());
     SchemaChange completed =
         new SchemaChange.SetProperty(
             ColumnProperties.incomplete(properties.field()), Optional.empty());
-    List<SchemaChange> changes =
-        result.refused() == 0 ? List.of(released, completed) : List.of(released);
-    properties.changeIfRunBy(database, collection, Optional.of(runnerOf(job)), changes);
+    return result.refused() == 0 ? List.of(released, completed) : List.of(released);
   }
 }

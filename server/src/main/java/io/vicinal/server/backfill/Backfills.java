@@ -148,12 +148,38 @@ public final class Backfills {
     boolean isRestart = runner.flatMap(claim::job).filter(Backfills::isCancelled).isPresent();
     while (!tryToClaim(claim, runner, job)) {
       Pace.pause(POLL.multipliedBy(5), job.progress()::checkCancelled);
+      Optional<String> awaited = runner;
       runner = claim.latestRunner();
-      if (!isRestart && runner.filter(each -> !BackfillClaim.isJob(each)).isPresent()) {
+      if (!isRestart
+          && runner.filter(each -> !BackfillClaim.isJob(each)).isPresent()
+          && !(runner.get().equals(BackfillProperties.MANUAL) && succeeds(claim, awaited, job))) {
         claim.properties().requireRunner(claim.schema(), BackfillClaim.runnerOf(job));
       }
     }
     return runClaimed(claim, job);
+  }
+
+  /** Waits for a runner's job. A field can be manual after a success as well as after a stop. */
+  private static boolean succeeds(BackfillClaim claim, Optional<String> runner, Job waiter) {
+    while (otherRunningJob(claim, runner, waiter).isPresent()) {
+      Pace.pause(POLL, waiter.progress()::checkCancelled);
+    }
+    return runner
+        .flatMap(claim::job)
+        .filter(job -> job.state().equals(JobDocument.SUCCEEDED))
+        .isPresent();
+  }
+
+  /** Leaves out a queued job, which may be waiting for this thread. */
+  private static Optional<JobDocument> otherRunningJob(
+      BackfillClaim claim, Optional<String> runner, Job job) {
+    return runner
+        .flatMap(claim::job)
+        .filter(
+            each ->
+                !each.hasEnded()
+                    && !each.state().equals(JobDocument.QUEUED)
+                    && !each.id().equals(job.id()));
   }
 
   private static boolean isCancelled(JobDocument job) {
@@ -162,15 +188,7 @@ public final class Backfills {
 
   private static boolean tryToClaim(BackfillClaim claim, Optional<String> runner, Job job) {
     EmbeddingSource unused = claim.properties().source(claim.schema());
-    // A queued job may be waiting for this thread.
-    Optional<JobDocument> other =
-        runner
-            .flatMap(claim::job)
-            .filter(
-                each ->
-                    !each.hasEnded()
-                        && !each.state().equals(JobDocument.QUEUED)
-                        && !each.id().equals(job.id()));
+    Optional<JobDocument> other = otherRunningJob(claim, runner, job);
     other.ifPresent(
         each ->
             job.progress().begin("waiting for job " + each.id() + ": " + each.progress().step()));
@@ -241,10 +259,9 @@ public final class Backfills {
     EmbeddingSource former = claim.properties().source(before.schema());
     ShardedCollection present = database.collection(claim.collection());
     return present.uuid().equals(before.uuid())
-        && SourceProperties.all(present.schema()).stream()
-            .anyMatch(
-                each ->
-                    each.field().equals(former.field()) && !each.column().equals(former.column()));
+        && SourceProperties.find(present.schema(), former.field())
+            .filter(source -> !source.column().equals(former.column()))
+            .isPresent();
   }
 
   /** Whether the nodes fill the missing vectors of a source without a request. */

@@ -27,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.function.Function;
@@ -124,7 +123,7 @@ record ChangeRun(
     List<SchemaChange> changes = new ArrayList<>(replanned(schema).changes());
     if (!changes.isEmpty()) {
       BackfillProperties properties = new BackfillProperties(plan.source().field());
-      changes.add(properties.setRunner(Optional.of(BackfillProperties.JOB + job.id())));
+      changes.add(properties.claim(schema, BackfillProperties.JOB + job.id()));
     }
     return changes;
   }

@@ -277,6 +277,19 @@ class BackfillTest {
   }
 
   @Test
+  void aCompleteFieldStaysManualAfterACancelAndAfterASuccess() {
+    Films films = withUnfilledField("asked").set("backfill", "manual");
+    films.open().upsert(LongStream.range(3, 100).mapToObj(id -> film(id, "film " + id)).toList());
+    films.set("mode", "lenient").set("source", "title");
+
+    node.post("/v1/jobs/" + films.startJob(1) + "/cancel", "");
+    eventually(() -> assertThat(films.runner()).contains("manual"));
+
+    assertThat(films.open().backfill("w", 1_000_000).filled()).isPositive();
+    assertThat(films.runner()).contains("manual");
+  }
+
+  @Test
   void takesAFieldBackFromALostDriverAndAfterAPause(@TempDir Path data) {
     CollectionSchema schema = manual(films("leased").create("", 0, id -> "")).open().schema();
     BackfillProperties properties = new BackfillProperties("w");
@@ -290,6 +303,9 @@ class BackfillTest {
                 own.updateSchema(name, List.of(properties.setRunner(Optional.of(runner))));
                 properties.renew(own, name, "spark:1", 1);
               });
+      own.updateSchema("kept", present -> List.of(properties.claim(present, "spark:2")));
+      properties.renew(own, "kept", "spark:2", 1);
+      assertThat(runnerOf.apply("kept")).contains("spark:2");
       new BackfillClaim(own, "lost", "w").expire("spark:1");
       assertThat(runnerOf.apply("lost")).as("renewed meanwhile").contains("spark:1");
 

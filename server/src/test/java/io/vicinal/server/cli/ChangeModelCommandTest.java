@@ -137,6 +137,9 @@ class ChangeModelCommandTest {
 
     done("change-model stale --undo");
 
+    assertThat(database.collection("stale").schema().layout().properties())
+        .containsEntry("vicinal.embedding.v.backfill", "manual");
+
     assertThat(
             database
                 .collection("stale")
@@ -145,6 +148,48 @@ class ChangeModelCommandTest {
         .containsExactly(
             DenseVector.of(MockEndpoint.vector("Ran")),
             DenseVector.of(MockEndpoint.vector("Jaws")));
+  }
+
+  @Test
+  void anUpsertThatResendsTheFormerVectorLeavesNoStaleOneInTheOldField() {
+    create("resent");
+    setProperty("resent", "vicinal.embedding.v.backfill", Optional.of("manual"));
+    setProperty("resent", "vicinal.embedding.v.mode", Optional.of("lenient"));
+    RemoteCollection earlier = database.collection("resent");
+    done("change-model resent " + second);
+    RemoteCollection films = database.collection("resent");
+
+    // An edit, its retry, and a second edit of the same copy.
+    for (String title : List.of("Ran", "Ran", "Jaws")) {
+      assertThat(upsert(earlier, title, vectorOf("Up"))).contains(vectorOf(title));
+    }
+    DenseVector own = DenseVector.of(7, 8, 9);
+    assertThat(upsert(films.withModels(Map.of("v", first)), "Own", own)).contains(own);
+    assertThat(upsert(films, "Own", own)).as("with an unchanged text").contains(own);
+
+    setProperty("resent", "embedding.v.model", Optional.of("absent"));
+    assertThat(upsert(films, "Ran", own)).isEmpty();
+    assertThat(upsert(films, "Heat", vectorOf("Heat"))).contains(vectorOf("Heat"));
+  }
+
+  @Test
+  void confirmsTheSourceOfTheOldFieldInOneCall() {
+    createWithRequiredVector("sampled", vectorOf("Up"));
+    List<String> titles = List.of("Sample", "Another sample");
+    for (String title : titles) {
+      database
+          .collection("sampled")
+          .upsert(
+              List.of(
+                  new VectorRecord(
+                      RecordId.of(titles.indexOf(title)),
+                      Map.of("v", vectorOf(title)),
+                      Map.of("title", title))));
+    }
+
+    done("change-model sampled --source title " + second);
+
+    assertThat(endpoint.inputs()).contains(titles);
   }
 
   @Test
@@ -174,6 +219,8 @@ class ChangeModelCommandTest {
     patch("required", 0, "Heat");
     assertThatThrownBy(() -> patch("required", 0, "Banned")).hasMessageContaining("drop the field");
 
+    assertThatThrownBy(() -> upsert(database.collection("required"), "Banned", vectorOf("Heat")))
+        .hasMessageContaining("drop the field");
     done("change-model required --undo");
     assertFindsHeat("required", "'text': 'Heat'");
   }
@@ -366,6 +413,27 @@ class ChangeModelCommandTest {
   }
 
   @Test
+  void aBackfillThatWaitsForAnUndoSucceedsAlthoughTheFieldIsManual() {
+    create("awaited");
+    setProperty("awaited", "vicinal.embedding.v.backfill", Optional.of("manual"));
+    setProperty("awaited", "vicinal.embedding.v.backfill-rate", Optional.of("1"));
+    setProperty("awaited", "vicinal.embedding.v.mode", Optional.of("lenient"));
+    done("change-model awaited " + second);
+    setProperty("awaited", "embedding.v.model", Optional.of("absent"));
+    database
+        .collection("awaited")
+        .upsert(LongStream.range(10, 200).mapToObj(id -> film(id, "Take " + id)).toList());
+    setProperty("awaited", "embedding.v.model", Optional.of(first));
+    awaitJob(startJob("awaited/change-model", "{'mode': 'undo'}"), "filled 'v'");
+    String waiter = startJob("awaited/backfill", "{'field': 'v'}");
+    awaitJob(waiter, "running");
+
+    setProperty("awaited", "vicinal.embedding.v.backfill-rate", Optional.empty());
+
+    awaitJob(waiter, "succeeded");
+  }
+
+  @Test
   void oneCancelStopsARepeatedChangeAndItsWaiters() {
     RemoteCollection films = create("cancelled");
     films.upsert(LongStream.range(10, 200).mapToObj(id -> film(id, "Film " + id)).toList());
@@ -551,6 +619,18 @@ class ChangeModelCommandTest {
         new VectorRecord(RecordId.of(0), Map.of("v", vector), Map.of("title", "Up"));
     database.collection(name).upsert(List.of(film));
     return film;
+  }
+
+  /** Returns the vector that the record has in {@code v} afterwards. */
+  private static Optional<DenseVector> upsert(
+      RemoteCollection films, String title, DenseVector vector) {
+    RecordId id = RecordId.of(0);
+    films.upsert(List.of(new VectorRecord(id, Map.of("v", vector), Map.of("title", title))));
+    return Optional.ofNullable(films.get(List.of(id), Projection.ALL).get(0).vectors().get("v"));
+  }
+
+  private static DenseVector vectorOf(String text) {
+    return DenseVector.of(MockEndpoint.vector(text));
   }
 
   private static void patch(String collection, long id, String title) {

@@ -101,7 +101,7 @@ public final class BackfillProcedure {
     }
     String runner = BackfillProperties.SPARK + UUID.randomUUID();
     Connections.to(collection.connection())
-        .updateSchema(collection.name(), List.of(properties.setRunner(Optional.of(runner))));
+        .updateSchema(collection.name(), present -> List.of(properties.claim(present, runner)));
     ScheduledExecutorService renewals = Executors.newSingleThreadScheduledExecutor();
     try {
       Future<?> unused =
@@ -134,14 +134,12 @@ public final class BackfillProcedure {
       BackfillProperties properties,
       String runner,
       Exception failure) {
-    Optional<String> former =
-        properties.runner(collection.schema()).filter(BackfillProperties.MANUAL::equals);
     try {
       properties.changeIfRunBy(
           Connections.to(collection.connection()),
           collection.name(),
           Optional.of(runner),
-          List.of(properties.setRunner(former)));
+          present -> List.of(properties.release(present)));
     } catch (VicinalException e) {
       failure.addSuppressed(e);
     }

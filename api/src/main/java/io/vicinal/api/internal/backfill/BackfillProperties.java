@@ -13,6 +13,7 @@ import io.vicinal.api.internal.rules.SourceProperties;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Reads and changes the properties that control the backfill of a vector field. The property {@link
@@ -37,6 +38,9 @@ public record BackfillProperties(String field) {
   /** Separates a runner from the number of its last renewal. */
   private static final String RENEWAL = "#";
 
+  /** Follows a runner that has taken over a manual field, so the setting outlasts its process. */
+  private static final String WAS_MANUAL = ";" + MANUAL;
+
   /**
    * The field's source, which may be lenient.
    *
@@ -44,10 +48,7 @@ public record BackfillProperties(String field) {
    *     if it has none
    */
   public EmbeddingSource source(CollectionSchema schema) {
-    String name = schema.vectorField(field).name();
-    return SourceProperties.all(schema).stream()
-        .filter(source -> source.field().equals(name))
-        .findFirst()
+    return SourceProperties.find(schema, schema.vectorField(field).name())
         .orElseThrow(
             () ->
                 new VicinalException(
@@ -72,7 +73,9 @@ public record BackfillProperties(String field) {
 
   /** Empty if the nodes may start a backfill by themselves. */
   public Optional<String> runner(CollectionSchema schema) {
-    return value(schema).map(each -> each.startsWith(SPARK) ? each.split(RENEWAL, 2)[0] : each);
+    return value(schema)
+        .map(each -> each.replace(WAS_MANUAL, ""))
+        .map(each -> each.startsWith(SPARK) ? each.split(RENEWAL, 2)[0] : each);
   }
 
   /** The runner with its last renewal, if it is one that expires. */
@@ -82,8 +85,11 @@ public record BackfillProperties(String field) {
 
   /** Extends the lease of a runner that still has the field. Each call needs another number. */
   public void renew(VectorDatabase database, String collection, String runner, long number) {
-    SchemaChange renewal = setRunner(Optional.of(runner + RENEWAL + number));
-    changeIfRunBy(database, collection, Optional.of(runner), List.of(renewal));
+    changeIfRunBy(
+        database,
+        collection,
+        Optional.of(runner),
+        present -> List.of(claim(present, runner + RENEWAL + number)));
   }
 
   private Optional<String> value(CollectionSchema schema) {
@@ -95,18 +101,36 @@ public record BackfillProperties(String field) {
     return new SchemaChange.SetProperty(ColumnProperties.backfill(field), runner);
   }
 
+  /** Whether the backfill is manual, or was manual before its runner took it over. */
+  public boolean isManual(CollectionSchema schema) {
+    return value(schema)
+        .filter(each -> each.equals(MANUAL) || each.endsWith(WAS_MANUAL))
+        .isPresent();
+  }
+
+  /** The change that gives the field to a runner, and remembers whether it is manual. */
+  public SchemaChange claim(CollectionSchema schema, String runner) {
+    return setRunner(
+        Optional.of(isManual(schema) && !runner.equals(MANUAL) ? runner + WAS_MANUAL : runner));
+  }
+
+  /** The change that ends a {@link #claim}, and restores the setting from before it. */
+  public SchemaChange release(CollectionSchema schema) {
+    return setRunner(isManual(schema) ? Optional.of(MANUAL) : Optional.empty());
+  }
+
   /** Makes changes if the field still has the expected runner, and returns the resulting schema. */
   public CollectionSchema changeIfRunBy(
       VectorDatabase database,
       String collection,
       Optional<String> expected,
-      List<SchemaChange> changes) {
+      Function<CollectionSchema, List<SchemaChange>> changes) {
     return database
         .updateSchema(
             collection,
             present ->
                 present.findVectorField(field).isPresent() && runner(present).equals(expected)
-                    ? changes
+                    ? changes.apply(present)
                     : List.of())
         .schema();
   }
