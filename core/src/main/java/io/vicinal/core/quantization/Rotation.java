@@ -78,7 +78,11 @@ public final class Rotation implements Projection {
     for (int round = 0; round < ROUNDS; round++) {
       int first = round % 2 == 0 ? 0 : dimension - block;
       flip(into, round * dimension);
-      for (int half = 1; half < block; half *= 2) {
+      int half = 1;
+      for (; 4 * half <= block; half *= 4) {
+        twoButterflies(into, first, half);
+      }
+      if (half < block) {
         butterflies(into, first, half);
       }
       for (int i = first; i < first + block; i++) {
@@ -96,6 +100,22 @@ public final class Rotation implements Projection {
   private void flip(float[] vector, int from) {
     for (int i = 0; i < dimension; i++) {
       vector[i] *= signs[from + i];
+    }
+  }
+
+  /** The {@link #butterflies} of {@code half} and then of twice that, in one pass. */
+  private void twoButterflies(float[] vector, int first, int half) {
+    // One flat loop, since an inner loop of a few steps takes longer to begin than to run.
+    for (int quad = 0; quad < block / 4; quad++) {
+      int i = first + quad + 3 * (quad & -half);
+      float lowSum = vector[i] + vector[i + half];
+      float lowDifference = vector[i] - vector[i + half];
+      float highSum = vector[i + 2 * half] + vector[i + 3 * half];
+      float highDifference = vector[i + 2 * half] - vector[i + 3 * half];
+      vector[i] = lowSum + highSum;
+      vector[i + half] = lowDifference + highDifference;
+      vector[i + 2 * half] = lowSum - highSum;
+      vector[i + 3 * half] = lowDifference - highDifference;
     }
   }
 
