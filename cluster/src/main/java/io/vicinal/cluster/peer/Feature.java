@@ -98,7 +98,10 @@ public enum Feature {
   /** Nodes tell each other that their disks are almost full. */
   DISK_SHORTAGE(17),
   /** Writes and commits follow other document rules than the basic ones. */
-  DOCUMENT_RULES(17);
+  DOCUMENT_RULES(17),
+
+  /** Nodes open inverted files whose lists are divided into cells. */
+  IVF_CELLS(17);
 
   /** The newest format version that this release supports. */
   public static final int NEWEST_VERSION =

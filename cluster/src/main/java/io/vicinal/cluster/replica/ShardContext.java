@@ -12,6 +12,7 @@ import io.vicinal.cluster.transaction.SegmentAdmission;
 import io.vicinal.cluster.write.WriteBudget;
 import io.vicinal.core.engine.collection.EngineOptions;
 import io.vicinal.core.engine.memory.DatabaseMemory;
+import io.vicinal.core.index.IndexRevision;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.segment.SegmentVersions;
 import java.util.concurrent.Executor;
@@ -70,7 +71,12 @@ public record ShardContext(
       DatabaseThreads threads,
       IntSupplier agreedVersion) {
     SegmentVersions segmentVersions =
-        new SegmentVersions(() -> agreedVersion.getAsInt() >= Feature.BLOCK_CHECKSUMS.version());
+        new SegmentVersions(
+            () -> agreedVersion.getAsInt() >= Feature.BLOCK_CHECKSUMS.version(),
+            () ->
+                agreedVersion.getAsInt() >= Feature.IVF_CELLS.version()
+                    ? IndexRevision.CELLS
+                    : IndexRevision.INITIAL);
 
     return new ShardContext(
         mode,

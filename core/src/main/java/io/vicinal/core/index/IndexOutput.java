@@ -20,6 +20,7 @@ public final class IndexOutput implements AutoCloseable {
   private final StorageDirectory directory;
   private final UUID owner;
   private final String stem;
+  private final IndexRevision revision;
   private final Map<String, FileChecksum> files = new LinkedHashMap<>();
   private final Map<String, BlockChecksums> blocks = new HashMap<>();
   private final Map<String, BlockFile> opened = new HashMap<>();
@@ -34,9 +35,20 @@ public final class IndexOutput implements AutoCloseable {
 
   /** Takes files whose names begin with a stem, for the segment that is their owner. */
   public IndexOutput(StorageDirectory directory, UUID owner, String stem) {
+    this(directory, owner, stem, IndexRevision.INITIAL);
+  }
+
+  /** As above, for readers that understand a revision. */
+  public IndexOutput(StorageDirectory directory, UUID owner, String stem, IndexRevision revision) {
+    this.revision = revision;
     this.directory = directory;
     this.owner = owner;
     this.stem = stem;
+  }
+
+  /** The newest layout that the files may have. */
+  public IndexRevision revision() {
+    return revision;
   }
 
   /** Adds the file with an extension that the format has declared, and verifies the file. */

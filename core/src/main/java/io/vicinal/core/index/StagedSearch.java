@@ -4,8 +4,8 @@ import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.vector.IndexResult;
 
 /**
- * Searches a remote index for one query in stages. Each stage reads what the one before has
- * announced, so the searches of several segments and queries can share their round trips. A rank
+ * Searches an index for one query in stages. Each stage reads what the one before has announced, so
+ * the searches of several segments and queries can share a bound and their round trips. A rank
  * orders vectors as their distance does, and is the same in every segment of a field. For one
  * thread.
  */

@@ -62,9 +62,14 @@ public interface VectorIndex {
       int estimatedAccepted,
       float farthest);
 
+  /** Whether it reads vectors one by one, so that segments gain from being searched in stages. */
+  default boolean prefersStages() {
+    return false;
+  }
+
   /**
-   * Begins the same search in stages, and announces its first reads. Empty if the index is not
-   * remote, or cannot tell what it is going to read.
+   * Begins the same search in stages, and announces its first reads. Empty if the index cannot tell
+   * what it is going to read.
    */
   default Optional<StagedSearch> begin(
       float[] query,

@@ -261,10 +261,24 @@ public final class BlockFile implements ReadableFile {
   /** Verifies those blocks of the bytes {@code from} to {@code to − 1} that never were. */
   public void verifyOnce(long from, long to) {
     for (int block = (int) (from / BLOCK_BYTES); (long) block * BLOCK_BYTES < to; block++) {
-      if ((verified[block / Integer.SIZE] & (1 << block)) == 0) {
+      if (!isVerified(block)) {
         load(block, 1);
       }
     }
+  }
+
+  /** Whether {@link #verifyOnce} would read nothing. */
+  boolean isVerified(long from, long to) {
+    for (int block = (int) (from / BLOCK_BYTES); (long) block * BLOCK_BYTES < to; block++) {
+      if (!isVerified(block)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean isVerified(int block) {
+    return (verified[block / Integer.SIZE] & (1 << block)) != 0;
   }
 
   /** Returns a verified copy of some blocks, which is valid until this thread loads others. */
@@ -352,8 +366,14 @@ public final class BlockFile implements ReadableFile {
     return cached;
   }
 
-  /** As {@link #cached}, for 64-bit integers. Each call gives a reader with copies of its own. */
-  public synchronized CachedLongs newCachedLongs() {
+  /**
+   * As {@link #inPlace}, for 64-bit integers. Without a mapping, each reader caches copies of its
+   * own.
+   */
+  public synchronized LongInput newLongInput() {
+    if (mapping != null) {
+      return new MappedLongs(this, mapping);
+    }
     CachedLongs longs = new CachedLongs(this, cache);
     cachedBlocks.add(longs.blocks());
     return longs;

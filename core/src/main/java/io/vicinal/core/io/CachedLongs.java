@@ -5,12 +5,8 @@ import static io.vicinal.core.io.CachedInput.number;
 
 import io.vicinal.core.memory.BlockCache;
 
-/**
- * Reads a file of 64-bit integers through the block cache, and shows its blocks as arrays. A scan
- * then computes while the processor fetches, instead of waiting for a copy first. Positions are
- * bytes, and multiples of eight. Thread safe.
- */
-public final class CachedLongs {
+/** Reads integers through the block cache, from a file that cannot be mapped. */
+final class CachedLongs implements LongInput {
   private final BlockFile file;
   private final BlockCache.Blocks<Block> blocks;
 
@@ -41,16 +37,16 @@ public final class CachedLongs {
   }
 
   /** The block that has the integer at a position. It is shared, and must not be changed. */
-  public long[] block(long position) {
+  private long[] block(long position) {
     return blocks.get(number(position)).longs;
   }
 
   /** Where that integer is in its {@link #block}. */
-  public static int index(long position) {
+  private static int index(long position) {
     return CachedInput.offset(position) / Long.BYTES;
   }
 
-  /** Copies {@code count} integers to {@code into}, from {@code at} on. */
+  @Override
   public void getLongs(long position, long[] into, int at, int count) {
     for (int done = 0; done < count; ) {
       long next = position + (long) done * Long.BYTES;
@@ -60,14 +56,7 @@ public final class CachedLongs {
     }
   }
 
-  /**
-   * Brings some records into the processor's cache, by reading the first and last integer of each.
-   * Java has no instruction for that, and in so short a loop the misses overlap.
-   *
-   * @param start where the record with index 0 is
-   * @param indexes names the records, at the places {@code from} to {@code to − 1}
-   * @return a number to store, so that the compiler keeps the reads
-   */
+  @Override
   public long touch(long start, int recordLongs, int[] indexes, int from, int to) {
     long sum = 0;
     for (int i = from; i < to; i++) {
@@ -79,10 +68,7 @@ public final class CachedLongs {
     return sum;
   }
 
-  /**
-   * Whether the bytes {@code from} to {@code to − 1} are in the cache, for a read that follows
-   * soon.
-   */
+  @Override
   public boolean isLoaded(long from, long to) {
     for (int block = number(from); block <= number(to - 1); block++) {
       if (!blocks.retain(block)) {
@@ -92,14 +78,14 @@ public final class CachedLongs {
     return true;
   }
 
-  /** Has the bytes {@code from} to {@code to − 1} in the cache, for a read that follows soon. */
+  @Override
   public void load(long from, long to) {
     for (int block = number(from); block <= number(to - 1); block++) {
       Block unused = blocks.get(block);
     }
   }
 
-  /** As {@link CachedInput#prefetch}. */
+  @Override
   public void prefetch(long from, long to) {
     CachedInput.prefetch(file, blocks, from, to);
   }

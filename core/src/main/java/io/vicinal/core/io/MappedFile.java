@@ -2,6 +2,7 @@ package io.vicinal.core.io;
 
 import java.nio.ByteBuffer;
 import java.nio.IntBuffer;
+import java.nio.LongBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,16 +14,19 @@ final class MappedFile implements RandomInput, AutoCloseable {
   private final List<MappedRegion> regions = new ArrayList<>();
   private final ByteBuffer[] bytes;
   private final IntBuffer[] ints;
+  private final LongBuffer[] longs;
 
   MappedFile(ReadableFile file, long length) {
     bytes = new ByteBuffer[piece(length + PIECE_BYTES - 1)];
     ints = new IntBuffer[bytes.length];
+    longs = new LongBuffer[bytes.length];
     try {
       for (int i = 0; i < bytes.length; i++) {
         long start = (long) i << SHIFT;
         regions.add(file.map(start, Math.min(PIECE_BYTES, length - start)));
         bytes[i] = regions.get(i).buffer();
         ints[i] = bytes[i].asIntBuffer();
+        longs[i] = bytes[i].asLongBuffer();
       }
     } catch (RuntimeException | Error e) {
       close();
@@ -56,6 +60,15 @@ final class MappedFile implements RandomInput, AutoCloseable {
     ints[piece(position)].get(offset(position) / Integer.BYTES, into, at, here);
     if (here < count) {
       getInts(position + (long) here * Integer.BYTES, into, at + here, count - here);
+    }
+  }
+
+  void getLongs(long position, long[] into, int at, int count) {
+    for (int done = 0; done < count; ) {
+      long next = position + (long) done * Long.BYTES;
+      int here = Math.min(count - done, (PIECE_BYTES - offset(next)) / Long.BYTES);
+      longs[piece(next)].get(offset(next) / Long.BYTES, into, at + done, here);
+      done += here;
     }
   }
 

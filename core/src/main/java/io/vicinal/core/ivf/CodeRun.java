@@ -11,7 +11,7 @@ final class CodeRun {
 
   private final int codeLongs;
 
-  /** Grows as needed: most searches copy only the codes that span two blocks. */
+  /** Grows as needed: most cells have few rows. */
   private long[] copy = {};
 
   private long[] longs = copy;

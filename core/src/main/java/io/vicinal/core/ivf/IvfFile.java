@@ -2,60 +2,95 @@ package io.vicinal.core.ivf;
 
 import io.vicinal.api.VectorField;
 import io.vicinal.core.index.DenseColumn;
+import io.vicinal.core.index.IndexRevision;
 import io.vicinal.core.io.BlockFile;
 import io.vicinal.core.io.CachedInput;
-import io.vicinal.core.io.CachedLongs;
 import io.vicinal.core.io.ChecksummedInput;
 import io.vicinal.core.io.ChecksummedOutput;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.FileHeader;
 import io.vicinal.core.io.FileKind;
 import io.vicinal.core.io.FormatVersions;
+import io.vicinal.core.io.LongInput;
 import io.vicinal.core.vector.MetricCode;
+import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the file of an inverted index, and describes its bytes. Codes and slots are read through
- * the block cache. Thread safe.
+ * Reads the file of an inverted index, and describes its bytes. Thread safe.
  *
  * <p>The file is described in docs/format/ivf.md:
  *
  * <pre>
  * header | rows, dimension, metric, lists (int) | seed (long) | centre | {@link ListTable}
- *        | padding | the {@link RowCode} of each slot | the slot of each ordinal (int) | footer
+ *        | padding | the {@link RowCode} of each slot | the slot of each ordinal (int)
+ *        | in version 2: cells (int), {@link CellTable} | footer
  * </pre>
  */
 final class IvfFile {
-  private static final FormatVersions VERSIONS = FormatVersions.only(1);
+  private static final int WITHOUT_CELLS = 1;
+  private static final FormatVersions VERSIONS = new FormatVersions(WITHOUT_CELLS, 2);
   private static final int ALIGNMENT = 64;
 
   /** Of the lists. It bounds the heap that the centroids of an uploaded file can take. */
   private static final int LEAST_MEAN_ROWS = 128;
 
+  /** The same of the cells. */
+  private static final int LEAST_MEAN_CELL_ROWS = 8;
+
   private final CodeSpace space;
   private final ListTable table;
+  private final CellTable cells;
+  private final CellTable wholeLists;
+  private final ListRanking ranking;
   private final boolean isRemote;
-  private final CachedLongs codes;
+  private final LongInput codes;
   private final CachedInput slots;
   private final int codeLongs;
   private final long codesStart;
   private final long slotsStart;
-  private final Object identity = new Object();
+  private final Object identity;
 
   private IvfFile(
-      CodeSpace space, ListTable table, BlockFile file, long codesStart, long slotsStart) {
+      CodeSpace space,
+      ListTable table,
+      @Nullable CellTable cells,
+      BlockFile file,
+      long codesStart,
+      long slotsStart) {
     this.space = space;
     this.table = table;
+    this.wholeLists = CellTable.ofWholeLists(table);
+    this.cells = cells == null ? wholeLists : cells;
+    this.ranking = new ListRanking(space, table);
+    this.identity = new Object();
     this.isRemote = file.isRemote();
-    this.codes = file.newCachedLongs();
+    this.codes = file.newLongInput();
     this.slots = file.cached();
     this.codeLongs = RowCode.longs(space.bits());
     this.codesStart = codesStart;
     this.slotsStart = slotsStart;
   }
 
-  static FileHeader header(UUID owner) {
-    return new FileHeader(FileKind.IVF, VERSIONS.newest(), owner);
+  private IvfFile(IvfFile same, CellTable cells) {
+    this.space = same.space;
+    this.table = same.table;
+    this.wholeLists = same.wholeLists;
+    this.ranking = same.ranking;
+    this.identity = same.identity;
+    this.isRemote = same.isRemote;
+    this.codes = same.codes;
+    this.slots = same.slots;
+    this.codeLongs = same.codeLongs;
+    this.codesStart = same.codesStart;
+    this.slotsStart = same.slotsStart;
+    this.cells = cells;
+  }
+
+  static FileHeader header(UUID owner, IndexRevision revision) {
+    int version = revision == IndexRevision.INITIAL ? WITHOUT_CELLS : VERSIONS.newest();
+    return new FileHeader(FileKind.IVF, version, owner);
   }
 
   /** Writes all between the header and the codes. */
@@ -70,8 +105,14 @@ final class IvfFile {
     output.align(ALIGNMENT);
   }
 
+  /** Writes all between the slots and the footer. */
+  static void writeCells(ChecksummedOutput output, List<long[]> cellCodes) {
+    output.putInt(cellCodes.size());
+    cellCodes.forEach(code -> output.putLongs(code, 0, code.length));
+  }
+
   /**
-   * Reads the centroids.
+   * Reads the centroids and the cells.
    *
    * @throws DamagedFileException if the file is no index of such a column
    */
@@ -91,8 +132,14 @@ final class IvfFile {
     head.align(ALIGNMENT);
     long codes = head.pass((long) column.size() * RowCode.longs(space.bits()) * Long.BYTES);
     long slots = head.pass((long) column.size() * Integer.BYTES);
+    CellTable cells = null;
+    if (head.header().version() != WITHOUT_CELLS) {
+      file.prefetch(head.position(), file.length());
+      int count = read(head, "cells", 0, lists + column.size() / LEAST_MEAN_CELL_ROWS);
+      cells = CellTable.read(head, count, table, RowCode.longs(space.bits()));
+    }
     head.finish();
-    return new IvfFile(space, table, file, codes, slots);
+    return new IvfFile(space, table, cells, file, codes, slots);
   }
 
   private static int read(ChecksummedInput head, String what, int least, int most) {
@@ -113,6 +160,19 @@ final class IvfFile {
     return table;
   }
 
+  CellTable cells() {
+    return cells;
+  }
+
+  ListRanking ranking() {
+    return ranking;
+  }
+
+  /** A view of this file in which each list is one cell. */
+  IvfFile withWholeLists() {
+    return new IvfFile(this, wholeLists);
+  }
+
   /** Stands for this file in a cache, without keeping its centroids on the heap. */
   Object identity() {
     return identity;
@@ -122,9 +182,9 @@ final class IvfFile {
     return isRemote;
   }
 
-  /** Announces a read of the codes of a list. */
-  void prefetch(int list) {
-    codes.prefetch(position(table.firstSlot(list)), position(table.firstSlot(list + 1)));
+  /** Announces a read of the codes of a cell. */
+  void prefetch(int cell) {
+    codes.prefetch(position(cells.firstSlot(cell)), position(cells.firstSlot(cell + 1)));
   }
 
   /** Announces a read of the slot of an ordinal. */
@@ -133,14 +193,14 @@ final class IvfFile {
     slots.prefetch(position, position + Integer.BYTES);
   }
 
-  /** Whether the codes of a list are in the cache. */
-  boolean isLoaded(int list) {
-    return codes.isLoaded(position(table.firstSlot(list)), position(table.firstSlot(list + 1)));
+  /** Whether the codes of a cell are in memory. */
+  boolean isLoaded(int cell) {
+    return codes.isLoaded(position(cells.firstSlot(cell)), position(cells.firstSlot(cell + 1)));
   }
 
-  /** Has the codes of a list in the cache. */
-  void load(int list) {
-    codes.load(position(table.firstSlot(list)), position(table.firstSlot(list + 1)));
+  /** Has the codes of a cell in memory. */
+  void load(int cell) {
+    codes.load(position(cells.firstSlot(cell)), position(cells.firstSlot(cell + 1)));
   }
 
   /** The length of a code. */
@@ -153,20 +213,13 @@ final class IvfFile {
     codes.getLongs(position(firstSlot), into, at, count * codeLongs);
   }
 
-  /** Shows the next codes of a list from a row on: at least one, and in place where it can. */
-  void showCodes(int list, int from, CodeRun run) {
-    int firstSlot = table.firstSlot(list) + from;
-    long position = position(firstSlot);
-    long[] block = codes.block(position);
-    int whole = (block.length - CachedLongs.index(position)) / codeLongs;
-    if (whole > 0) {
-      run.show(block, CachedLongs.index(position), Math.min(table.size(list) - from, whole));
-    } else {
-      readCodes(firstSlot, 1, run.showCopy(1), 0);
-    }
+  /** Shows a copy of the next codes of a cell, from a row on. */
+  void showCodes(int cell, int from, CodeRun run) {
+    long[] copy = run.showCopy(cells.size(cell) - from);
+    readCodes(cells.firstSlot(cell) + from, run.rows(), copy, 0);
   }
 
-  /** Does {@link CachedLongs#touch} for the codes of some slots. */
+  /** Does {@link LongInput#touch} for the codes of some slots. */
   long touchCodes(int[] some, int from, int to) {
     return codes.touch(codesStart, codeLongs, some, from, to);
   }

@@ -11,7 +11,6 @@ import io.vicinal.core.index.DenseColumn;
 import io.vicinal.core.index.IndexFault;
 import io.vicinal.core.index.IndexInput;
 import io.vicinal.core.index.IndexOutput;
-import io.vicinal.core.index.RecallCurves;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.index.VectorIndexBuilder;
 import io.vicinal.core.index.VectorIndexFormat;
@@ -73,7 +72,7 @@ public final class IvfFormat implements VectorIndexFormat {
     IndexVectors vectors =
         MappedVectors.withoutHeap(
             file.space().metric(), column.field().dimension(), column.size(), column.vectors());
-    RecallCurves curves = RecallCurves.NONE;
+    IvfRecall curves = IvfRecall.NONE;
     if (column.size() >= IvfIndex.LEAST_ROWS) {
       curves = IvfCalibration.run(file, vectors, options.beforeRow());
       ObjectNode json = JsonNodeFactory.instance.objectNode().put(VECTORS, column.size());
@@ -91,7 +90,8 @@ public final class IvfFormat implements VectorIndexFormat {
   @Override
   public long fixedBytes(VectorField field, int vectors) {
     int bits = CodeSpace.bits(field.dimension());
-    return ListTable.memoryBytes(ListTraining.lists(vectors, bits), bits);
+    return ListTable.memoryBytes(ListTraining.lists(vectors, bits), bits)
+        + CellTable.memoryBytes(CellDivision.cells(vectors, bits), bits);
   }
 
   @Override
@@ -110,9 +110,9 @@ public final class IvfFormat implements VectorIndexFormat {
         curves(input.metadata(), column.field()));
   }
 
-  private static RecallCurves curves(Optional<StoredJson> metadata, VectorField field) {
+  private static IvfRecall curves(Optional<StoredJson> metadata, VectorField field) {
     try {
-      return metadata.map(RecallCurves::read).orElse(RecallCurves.NONE);
+      return metadata.map(IvfRecall::read).orElse(IvfRecall.NONE);
     } catch (IllegalArgumentException e) {
       throw metadata
           .orElseThrow()
@@ -170,7 +170,8 @@ public final class IvfFormat implements VectorIndexFormat {
     CodeSpace space = file.space();
     int slot = file.slot(ordinal);
     long[] expected = new long[file.codeLongs()];
-    float[] centroid = file.table().centroid(file.table().listOf(slot), space.bits());
+    float[] centroid =
+        file.table().centroid(file.cells().listOf(file.cells().cellOf(slot)), space.bits());
     RowCode.encode(ordinal, space.read(column.vectors(), ordinal), centroid, expected);
     return Arrays.equals(code(file, slot), expected);
   }

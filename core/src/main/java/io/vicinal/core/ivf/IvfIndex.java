@@ -9,8 +9,6 @@ import io.vicinal.core.exact.ExactSearch;
 import io.vicinal.core.index.FilterMatches;
 import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.PreparedFilter;
-import io.vicinal.core.index.RecallCurve;
-import io.vicinal.core.index.RecallCurves;
 import io.vicinal.core.index.SearchForecast;
 import io.vicinal.core.index.StagedSearch;
 import io.vicinal.core.index.VectorIndex;
@@ -26,27 +24,15 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.function.IntPredicate;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches the vectors of one field through an inverted file. Only the centroids are on the heap.
- * Thread safe.
+ * Searches the vectors of one field through an inverted file. Only the centroids and the cells are
+ * on the heap. Thread safe.
  */
 final class IvfIndex implements VectorIndex {
   /** An index with fewer vectors compares them all, and is not calibrated. */
   static final int LEAST_ROWS = 2000;
-
-  /** The share of what a search may miss that a trial may miss, since rescoring loses some too. */
-  private static final double MISSED = 0.7;
-
-  private static final int STATISTICS_K = 10;
-
-  /** An ef of 64 finds about 95 % of ten neighbors, and twice the ef misses half as many. */
-  private static final double MISSED_AT_EF_K = 0.32;
-
-  /** Trials cannot vouch for fewer misses. */
-  private static final double LEAST_MISSED = 0.01;
 
   /** So many codes are scanned in the time of a distance. */
   private static final int CODES_PER_DISTANCE = 8;
@@ -55,9 +41,9 @@ final class IvfIndex implements VectorIndex {
   private final VectorSource source;
   private final IndexVectors vectors;
   private final ExactSearch exact;
-  private final RecallCurves curves;
+  private final IvfRecall curves;
 
-  IvfIndex(IvfFile file, VectorSource source, IndexVectors vectors, RecallCurves curves) {
+  IvfIndex(IvfFile file, VectorSource source, IndexVectors vectors, IvfRecall curves) {
     this.file = file;
     this.source = source;
     this.vectors = vectors;
@@ -100,8 +86,13 @@ final class IvfIndex implements VectorIndex {
       return exact.nearest(query, k, ties, accept);
     }
     IvfSearch search = newSearch(query, k, farthest);
-    search.begin(ef.getAsInt(), accept, estimatedAccepted);
+    search.begin(breadth(ef.getAsInt(), effort, k), accept, estimatedAccepted);
     return search.run(ties);
+  }
+
+  @Override
+  public boolean prefersStages() {
+    return size() >= LEAST_ROWS;
   }
 
   @Override
@@ -112,11 +103,11 @@ final class IvfIndex implements VectorIndex {
       @Nullable IntPredicate accept,
       int estimatedAccepted) {
     OptionalInt ef = ef(effort, k);
-    if (ef.isEmpty() || !file.isRemote()) {
+    if (ef.isEmpty()) {
       return Optional.empty();
     }
     IvfSearch search = newSearch(query, k, Float.POSITIVE_INFINITY);
-    search.begin(ef.getAsInt(), accept, estimatedAccepted);
+    search.begin(breadth(ef.getAsInt(), effort, k), accept, estimatedAccepted);
     return Optional.of(search);
   }
 
@@ -135,37 +126,15 @@ final class IvfIndex implements VectorIndex {
     return effort.widen(ef(curves, size(), effort.asked(), k));
   }
 
-  private static OptionalInt ef(RecallCurves curves, int rows, SearchEffort effort, int k) {
-    if (rows < LEAST_ROWS) {
-      return OptionalInt.empty();
-    }
-    int ef =
-        effort instanceof SearchEffort.RecallTarget target
-            ? ef(curves, 1 - MISSED * (1 - target.recall()), k)
-            : ef(curves, (SearchEffort.Width) effort, k);
-    return OptionalInt.of(Math.max(k, Math.min(ef, SearchRequest.MAX_K)));
+  private static OptionalInt ef(IvfRecall curves, int rows, SearchEffort effort, int k) {
+    return rows < LEAST_ROWS ? OptionalInt.empty() : OptionalInt.of(curves.ef(effort, k, 1));
   }
 
-  /**
-   * An ef is widened on data whose neighbors lie in many lists, as those of texts do. The same ef
-   * then finds about as much as in a graph, and a field that changes its index keeps its recall.
-   */
-  private static int ef(RecallCurves curves, SearchEffort.Width asked, int k) {
-    int tried = Math.max(k, STATISTICS_K);
-    double missed = MISSED_AT_EF_K * tried / Math.max(tried, asked.ef());
-    return Math.max(asked.ef(), curves.ef(tried, 1 - Math.max(LEAST_MISSED, missed)).orElse(0));
-  }
-
-  /**
-   * The trials of a small k have too few neighbors to vouch for a high recall, and those of a
-   * larger one do for it. Where none does, all lists are scanned.
-   */
-  private static int ef(RecallCurves curves, double recall, int k) {
-    return IntStream.concat(IntStream.of(k), curves.recall().stream().mapToInt(RecallCurve::k))
-        .filter(tried -> tried >= k)
-        .flatMap(tried -> curves.ef(tried, recall).stream())
-        .findFirst()
-        .orElse(SearchRequest.MAX_K);
+  /** A search of whole lists scans all those among which the trials chose their cells. */
+  private IvfSearch.Breadth breadth(int ef, IndexEffort effort, int k) {
+    int factor = file.cells().dividesLists() ? ProbeOrder.CHOICE : 1;
+    OptionalInt ofLists = effort.widen(OptionalInt.of(curves.ef(effort.asked(), k, factor)));
+    return new IvfSearch.Breadth(ef, ofLists.orElse(SearchRequest.MAX_K));
   }
 
   @Override
@@ -181,7 +150,8 @@ final class IvfIndex implements VectorIndex {
             ? Map.of(SearchPlan.EXACT_SCAN, (double) rows)
             : Map.of(SearchPlan.LIST_SCAN, file.table().lists() + codes / CODES_PER_DISTANCE);
     CodeShape shape = CodeShape.ofSigns(file.space().bits());
-    return new SearchForecast(costs, ef, curves.recall(k, ef.getAsInt()), Optional.of(shape));
+    return new SearchForecast(
+        costs, ef, curves.ofRows().recall(k, ef.getAsInt()), Optional.of(shape));
   }
 
   @Override
@@ -206,17 +176,20 @@ final class IvfIndex implements VectorIndex {
 
   /** Those of an index with so many vectors, which need not be open. */
   static FieldStatistics statistics(
-      IndexMemory memory, RecallCurves curves, int rows, SearchEffort effort) {
-    OptionalInt ef = ef(curves, rows, effort, STATISTICS_K);
+      IndexMemory memory, IvfRecall curves, int rows, SearchEffort effort) {
+    OptionalInt ef = ef(curves, rows, effort, IvfRecall.USUAL_K);
     OptionalDouble recall =
-        ef.isEmpty() ? OptionalDouble.empty() : curves.recall(STATISTICS_K, ef.getAsInt());
+        ef.isEmpty()
+            ? OptionalDouble.empty()
+            : curves.ofRows().recall(IvfRecall.USUAL_K, ef.getAsInt());
     return new FieldStatistics(memory, recall.isEmpty() ? 0 : rows, recall.orElse(0));
   }
 
   @Override
   public IndexMemory memory() {
     long centroids = ListTable.memoryBytes(file.table().lists(), file.space().bits());
-    return new IndexMemory(vectors.memoryBytes(), centroids, 0);
+    long cells = CellTable.memoryBytes(file.cells().count(), file.space().bits());
+    return new IndexMemory(vectors.memoryBytes(), centroids + cells, 0);
   }
 
   @Override

@@ -49,6 +49,9 @@ final class IvfSearch implements StagedSearch {
   private long codes;
   private long bytes;
 
+  /** The ef of a search that scans cells, and that of a search that scans whole lists. */
+  record Breadth(int ofCells, int ofLists) {}
+
   IvfSearch(
       IvfFile file, IndexVectors vectors, VectorSource source, float[] query, int k, float limit) {
     this.file = file;
@@ -89,7 +92,7 @@ final class IvfSearch implements StagedSearch {
   }
 
   /** Chooses the nearest lists, as many as the ef says, or else all of a few accepted rows. */
-  void begin(int ef, @Nullable IntPredicate accept, int estimatedAccepted) {
+  void begin(Breadth breadth, @Nullable IntPredicate accept, int estimatedAccepted) {
     // A narrowed set may have many more rows than a sample of it says.
     if (accept instanceof MarkedRows marked
         && estimatedAccepted <= FEW_ACCEPTED
@@ -103,17 +106,19 @@ final class IvfSearch implements StagedSearch {
     }
     int rows = vectors.size();
     int accepted = accept == null ? rows : estimatedAccepted;
+    ListFilter filter = ListFilter.of(file, accept, accepted);
+    IvfFile probed = filter.file;
+    int ef = probed.cells().dividesLists() ? breadth.ofCells() : breadth.ofLists();
     int candidates = Math.min(rows, mostRescored(ef, k));
     bytes =
         CANDIDATE_BYTES * candidates
-            + LIST_BYTES * file.table().lists()
+            + LIST_BYTES * (file.table().lists() + probed.cells().count())
             + (long) CodeRun.MOST_ROWS * file.codeLongs() * Long.BYTES;
     meter.take(bytes);
-    ListFilter filter = ListFilter.of(file, accept, accepted);
     bytes += filter.bytes();
-    RankEstimates estimates = new RankEstimates(file, prepared, deviations(ef));
-    ListScan scan = new ListScan(file, estimates, filter, k, candidates, limit);
-    probe = new ListProbe(file, estimates, scan, filter, ef, accepted);
+    RankEstimates estimates = new RankEstimates(file, prepared, deviations(breadth.ofCells()));
+    ListScan scan = new ListScan(probed, estimates, filter, k, candidates, limit);
+    probe = new ListProbe(probed, estimates, scan, filter, ef, accepted);
   }
 
   private Rescoring rescoring(long[] candidates) {

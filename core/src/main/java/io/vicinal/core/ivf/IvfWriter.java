@@ -4,24 +4,26 @@ import io.vicinal.core.distance.MetricDistance;
 import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.DenseColumn;
 import io.vicinal.core.index.IndexOutput;
+import io.vicinal.core.index.IndexRevision;
 import io.vicinal.core.index.ScratchFile;
 import io.vicinal.core.io.ChecksummedInput;
 import io.vicinal.core.io.ChecksummedOutput;
 import io.vicinal.core.quantization.PackedMatrix;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.ObjIntConsumer;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
  * Builds an {@link IvfFile} in memory that does not grow with the column. For one thread.
  *
  * <p>It reads the vectors in their order, and writes the list and the code of each to a scratch
- * file. The codes are then sorted into their slots.
+ * file. The codes are then sorted by list, and each list is divided into cells.
  */
 final class IvfWriter {
   /** Of the buffer of codes. */
-  static final int MOST_BUFFER_BYTES = 32 << 20;
+  static final int MOST_BUFFER_BYTES = 24 << 20;
 
   /** Of the vectors that are assigned together. */
   private static final int BATCH_BYTES = 4 << 20;
@@ -50,7 +52,9 @@ final class IvfWriter {
     long centroids = (long) ListTraining.lists(vectors, bits) * bits * Float.BYTES;
     long codes = (long) vectors * RowCode.longs(bits) * Long.BYTES;
     long training = Math.min(floats, ListTraining.MOST_BYTES);
-    return CENTROID_COPIES * centroids + Math.max(training, Math.min(codes, MOST_BUFFER_BYTES));
+    long buffer = Math.min(codes, MOST_BUFFER_BYTES);
+    long sorting = buffer + buffer / RowCode.longs(bits);
+    return CENTROID_COPIES * centroids + Math.max(training, sorting);
   }
 
   void write(IndexOutput output, String extension) {
@@ -61,16 +65,40 @@ final class IvfWriter {
           extension,
           (directory, name, owner) -> {
             try (ChecksummedOutput file =
-                ChecksummedOutput.createFramed(directory, name, IvfFile.header(owner))) {
+                ChecksummedOutput.createFramed(
+                    directory, name, IvfFile.header(owner, output.revision()))) {
               IvfFile.writeHead(file, column.size(), space, table);
-              try (SlotSort sort =
-                  new SlotSort(column.size(), RowCode.longs(space.bits()), bufferBytes)) {
-                sort.run(visitor -> forEachRow(codes, table, visitor), output, file);
-              }
-              forEachRow(codes, table, (code, slot) -> file.putInt(slot));
+              writeRows(codes, table, output, file);
               file.finish();
             }
           });
+    }
+  }
+
+  /** Writes the codes by slot, the slots by ordinal, and the cells if the readers know cells. */
+  private void writeRows(
+      ScratchFile codes, ListTable table, IndexOutput output, ChecksummedOutput file) {
+    int rows = column.size();
+    int longs = RowCode.longs(space.bits());
+    try (DistributionSort byList =
+            new DistributionSort(rows, longs, bufferBytes, n -> output.scratch("part-" + n));
+        DistributionSort slots =
+            new DistributionSort(rows, 1, bufferBytes / longs, n -> output.scratch("slots-" + n))) {
+      distribute(codes, table, byList);
+      AtomicInteger slot = new AtomicInteger();
+      Consumer<long[]> append =
+          code -> {
+            options.beforeRow().run();
+            file.putLongs(code, 0, longs);
+            slots.put(RowCode.ordinal(code, longs), slot.getAndIncrement());
+          };
+      boolean hasCells = output.revision() != IndexRevision.INITIAL;
+      CellDivision division = new CellDivision(table, space.bits(), append);
+      byList.drain(hasCells ? division::add : append);
+      slots.drain(each -> file.putInt((int) each[0]));
+      if (hasCells) {
+        IvfFile.writeCells(file, division.cellCodes());
+      }
     }
   }
 
@@ -123,11 +151,8 @@ final class IvfWriter {
     return matrix;
   }
 
-  /**
-   * Hands over each code with its slot. The rows of a list take its slots in the order of their
-   * ordinals.
-   */
-  private void forEachRow(ScratchFile codes, ListTable table, ObjIntConsumer<long[]> visitor) {
+  /** Places the codes list after list, and within a list by ordinal. */
+  private void distribute(ScratchFile codes, ListTable table, DistributionSort sort) {
     options.beforeRow().run();
     int[] taken = new int[table.lists()];
     long[] code = new long[RowCode.longs(space.bits())];
@@ -135,7 +160,7 @@ final class IvfWriter {
       for (int ordinal = 0; ordinal < column.size(); ordinal++) {
         int list = input.getInt();
         input.getLongs(code, 0, code.length);
-        visitor.accept(code, table.firstSlot(list) + taken[list]++);
+        sort.put(table.firstSlot(list) + taken[list]++, code);
       }
       input.finish();
     }

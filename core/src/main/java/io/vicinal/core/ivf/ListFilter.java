@@ -19,7 +19,7 @@ sealed class ListFilter permits SelectiveFilter, BroadFilter {
   private static final int SELECTIVE = 8;
 
   /** See {@link #hasFew}. */
-  private static final int FEW_IN_LIST = 3;
+  private static final int FEW_IN_CELL = 3;
 
   final IvfFile file;
   private final @Nullable IntPredicate accept;
@@ -47,11 +47,11 @@ sealed class ListFilter permits SelectiveFilter, BroadFilter {
   }
 
   /**
-   * Whether a list has so few matches that their codes had best be taken out of it. That is under a
+   * Whether a cell has so few matches that their codes had best be taken out of it. That is under a
    * third of its rows. Kept side by side, the codes spare a cache miss for each match.
    */
   static boolean hasFew(int matches, int size) {
-    return (long) matches * FEW_IN_LIST < size;
+    return (long) matches * FEW_IN_CELL < size;
   }
 
   /** The heap that it has charged to the current request. */
@@ -67,39 +67,39 @@ sealed class ListFilter permits SelectiveFilter, BroadFilter {
     return accept == null || accept.test(ordinal);
   }
 
-  /** About how many rows of a list are accepted, without reading it; 0 only if none is. */
-  double expected(int list) {
-    return share * file.table().size(list);
+  /** About how many rows of a cell are accepted, without reading it; 0 only if none is. */
+  double expected(int cell) {
+    return share * file.cells().size(cell);
   }
 
   /**
-   * How many rows of a list the first search with this filter compares. A rough estimate of a row
+   * How many rows of a cell the first search with this filter compares. A rough estimate of a row
    * costs no more than asking the filter, so this leaves none out.
    */
-  int compared(int list) {
-    return file.table().size(list);
+  int compared(int cell) {
+    return file.cells().size(cell);
   }
 
-  /** Whether the scan of a list reads the file. */
-  boolean readsFile(int list) {
+  /** Whether the scan of a cell reads the file. */
+  boolean readsFile(int cell) {
     return true;
   }
 
-  /** Shows codes of a list, among them all that are accepted, and takes a step for each run. */
-  void scan(int list, CodeRun run, Runnable step) {
-    scanWhole(list, run, step);
+  /** Shows codes of a cell, among them all that are accepted, and takes a step for each run. */
+  void scan(int cell, CodeRun run, Runnable step) {
+    scanWhole(cell, run, step);
   }
 
   /** The same for all of its codes. */
-  final void scanWhole(int list, CodeRun run, Runnable step) {
-    for (int from = 0; from < file.table().size(list); from += run.rows()) {
-      file.showCodes(list, from, run);
+  final void scanWhole(int cell, CodeRun run, Runnable step) {
+    for (int from = 0; from < file.cells().size(cell); from += run.rows()) {
+      file.showCodes(cell, from, run);
       step.run();
     }
   }
 
-  /** Prepares for reading some lists that are in the block cache. */
-  void touch(int[] lists) {
+  /** Prepares for reading a cell that is loaded. */
+  void touch(int cell) {
     // The processor fetches consecutive codes ahead by itself.
   }
 }

@@ -5,13 +5,14 @@ import io.vicinal.core.vector.Candidates;
 import java.util.Arrays;
 
 /**
- * Scans lists for one query, and keeps the accepted rows whose rank may be least. For one thread.
+ * Scans cells for one query, and keeps the accepted rows whose rank may be least. For one thread.
  */
 final class ListScan {
 
   /** So far above its estimate lies the rank that a near row probably does not exceed. */
   private static final double LIKELY_DEVIATIONS = 0.75;
 
+  private final CellTable cells;
   private final RankEstimates estimates;
   private final ListFilter filter;
   private final int k;
@@ -27,7 +28,7 @@ final class ListScan {
   /** The nearest k by their likely ranks. */
   private final TopCandidates likely = new TopCandidates();
 
-  /** The same of the lists that were sampled, whatever the filter says. */
+  /** The same of the cells that were sampled, whatever the filter says. */
   private final TopCandidates unfiltered = new TopCandidates();
 
   private final float given;
@@ -45,6 +46,7 @@ final class ListScan {
     this.estimates = estimates;
     this.filter = filter;
     this.k = k;
+    this.cells = file.cells();
     this.run = new CodeRun(file.codeLongs());
     this.given = limit;
     this.limit = limit;
@@ -74,7 +76,7 @@ final class ListScan {
     return last(likely);
   }
 
-  /** The same without the filter, by the lists that were {@linkplain #sample sampled}. */
+  /** The same without the filter, by the cells that were {@linkplain #sample sampled}. */
   float lastUnfilteredRank() {
     return last(unfiltered);
   }
@@ -95,19 +97,19 @@ final class ListScan {
     return Arrays.copyOf(candidates.sorted(), count);
   }
 
-  void scan(int list) {
-    filter.scan(list, run, begin(list, false));
+  void scan(int cell) {
+    filter.scan(cell, run, begin(cell, false));
   }
 
-  /** Scans a list, and also estimates the rows that the filter rejects. */
-  void sample(int list) {
-    filter.scanWhole(list, run, begin(list, true));
+  /** Scans a cell, and also estimates the rows that the filter rejects. */
+  void sample(int cell) {
+    filter.scanWhole(cell, run, begin(cell, true));
   }
 
-  /** Returns what compares each run of a list. */
-  private Runnable begin(int list, boolean isSampled) {
-    estimates.begin(list);
-    // The same for the whole list, so that the result does not depend on where its runs end.
+  /** Returns what compares each run of a cell. */
+  private Runnable begin(int cell, boolean isSampled) {
+    estimates.begin(cells.listOf(cell));
+    // The same for the whole cell, so that the result does not depend on where its runs end.
     float rough = limit;
     return () -> {
       scanned += run.rows();

@@ -80,16 +80,6 @@ final class ListTable {
     return firstSlots[list];
   }
 
-  /** The list that has a slot. */
-  int listOf(int slot) {
-    int found = Arrays.binarySearch(firstSlots, slot);
-    int list = found >= 0 ? found : -found - 2;
-    while (sizes[list] == 0) {
-      list++;
-    }
-    return list;
-  }
-
   /** Whether the stored length of a list's centroid is its own. */
   boolean hasItsLength(int list, int bits) {
     float length = (float) MetricDistance.squaredLength(centroid(list, bits), 0, bits);

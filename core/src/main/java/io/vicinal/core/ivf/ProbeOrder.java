@@ -1,35 +1,70 @@
 package io.vicinal.core.ivf;
 
-import io.vicinal.core.distance.FloatOrder;
-import io.vicinal.core.distance.Quickselect;
-import java.util.Arrays;
+import java.util.Objects;
 
-/** Orders lists by ascending rank, and sorts only as many as are asked for. For one thread. */
+/**
+ * Orders the cells of an index for one query. It estimates only the cells of the nearest lists, and
+ * takes in farther lists as the search goes on. The order does not depend on how much of it is
+ * used, so one order calibrates every ef. For one thread.
+ */
 final class ProbeOrder {
-  private static final int FIRST_SORTED = 64;
+  /** It chooses cells among at least so many times as many. */
+  static final int CHOICE = 6;
 
-  private final long[] lists;
-  private int sorted;
+  private final CellTable table;
+  private final RankEstimates estimates;
+  private final int codeLongs;
+  private final LazyOrder lists;
+  private final LazyOrder cells;
+  private int estimatedLists;
 
-  ProbeOrder(float[] ranks, int count) {
-    lists = new long[count];
-    // One bit short of a long, since Quickselect subtracts them.
-    Arrays.setAll(
-        lists, list -> (long) FloatOrder.sortable(ranks[list]) << (Integer.SIZE - 1) | list);
+  ProbeOrder(IvfFile file, RankEstimates estimates) {
+    int count = file.table().lists();
+    this.table = file.cells();
+    this.estimates = estimates;
+    this.codeLongs = file.codeLongs();
+    this.lists = new LazyOrder(count);
+    this.cells = table.dividesLists() ? new LazyOrder(count) : lists;
+    for (int list = 0; list < count; list++) {
+      lists.add(file.ranking().rank(list, estimates.ofCentroid(list)), list);
+    }
   }
 
   int size() {
-    return lists.length;
+    return table.count();
   }
 
-  /** The list at a place. */
-  int list(int place) {
-    if (place >= sorted) {
-      int end = Math.min(lists.length, Math.max(FIRST_SORTED, 4 * place));
-      Quickselect.select(lists, sorted, lists.length, end - 1);
-      Arrays.sort(lists, sorted, end);
-      sorted = end;
+  int firstList() {
+    return lists.number(0);
+  }
+
+  /** The cell at a place. */
+  int cell(int place) {
+    sortThrough(place);
+    return cells.number(place);
+  }
+
+  /** The rank of that cell. Ranks ascend, except for the cells of a list that came late. */
+  float rank(int place) {
+    sortThrough(place);
+    return cells.rank(place);
+  }
+
+  private void sortThrough(int place) {
+    Objects.checkIndex(place, size());
+    while (place >= cells.sorted()) {
+      long wanted = Math.min(size(), (long) CHOICE * cells.nextSorted());
+      while (cells.size() < wanted) {
+        estimateCells(lists.number(estimatedLists++));
+      }
+      cells.sortNext();
     }
-    return (int) lists[place] & Integer.MAX_VALUE;
+  }
+
+  private void estimateCells(int list) {
+    estimates.begin(list);
+    for (int cell = table.firstCell(list); cell < table.firstCell(list + 1); cell++) {
+      cells.add(estimates.estimate(table.codes(), (cell + 1) * codeLongs), cell);
+    }
   }
 }

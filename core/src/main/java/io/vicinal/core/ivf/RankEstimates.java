@@ -27,6 +27,8 @@ final class RankEstimates {
   /** Of a squared distance in a rank. Under cosine that is half of it, and under dot none. */
   private final float weight;
 
+  private int present = -1;
+
   // Of the present list. A bound is base + weight · offset − factor · (greatest − slope ·
   // distance).
   private int planeCount;
@@ -57,11 +59,6 @@ final class RankEstimates {
     this.weight = isDot ? 0 : metric == Metric.COSINE ? 0.5f : 1;
   }
 
-  /** See {@link ListTable#ranks}. */
-  float[] listRanks() {
-    return listRanks;
-  }
-
   /** The rank that a row at the centroid of a list would have. */
   float ofCentroid(int list) {
     return isDot ? origin + listRanks[list] : weight * listRanks[list];
@@ -78,6 +75,10 @@ final class RankEstimates {
 
   /** Makes a list the present one, whose codes the following methods take. */
   void begin(int list) {
+    if (list == present) {
+      return;
+    }
+    present = list;
     double length = isDot ? planes.length() : Math.sqrt(Math.max(0, listRanks[list]));
     double ofCodes = RowCode.DEVIATION * length;
     double ofProduct = isDot ? 1 : 2 * weight;
@@ -110,9 +111,9 @@ final class RankEstimates {
     for (int row = 0, end = run.end(0); row < rows; row++, end += longs) {
       float product =
           roughMargin + roughUnit * planes.roughProduct(planes.signDistance(codes, end - longs));
-      if (!(rank(codes, end, product) > rank)) {
-        into[count++] = row;
-      }
+      // Without a branch: a foreign query selects too many rows for it to be predicted.
+      into[count] = row;
+      count += rank(codes, end, product) > rank ? 0 : 1;
     }
     return count;
   }
@@ -120,6 +121,11 @@ final class RankEstimates {
   /** The bound of the code that ends before a place. */
   float bound(long[] codes, int end) {
     return rank(codes, end, greatest - slope * planes.distance(codes, end - longs, planeCount));
+  }
+
+  /** The estimated rank of that code. */
+  float estimate(long[] codes, int end) {
+    return bound(codes, end) + lift(codes, end, 0);
   }
 
   /** What lifts the bound of that code to so many standard deviations above its estimate. */

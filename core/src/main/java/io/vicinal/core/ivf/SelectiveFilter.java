@@ -5,7 +5,10 @@ import io.vicinal.core.index.FilterMatches;
 import io.vicinal.core.vector.MarkedRows;
 import org.jspecify.annotations.Nullable;
 
-/** Knows the slots of a filter's few rows, so that lists without one are not read. */
+/**
+ * Knows the slots of a filter's few rows, so that lists without one are not read. Its cells are
+ * whole lists, because ranking a smaller cell would cost as much as comparing its matches.
+ */
 final class SelectiveFilter extends ListFilter {
 
   private final MatchedSlots slots;
@@ -26,7 +29,7 @@ final class SelectiveFilter extends ListFilter {
       MatchedSlots slots,
       @Nullable GatheredCodes kept,
       double live) {
-    super(file, accept, slots.count());
+    super(file.withWholeLists(), accept, slots.count());
     this.slots = slots;
     this.kept = kept;
     this.live = live;
@@ -80,11 +83,9 @@ final class SelectiveFilter extends ListFilter {
   }
 
   @Override
-  void touch(int[] lists) {
-    for (int list : lists) {
-      if (isGathered(list)) {
-        touched += slots.touchCodes(file, list);
-      }
+  void touch(int list) {
+    if (isGathered(list) && readsFile(list)) {
+      touched += slots.touchCodes(file, list);
     }
   }
 

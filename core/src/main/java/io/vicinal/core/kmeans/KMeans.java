@@ -95,7 +95,8 @@ public final class KMeans {
         .toArray(float[][]::new);
   }
 
-  static void addTo(float[] sum, float[] vector, float weight) {
+  /** Adds a multiple of a vector to a sum. */
+  public static void addTo(float[] sum, float[] vector, float weight) {
     for (int i = 0; i < sum.length; i++) {
       sum[i] += weight * vector[i];
     }

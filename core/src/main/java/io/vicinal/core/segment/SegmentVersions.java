@@ -1,7 +1,9 @@
 package io.vicinal.core.segment;
 
 import io.vicinal.api.internal.schema.SchemaVersion;
+import io.vicinal.core.index.IndexRevision;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Chooses the format version of a segment. A large segment gets version 2, which is opened without
@@ -10,13 +12,17 @@ import java.util.function.BooleanSupplier;
  * than the first gets version 2.
  *
  * @param allowsVersion2 whether every node that may get the segment reads version 2
+ * @param indexRevision the layout of indexes that all these nodes read
  */
-public record SegmentVersions(BooleanSupplier allowsVersion2) {
+public record SegmentVersions(
+    BooleanSupplier allowsVersion2, Supplier<IndexRevision> indexRevision) {
   /** For a database that shares its segments with no older release. */
-  public static final SegmentVersions ALL = new SegmentVersions(() -> true);
+  public static final SegmentVersions ALL =
+      new SegmentVersions(() -> true, () -> IndexRevision.CELLS);
 
   /** For segments that are built for a database of any release. */
-  public static final SegmentVersions OLDEST = new SegmentVersions(() -> false);
+  public static final SegmentVersions OLDEST =
+      new SegmentVersions(() -> false, () -> IndexRevision.INITIAL);
 
   /** A smaller file is read whole when it is opened. */
   public static final long LEAST_BYTES = 256 << 10;

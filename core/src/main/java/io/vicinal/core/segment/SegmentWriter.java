@@ -240,7 +240,13 @@ public final class SegmentWriter {
 
     IndexOutput of(TableColumn field) {
       return byField.computeIfAbsent(
-          field.name(), name -> new IndexOutput(directory, owner, IndexFormats.stem(field)));
+          field.name(),
+          name ->
+              new IndexOutput(
+                  directory,
+                  owner,
+                  IndexFormats.stem(field),
+                  segmentVersions.indexRevision().get()));
     }
 
     void close() {

@@ -19,6 +19,35 @@ class CachedInputTest {
     return BlockFiles.open(written(), "numbers");
   }
 
+  private static BlockFile unmapped() {
+    StorageDirectory directory =
+        new ForwardingDirectory(written()) {
+          @Override
+          public StorageDirectory subdirectory(String name) {
+            throw new AssertionError("no subdirectory is expected");
+          }
+
+          @Override
+          public boolean mapsFiles() {
+            return false;
+          }
+        };
+    return BlockFiles.open(directory, "numbers");
+  }
+
+  @Test
+  void readsTheLongsOfAMappedFileWithoutTheHeap() {
+    BlockFile file = numbers();
+    long[] mapped = new long[INTS / 2];
+    long[] cached = new long[INTS / 2];
+
+    file.newLongInput().getLongs(FileHeader.LENGTH, mapped, 0, mapped.length);
+    unmapped().newLongInput().getLongs(FileHeader.LENGTH, cached, 0, cached.length);
+
+    assertThat(mapped).isEqualTo(cached);
+    assertThat(file.cachedBytes()).isZero();
+  }
+
   private static FaultyDirectory written() {
     FaultyDirectory directory = FaultyDirectory.create();
     FileHeader header = new FileHeader(FileKind.SCRATCH, 1, new UUID(1, 2));
@@ -60,7 +89,7 @@ class CachedInputTest {
 
   @Test
   void touchesRecordsThatStraddleBlocksOrEndTheFile() {
-    CachedLongs input = numbers().newCachedLongs();
+    LongInput input = unmapped().newLongInput();
     int[] records = IntStream.range(0, INTS / 10).toArray();
     long end = FileHeader.LENGTH + INTS * Integer.BYTES;
     assertThat(input.isLoaded(0, end)).isFalse();
@@ -71,18 +100,15 @@ class CachedInputTest {
   }
 
   @Test
-  void showsAndCopiesTheLongsOfEveryBlockAndGivesTheirMemoryBack() {
-    BlockFile file = numbers();
-    CachedLongs input = file.newCachedLongs();
+  void copiesTheLongsOfEveryBlockAndGivesTheirMemoryBack() {
+    BlockFile file = unmapped();
+    LongInput input = file.newLongInput();
     long[] copy = new long[INTS / 2];
 
     input.getLongs(FileHeader.LENGTH, copy, 0, copy.length);
 
     for (int i = 0; i < copy.length; i++) {
-      long position = FileHeader.LENGTH + (long) i * Long.BYTES;
-      assertThat(input.block(position)[CachedLongs.index(position)])
-          .isEqualTo(copy[i])
-          .isEqualTo((2L * i + 1) << Integer.SIZE | 2L * i);
+      assertThat(copy[i]).isEqualTo((2L * i + 1) << Integer.SIZE | 2L * i);
     }
     assertThat(file.cachedBytes()).isGreaterThan((long) INTS * Integer.BYTES);
     file.evict();

@@ -1,8 +1,11 @@
 package io.vicinal.core.ivf;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.Metric;
 import io.vicinal.api.SearchEffort;
 import io.vicinal.api.VectorField;
@@ -15,11 +18,19 @@ import io.vicinal.core.index.DenseColumn;
 import io.vicinal.core.index.FilterMatches;
 import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.IndexOutput;
+import io.vicinal.core.index.IndexRevision;
+import io.vicinal.core.index.RecallCurve;
+import io.vicinal.core.index.RecallCurves;
+import io.vicinal.core.index.ScratchFile;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.index.VerifyOptions;
+import io.vicinal.core.io.ChecksummedInput;
+import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.GoldenFile;
+import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.kmeans.KMeans;
+import io.vicinal.core.quantization.PackedMatrix;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.MarkedRows;
 import io.vicinal.core.vector.SearchPlan;
@@ -88,8 +99,14 @@ class IvfIndexTest {
   }
 
   private VectorIndex index(Metric metric, float[][] rows) {
+    return index(metric, rows, IndexRevision.CELLS);
+  }
+
+  private VectorIndex index(Metric metric, float[][] rows, IndexRevision revision) {
     return format.write(
-        column(metric, rows), OPTIONS, new IndexOutput(FaultyDirectory.create(), OWNER, "v"));
+        column(metric, rows),
+        OPTIONS,
+        new IndexOutput(FaultyDirectory.create(), OWNER, "v", revision));
   }
 
   private static IndexResult search(
@@ -372,11 +389,64 @@ class IvfIndexTest {
   @Test
   void theDefaultEfKeepsItsRecallOnDataWithoutClusters() {
     float[][] rows = gaussian(ROWS);
-    VectorIndex index = index(Metric.EUCLIDEAN, rows);
+    VectorIndex index = index(Metric.EUCLIDEAN, rows, IndexRevision.INITIAL);
 
     assertThat(recall(Metric.EUCLIDEAN, rows, gaussian(QUERIES), index, DEFAULT, null))
         .isGreaterThan(0.92);
     assertThat(index.ef(DEFAULT, K).orElseThrow()).isGreaterThan(64);
+  }
+
+  @Test
+  void meetsATargetForQueriesBetweenTheClustersAndScansLessWithCells() {
+    float[][] topics = gaussian(ROWS / 20);
+    float[][] rows = gaussian(ROWS);
+    for (int row = 0; row < ROWS; row++) {
+      KMeans.addTo(rows[row], topics[row % topics.length], 4);
+    }
+    float[][] queries = gaussian(3 * QUERIES);
+    VectorIndex cells = index(Metric.COSINE, rows);
+    VectorIndex lists = index(Metric.COSINE, rows, IndexRevision.INITIAL);
+    IndexEffort target = IndexEffort.of(new SearchEffort.RecallTarget(0.95));
+
+    assertThat(recall(Metric.COSINE, rows, queries, lists, target, null)).isGreaterThan(0.92);
+    assertThat(recall(Metric.COSINE, rows, queries, cells, target, null)).isGreaterThan(0.92);
+    for (int oneIn : new int[] {3, 23}) {
+      assertThat(
+              recall(Metric.COSINE, rows, queries, cells, target, marked(row -> row % oneIn == 0)))
+          .isGreaterThan(0.92);
+    }
+    assertThat(cells.ef(target, K).orElseThrow()).isLessThan(lists.ef(target, K).orElseThrow() / 2);
+  }
+
+  @Test
+  void widensTheTargetsOfAnIndexThatWasCalibratedOnRowsAlone() {
+    RecallCurves curves =
+        new RecallCurves(
+            List.of(new RecallCurve(K, List.of(new RecallCurve.Point(50, 256, 1, 0)))));
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    curves.writeTo(json);
+    IvfRecall released = IvfRecall.read(StoredJson.of(json, "segment.json"));
+
+    assertThat(released.ef(new SearchEffort.RecallTarget(0.95), K, 1)).isEqualTo(200);
+    assertThat(released.ef(new SearchEffort.Width(64), K, 1)).isEqualTo(64);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0", "-1", "2", "4", "2 2", "3 1"})
+  void refusesCellsThatDoNotDivideTheirList(String sizes) {
+    long[] codes = Stream.of(sizes.split(" ")).mapToLong(Long::parseLong).toArray();
+    ListTable table =
+        new ListTable(PackedMatrix.ofColumns(new float[1], 1), new float[1], new int[] {3});
+    try (ScratchFile file =
+        new IndexOutput(FaultyDirectory.create(), OWNER, "v").scratch("cells")) {
+      file.output().putLongs(codes, 0, codes.length);
+      file.finish();
+      try (ChecksummedInput input = file.open()) {
+        assertThatThrownBy(() -> CellTable.read(input, codes.length, table, 1))
+            .isInstanceOf(DamagedFileException.class)
+            .hasMessageContaining("cell");
+      }
+    }
   }
 
   @Test
@@ -416,9 +486,9 @@ class IvfIndexTest {
     FaultyDirectory atOnce = FaultyDirectory.create();
     FaultyDirectory inPasses = FaultyDirectory.create();
 
-    format.write(column, OPTIONS, new IndexOutput(atOnce, OWNER, "v"));
+    format.write(column, OPTIONS, new IndexOutput(atOnce, OWNER, "v", IndexRevision.CELLS));
     new IvfFormat(new FlatFormat(), 3000)
-        .write(column, OPTIONS, new IndexOutput(inPasses, OWNER, "v"));
+        .write(column, OPTIONS, new IndexOutput(inPasses, OWNER, "v", IndexRevision.CELLS));
 
     assertThat(inPasses.list()).containsExactly("v.ivf");
     assertThat(inPasses.bytes("v.ivf")).isEqualTo(atOnce.bytes("v.ivf"));
@@ -455,16 +525,17 @@ class IvfIndexTest {
         .isGreaterThan(195);
   }
 
-  @Test
-  void writesAndReadsTheGoldenFile() {
+  @ParameterizedTest
+  @CsvSource({"INITIAL, v1", "CELLS, v2"})
+  void writesAndReadsTheGoldenFile(IndexRevision revision, String version) {
     DenseColumn column =
         column(Metric.EUCLIDEAN, new float[] {0, 2}, new float[] {4, 0}, new float[] {1, 1});
     FaultyDirectory directory = FaultyDirectory.create();
-    IndexOutput output = new IndexOutput(directory, OWNER, "v");
+    IndexOutput output = new IndexOutput(directory, OWNER, "v", revision);
 
     format.write(column, OPTIONS, output);
 
-    assertThat(directory.bytes("v.ivf")).isEqualTo(GoldenFile.read("ivf/v1/v.ivf"));
+    assertThat(directory.bytes("v.ivf")).isEqualTo(GoldenFile.read("ivf/" + version + "/v.ivf"));
     assertThat(format.verify(column, output.written(), new VerifyOptions(row -> true, 3)))
         .isEmpty();
   }

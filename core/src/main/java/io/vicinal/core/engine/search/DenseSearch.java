@@ -66,6 +66,11 @@ final class DenseSearch extends SegmentSearch {
         bound);
   }
 
+  /** See {@link VectorIndex#prefersStages}. */
+  boolean prefersStages() {
+    return index.prefersStages();
+  }
+
   /** Begins {@link #nearest} in stages, where the search and the index allow that. */
   Optional<StagedSearch> begin(SearchQuery query, Depth depth) {
     if (count == 0 || mode == SearchMode.EXACT || open != null) {

@@ -25,8 +25,9 @@ import java.util.stream.Collectors;
  * within the bound that all segments have set by the end, the rows are not spread at random, and it
  * is searched again in full.
  *
- * <p>Remote segments take the first round together instead, for several queries at a time, since
- * their cost is round trips.
+ * <p>Inverted files take the first round together instead, so that they read only the vectors that
+ * may be among the nearest of all. Remote segments do so for several queries at a time, since their
+ * cost is round trips.
  */
 final class SegmentRounds {
   /** Fewer rows are searched in full: that costs little, and often is an exact scan. */
@@ -76,20 +77,20 @@ final class SegmentRounds {
   List<Hits> run() {
     meter.take((long) Long.BYTES * batch.size() * segments.size());
     batch.queries().forEach(vector -> queries.add(new Query(vector)));
-    List<Part> remote = new ArrayList<>();
+    List<Part> staged = new ArrayList<>();
     for (int number = 0; number < segments.size(); number++) {
       Part part = part(number);
       if (part.segment() instanceof DenseSearch dense
           && dense.isScanned(part.depth(), batch.together())) {
         scan(number, dense, new Depth(quota, effort));
-      } else if (part.segment().isRemote()) {
-        remote.add(part);
+      } else if (isStaged(part.segment())) {
+        staged.add(part);
       } else {
         queries.forEach(query -> query.firstRound(part));
       }
     }
-    if (!remote.isEmpty()) {
-      stagedRounds(remote);
+    if (!staged.isEmpty()) {
+      stagedRounds(staged);
     }
     List<Hits> found = new ArrayList<>(queries.size());
     List<ShardPlan> plan = List.of();
@@ -114,6 +115,14 @@ final class SegmentRounds {
     return new Part(number, segment, share, depth(share));
   }
 
+  /** Under a filter, the hits of earlier segments spare a local segment more than stages would. */
+  private boolean isStaged(SegmentSearch segment) {
+    return segment.isRemote()
+        || (batch.request().filter().isEmpty()
+            && segment instanceof DenseSearch dense
+            && dense.prefersStages());
+  }
+
   private boolean isMinor(SegmentSearch segment) {
     return batch.request().filter().isEmpty()
         && segment.count() >= LEAST_MINOR_ROWS
@@ -121,10 +130,15 @@ final class SegmentRounds {
   }
 
   private void stagedRounds(List<Part> parts) {
-    int step = Math.max(1, Math.min(MOST_STAGED, MOST_SEARCHES / parts.size()));
+    int step =
+        isRemote(parts) ? Math.max(1, Math.min(MOST_STAGED, MOST_SEARCHES / parts.size())) : 1;
     for (int from = 0; from < queries.size(); from += step) {
       stagedRound(parts, queries.subList(from, Math.min(queries.size(), from + step)));
     }
+  }
+
+  private static boolean isRemote(List<Part> parts) {
+    return parts.stream().anyMatch(part -> part.segment().isRemote());
   }
 
   private void stagedRound(List<Part> parts, List<Query> some) {
@@ -207,8 +221,11 @@ final class SegmentRounds {
 
     StagedQuery begin(List<Part> parts) {
       boolean isFiltered = batch.request().filter().isPresent();
-      StagedQuery staged =
-          new StagedQuery(quota, StagedQuery.budget(effort.asked(), quota, isFiltered));
+      int budget =
+          isRemote(parts)
+              ? StagedQuery.budget(effort.asked(), quota, isFiltered)
+              : StagedQuery.UNLIMITED;
+      StagedQuery staged = new StagedQuery(quota, budget);
       for (Part part : parts) {
         if (part.segment() instanceof DenseSearch dense) {
           dense.begin(vector, part.depth()).ifPresent(search -> staged.add(part.number(), search));

@@ -13,12 +13,12 @@ import java.util.function.Function;
 /**
  * Takes the {@link StagedSearch}es of one query in several segments through their stages together.
  * They share one bound, so a segment fetches only vectors that may be among the nearest of all.
- * They also share one budget of vectors, since each is a request.
+ * Remote ones also share one budget of vectors, since each is a request.
  */
 final class StagedQuery {
   private static final int VECTORS_PER_EF = 8;
   private static final int VECTORS_PER_HIT = 14;
-  private static final int UNLIMITED = Integer.MAX_VALUE;
+  static final int UNLIMITED = Integer.MAX_VALUE;
 
   private final int wanted;
   private final int budget;

@@ -1,0 +1,92 @@
+package io.vicinal.core.ivf;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vicinal.api.SearchEffort;
+import io.vicinal.api.SearchRequest;
+import io.vicinal.core.index.RecallCurve;
+import io.vicinal.core.index.RecallCurves;
+import io.vicinal.core.io.StoredJson;
+import java.util.stream.IntStream;
+
+/**
+ * Turns the effort of a search into the ef of one inverted file.
+ *
+ * @param ofRows the recall of queries that resemble the rows
+ * @param ofForeign the recall of {@linkplain IvfCalibration foreign queries}; release 0.3.0 did not
+ *     measure it
+ */
+record IvfRecall(RecallCurves ofRows, RecallCurves ofForeign) {
+  static final IvfRecall NONE = new IvfRecall(RecallCurves.NONE, RecallCurves.NONE);
+
+  static final int USUAL_K = 10;
+
+  private static final String FOREIGN = "foreign";
+
+  /** The share of what a search may miss that a trial may miss, since rescoring loses some too. */
+  private static final double MISSED = 0.7;
+
+  /** An ef of 64 finds about 95 % of ten neighbors, and twice the ef misses half as many. */
+  private static final double MISSED_AT_EF_K = 0.32;
+
+  /** Trials cannot vouch for fewer misses. */
+  private static final double LEAST_MISSED = 0.01;
+
+  /** Among real texts, single words need about so many times the ef of rows. */
+  private static final int ASSUMED_FOREIGN_FACTOR = 4;
+
+  /**
+   * The inverse of {@link #writeTo}.
+   *
+   * @throws IllegalArgumentException if no trials find such curves
+   */
+  static IvfRecall read(StoredJson json) {
+    return new IvfRecall(
+        RecallCurves.read(json),
+        json.findObject(FOREIGN).map(RecallCurves::read).orElse(RecallCurves.NONE));
+  }
+
+  void writeTo(ObjectNode json) {
+    ofRows.writeTo(json);
+    ofForeign.writeTo(json.putObject(FOREIGN));
+  }
+
+  /** The ef of a search for k neighbors that needs so many times the ef of the trials. */
+  int ef(SearchEffort effort, int k, int factor) {
+    int ef =
+        effort instanceof SearchEffort.Width width
+            ? Math.max(width.ef(), factor * leastEf(width, k))
+            : factor * targetEf((SearchEffort.RecallTarget) effort, k);
+    return Math.max(k, Math.min(ef, SearchRequest.MAX_K));
+  }
+
+  /**
+   * An ef is widened on data whose neighbors lie in many lists, as those of texts do. The same ef
+   * then finds about as much as in a graph, and a field that changes its index keeps its recall.
+   */
+  private int leastEf(SearchEffort.Width asked, int k) {
+    int tried = Math.max(k, USUAL_K);
+    double missed = MISSED_AT_EF_K * tried / Math.max(tried, asked.ef());
+    return ofRows.ef(tried, 1 - Math.max(LEAST_MISSED, missed)).orElse(0);
+  }
+
+  /** A target holds for both kinds of query. */
+  private int targetEf(SearchEffort.RecallTarget target, int k) {
+    double recall = 1 - MISSED * (1 - target.recall());
+    int likeRows = efOf(ofRows, recall, k);
+    return ofForeign.recall().isEmpty()
+        ? ASSUMED_FOREIGN_FACTOR * likeRows
+        : Math.max(likeRows, efOf(ofForeign, recall, k));
+  }
+
+  /**
+   * The trials of a small k have too few neighbors to vouch for a high recall, and those of a
+   * larger one do for it. Where none does, all lists are scanned.
+   */
+  private static int efOf(RecallCurves curves, double recall, int k) {
+    return IntStream.concat(IntStream.of(k), curves.recall().stream().mapToInt(RecallCurve::k))
+        .filter(tried -> tried >= k)
+        .flatMap(tried -> curves.ef(tried, recall).stream())
+        .findFirst()
+        .orElse(SearchRequest.MAX_K);
+  }
+}
