@@ -21,6 +21,7 @@ ROWS = 117_791
 QUERIES = 1_000
 
 MODEL = "Xenova/all-MiniLM-L6-v2"
+PACKAGES = ("huggingface-hub", "onnxruntime", "tokenizers")
 DIMENSION = 384
 MOST_TOKENS = 128
 BATCH = 64
@@ -31,7 +32,7 @@ def make() -> None:
     """Writes the two files, unless they exist."""
     if VECTORS.exists():
         return
-    for distribution in ("huggingface-hub", "onnxruntime", "tokenizers"):
+    for distribution in PACKAGES:
         environment.install(distribution)
     import numpy
 

@@ -30,14 +30,14 @@ def _embeddings(file: pathlib.Path) -> Any:
     return column.flatten().to_numpy().reshape(-1, DIMENSION)
 
 
-def _shared(name: str) -> pathlib.Path:
+def shared(name: str) -> pathlib.Path:
     folder: pathlib.Path | None = datasets.shared_folder(kernels.ROOT, name)
     if folder is None:
         raise Refused(f"expected shared/data/{name}; see docs/benchmarks/data.md")
     return folder
 
 
-def _blend(embeddings: Any, batch: int) -> Any:
+def blend(embeddings: Any, batch: int) -> Any:
     """Each row is a weighted sum of three embeddings, at length 1."""
     random = numpy.random.default_rng([1, batch])
     parts = embeddings[random.integers(0, len(embeddings), (BATCH, 3))]
@@ -45,7 +45,7 @@ def _blend(embeddings: Any, batch: int) -> Any:
     return sums / numpy.linalg.norm(sums, axis=1, keepdims=True)
 
 
-def _lists(vectors: Any) -> Any:
+def vector_column(vectors: Any) -> Any:
     return pyarrow.FixedSizeListArray.from_arrays(pyarrow.array(vectors.ravel()), vectors.shape[1])
 
 
@@ -53,7 +53,7 @@ class Blends:
     """Blends of film plots, with a text and two columns for filters."""
 
     def __init__(self, rows: int) -> None:
-        movies, products = _shared("movies"), _shared("er")
+        movies, products = shared("movies"), shared("er")
         self.batches = -(-rows // BATCH)
         self.rows = self.batches * BATCH
         self._films = _embeddings(movies / "movie_embeddings.parquet")
@@ -72,7 +72,7 @@ class Blends:
         self.truth = self._truth(kernels.WORK / "scale" / f"truth-{self.rows}-{len(FILTERS)}.npz")
 
     def vectors(self, batch: int) -> Any:
-        return _blend(self._films, batch)
+        return blend(self._films, batch)
 
     def _columns(self, batch: int) -> dict[str, Any]:
         vectors = self.vectors(batch)
@@ -88,7 +88,7 @@ class Blends:
         """The rows of a batch, with their own vectors or with others."""
         columns = self._columns(batch)
         starts = columns["id"] * TEXT_BYTES % (len(self._text) - TEXT_BYTES)
-        columns["v"] = _lists(columns["v"] if vectors is None else vectors)
+        columns["v"] = vector_column(columns["v"] if vectors is None else vectors)
         columns["text"] = [self._text[start : start + TEXT_BYTES] for start in starts]
         return pyarrow.record_batch(columns)
 
@@ -126,20 +126,20 @@ class Drift:
 
     def __init__(self, blends: Blends) -> None:
         self._blends = blends
-        self._papers = _embeddings(_shared("er") / "dblp_acm" / "dblp.parquet")
+        self._papers = _embeddings(shared("er") / "dblp_acm" / "dblp.parquet")
         self._replaced = [batch for batch in range(blends.batches) if batch % 10 < 3]
         self.queries = self._mixed(blends.batches)[:QUERIES]
         self.spare_queries = self._mixed(blends.batches + 1)
-        self.truth = _nearest(self.queries, map(self._vectors, range(blends.batches)))
+        self.truth = nearest(self.queries, map(self._vectors, range(blends.batches)))
 
     def _mixed(self, batch: int) -> Any:
         queries = self._blends.vectors(batch)
-        queries[::2] = _blend(self._papers, batch)[::2]
+        queries[::2] = blend(self._papers, batch)[::2]
         return queries
 
     def _vectors(self, batch: int) -> Any:
         is_new = batch in self._replaced
-        return _blend(self._papers, batch) if is_new else self._blends.vectors(batch)
+        return blend(self._papers, batch) if is_new else self._blends.vectors(batch)
 
     def record_batches(self) -> Iterator[Any]:
         return (self._blends.record_batch(batch, self._vectors(batch)) for batch in self._replaced)
@@ -149,22 +149,22 @@ class ShortBlends:
     """Blends of the films' first principal components, without other columns."""
 
     def __init__(self, rows: int) -> None:
-        films = _embeddings(_shared("movies") / "movie_embeddings.parquet")
+        films = _embeddings(shared("movies") / "movie_embeddings.parquet")
         axes = numpy.linalg.svd(films, False)[2][:SHORT_DIMENSION]
         self._films = films @ axes.T
         self.batches = -(-rows // BATCH)
         self.rows = self.batches * BATCH
-        self.queries = _blend(self._films, self.batches)[:QUERIES]
-        self.spare_queries = _blend(self._films, self.batches + 1)
-        self.truth = _nearest(self.queries, (_blend(self._films, n) for n in range(self.batches)))
+        self.queries = blend(self._films, self.batches)[:QUERIES]
+        self.spare_queries = blend(self._films, self.batches + 1)
+        self.truth = nearest(self.queries, (blend(self._films, n) for n in range(self.batches)))
 
     def record_batches(self) -> Iterator[Any]:
         for batch in range(self.batches):
             ids = numpy.arange(batch * BATCH, (batch + 1) * BATCH)
-            yield pyarrow.record_batch({"id": ids, "v": _lists(_blend(self._films, batch))})
+            yield pyarrow.record_batch({"id": ids, "v": vector_column(blend(self._films, batch))})
 
 
-def _nearest(queries: Any, batches: Iterable[Any]) -> Any:
+def nearest(queries: Any, batches: Iterable[Any]) -> Any:
     """The numbers of the nearest rows of each query, counted through all batches."""
     scores = numpy.full((len(queries), K), -numpy.inf, "f4")
     ids = numpy.zeros((len(queries), K), "i8")

@@ -20,7 +20,7 @@ from ann.errors import Refused
 from pyarrow import flight
 
 from cluster import processes
-from scale.data import DIMENSION, Blends, K
+from scale.data import DIMENSION, K
 
 IDLE_SECONDS = 4
 IDLE_SHARE = 0.05
@@ -30,13 +30,17 @@ MAP_LOCKED = 0x2000
 Effort = dict[str, Any]
 
 
+class Table(Protocol):
+    def record_batches(self) -> Iterator[Any]: ...
+
+
 class Engine(Protocol):
     name: str
     folder: pathlib.Path
     # Ways to search, of which the cheapest that reaches the recall is measured.
     ladders: list[list[Effort]]
 
-    def load(self, data: Blends) -> None: ...
+    def load(self, data: Table) -> None: ...
 
     def stop(self) -> None: ...
 
@@ -99,7 +103,7 @@ class Vicinal:
         )
         self.ladders = [[{"ef": ef} for ef in (10, 13, 16, 24, 32, 48, 64, 96, 128, 256)]]
 
-    def load(self, data: Blends) -> None:
+    def load(self, data: Table) -> None:
         self.create(data.record_batches())
 
     def create(self, batches: Iterator[Any]) -> None:
@@ -205,7 +209,7 @@ class Lance:
         self._table: Any = None
         self._making_seconds = 0.0
 
-    def load(self, data: Blends) -> None:
+    def load(self, data: Table) -> None:
         began = time.process_time()
         (schema,) = {batch.schema for batch in data.record_batches()}
         # Once here, and once for the table.

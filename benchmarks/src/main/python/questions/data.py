@@ -1,0 +1,69 @@
+"""WordNet's definitions as rows, three kinds of query, and their true neighbors."""
+
+from collections.abc import Iterator
+from typing import Any
+
+import numpy
+import pyarrow
+from ann import texmex, wordnet
+from ann.commandline import say
+from pyarrow import parquet
+from scale.data import BATCH, blend, nearest, shared, vector_column
+
+QUERIES = wordnet.QUERIES
+# The number of a batch of blends that no collection reaches.
+HELD_OUT_BATCH = 1 << 30
+
+
+def _questions() -> list[str]:
+    folder = shared("text")
+    xquad = parquet.read_table(folder / "xquad" / "queries.parquet").to_pylist()
+    claims = parquet.read_table(folder / "scifact" / "queries.parquet").to_pylist()
+    texts = [row["text"] for row in xquad + claims if row.get("lang", "en") == "en"]
+    return [texts[i] for i in numpy.random.default_rng(wordnet.SEED).permutation(len(texts))]
+
+
+def _embedded(kind: str, texts: list[str]) -> Any:
+    file = wordnet.FOLDER / f"{kind}.fvecs"
+    if not file.exists():
+        texmex.write(file, wordnet.embed(list(dict.fromkeys(texts))[:QUERIES]))
+    return texmex.read(file)
+
+
+class Corpus:
+    """The definitions themselves, or blends of them if more rows are wanted than there are."""
+
+    def __init__(self, rows: int) -> None:
+        wordnet.make()
+        vectors = texmex.read(wordnet.VECTORS)
+        lines = wordnet.TEXTS.read_text(encoding="utf-8").splitlines()
+        words, self._texts = zip(*(line.split("\t", 1) for line in lines), strict=True)
+        self._definitions = vectors[:-QUERIES]
+        self._batches = range(-(-rows // BATCH))
+        self.rows = len(self._batches) * BATCH
+        self.is_blended = self.rows > len(self._definitions)
+        held_out = self._vectors(HELD_OUT_BATCH) if self.is_blended else vectors
+        self.queries = {
+            "held-out rows": held_out[-QUERIES:],
+            "questions": _embedded("questions", _questions()),
+            "single words": _embedded("words", [word for word in words if word.isalpha()]),
+        }
+        file = wordnet.FOLDER / f"neighbors-{self.rows}.npy"
+        if not file.exists():
+            say("finding the true neighbors")
+            queries = numpy.vstack(list(self.queries.values()))
+            numpy.save(file, nearest(queries, map(self._vectors, self._batches)))
+        parts = numpy.split(numpy.load(file), len(self.queries))
+        self.truth = dict(zip(self.queries, parts, strict=True))
+
+    def _vectors(self, batch: int) -> Any:
+        if self.is_blended:
+            return blend(self._definitions, batch)
+        return self._definitions[batch * BATCH : (batch + 1) * BATCH]
+
+    def record_batches(self) -> Iterator[Any]:
+        for batch in self._batches:
+            ids = numpy.arange(batch * BATCH, (batch + 1) * BATCH)
+            texts = [self._texts[row] for row in ids % len(self._texts)]
+            vectors = vector_column(self._vectors(batch))
+            yield pyarrow.record_batch({"id": ids, "v": vectors, "text": texts})

@@ -1,0 +1,62 @@
+"""The measurements for each kind of query."""
+
+from scale import trials
+from scale.engines import Engine, Vicinal
+
+from questions.data import Corpus
+
+FIRST = 40
+MEASURED = 400
+# A node has so many queries to notice that their kind has changed.
+LEAD = 200
+EFS = (10, 16, 24, 32, 48, 64, 96, 128, 192, 256, 384, 512, 768, 1024, 2048, 4096)
+PROBES = (10, 20, 30, 45, 70, 100, 150, 225, 350, 500, 1000, 2000)
+
+
+def defaults(engine: Vicinal, corpus: Corpus) -> list[list[str]]:
+    """The recall and the CPU of searches that set nothing. The hardest kind comes first."""
+    lines = []
+    for kind, queries in reversed(corpus.queries.items()):
+        truth = corpus.truth[kind]
+        first, _ = trials.run(engine, queries[:FIRST], {}, truth[:FIRST])
+        later, _ = trials.run(engine, queries[FIRST:], {}, truth[FIRST:])
+        lines.append([f"`{engine.index}`", kind, f"{first:.3f}", f"{later:.3f}"])
+    engine.await_idle()
+    rounds = [trials.searches(engine, corpus.queries[line[1]], {}) for line in lines]
+    timed = zip(lines, trials.alternate(rounds), strict=True)
+    return [[*line, f"{millis:.1f}"] for line, (millis, _) in timed]
+
+
+def changes(engine: Vicinal, corpus: Corpus) -> list[str]:
+    """For each target, the recall of single words that follow queries like the rows."""
+    line = [f"`{engine.index}`"]
+    words, truth = corpus.queries["single words"], corpus.truth["single words"]
+    for target in trials.TARGETS:
+        effort = {"recallTarget": target}
+        for query in corpus.queries["held-out rows"][:LEAD]:
+            engine.search(query, effort)
+        engine.await_idle()
+        for query in words[-LEAD:]:
+            engine.search(query, effort)
+        recall, _ = trials.run(engine, words[:MEASURED], effort, truth[:MEASURED])
+        line.append(f"{recall:.3f}")
+    engine.await_idle()
+    return line
+
+
+def at_equal_recall(engines: list[Engine], corpus: Corpus) -> list[list[str]]:
+    """The CPU of questions at the least effort that reaches the recall."""
+    queries, truth = corpus.queries["questions"], corpus.truth["questions"]
+    lines, rounds = [], []
+    for engine in engines:
+        engine.ladders = (
+            [[{"ef": ef} for ef in EFS]]
+            if isinstance(engine, Vicinal)
+            else [[{"nprobes": n, "refine": refine} for n in PROBES] for refine in (5, 15)]
+        )
+        effort, recall = trials.cheapest(engine, queries[:LEAD], truth[:LEAD])
+        settings = ", ".join(f"{name} {value}" for name, value in effort.items())
+        lines.append([settings, f"{recall:.3f}"])
+        rounds.append(trials.searches(engine, queries, effort))
+    timed = zip(lines, trials.alternate(rounds), strict=True)
+    return [[*line, f"{millis:.1f}", f"{ratio:.2f}"] for line, (millis, ratio) in timed]
