@@ -188,7 +188,8 @@ final class IvfIndex implements VectorIndex {
   @Override
   public IndexMemory memory() {
     long centroids = ListTable.memoryBytes(file.table().lists(), file.space().bits());
-    long cells = CellTable.memoryBytes(file.cells().count(), file.space().bits());
+    int coded = file.cells().dividesLists() ? file.cells().count() : 0;
+    long cells = CellTable.memoryBytes(coded, file.space().bits());
     return new IndexMemory(vectors.memoryBytes(), centroids + cells, 0);
   }
 

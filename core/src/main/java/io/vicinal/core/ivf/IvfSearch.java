@@ -11,11 +11,12 @@ import io.vicinal.core.vector.SearchPlan;
 import io.vicinal.core.vector.VectorSource;
 import java.util.Objects;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches an {@link IvfFile} for one query, in three steps: it ranks the centroids, scans the
- * codes of the nearest lists, and reads the vectors of the best rows until no other can be among
+ * Searches an {@link IvfFile} for one query, in three steps: it ranks lists and cells, scans the
+ * codes of the nearest cells, and reads the vectors of the best rows until no other can be among
  * the k nearest. For one thread.
  */
 final class IvfSearch implements StagedSearch {
@@ -24,9 +25,6 @@ final class IvfSearch implements StagedSearch {
 
   /** In the selection, which has room for twice as many, and in its result. */
   private static final long CANDIDATE_BYTES = 3 * Long.BYTES;
-
-  /** A list's rank, and its places in the order and among the chosen. */
-  private static final long LIST_BYTES = 2 * Long.BYTES;
 
   private final RequestMeter meter = RequestMeter.current();
   private final IvfFile file;
@@ -38,8 +36,10 @@ final class IvfSearch implements StagedSearch {
   /** A rank beyond which no row is wanted. */
   private final float limit;
 
-  /** Null if a few rows are read instead. */
-  private @Nullable ListProbe probe;
+  /** Null after the scan, and if a few rows are read instead. */
+  private @Nullable Supplier<ListProbe> probe;
+
+  private SearchPlan plan = SearchPlan.EXACT_SCAN;
 
   private @Nullable Rescoring rescoring;
 
@@ -63,7 +63,7 @@ final class IvfSearch implements StagedSearch {
     vectors.prepare(query, prepared);
   }
 
-  /** The rows that a search of an ef scans: 3 % of a million at the default of 64. */
+  /** The rows that a search of an ef scans: 3 % of a million at an ef of 64. */
   static double scannedRows(int ef, int rows) {
     return ef * Math.sqrt(rows) / 2;
   }
@@ -91,7 +91,7 @@ final class IvfSearch implements StagedSearch {
     return 2 + Math.max(0, Math.min(1, doublings / 4));
   }
 
-  /** Chooses the nearest lists, as many as the ef says, or else all of a few accepted rows. */
+  /** Chooses the nearest cells, as many as the ef says, or else all of a few accepted rows. */
   void begin(Breadth breadth, @Nullable IntPredicate accept, int estimatedAccepted) {
     // A narrowed set may have many more rows than a sample of it says.
     if (accept instanceof MarkedRows marked
@@ -104,21 +104,32 @@ final class IvfSearch implements StagedSearch {
                   .toArray());
       return;
     }
+    int accepted = accept == null ? vectors.size() : estimatedAccepted;
+    plan = SearchPlan.LIST_SCAN;
+    // A local search has nothing to announce, so it takes its memory only when its turn comes.
+    probe = () -> newProbe(breadth, accept, accepted);
+    if (file.isRemote()) {
+      ListProbe announced = probe.get();
+      probe = () -> announced;
+    }
+  }
+
+  private ListProbe newProbe(Breadth breadth, @Nullable IntPredicate accept, int accepted) {
     int rows = vectors.size();
-    int accepted = accept == null ? rows : estimatedAccepted;
     ListFilter filter = ListFilter.of(file, accept, accepted);
     IvfFile probed = filter.file;
     int ef = probed.cells().dividesLists() ? breadth.ofCells() : breadth.ofLists();
     int candidates = Math.min(rows, mostRescored(ef, k));
+    double share = scannedRows(ef, rows, accepted) / Math.max(1, accepted);
     bytes =
         CANDIDATE_BYTES * candidates
-            + LIST_BYTES * (file.table().lists() + probed.cells().count())
+            + ProbeOrder.bytes(probed, share)
             + (long) CodeRun.MOST_ROWS * file.codeLongs() * Long.BYTES;
     meter.take(bytes);
     bytes += filter.bytes();
     RankEstimates estimates = new RankEstimates(file, prepared, deviations(breadth.ofCells()));
     ListScan scan = new ListScan(probed, estimates, filter, k, candidates, limit);
-    probe = new ListProbe(probed, estimates, scan, filter, ef, accepted);
+    return new ListProbe(probed, estimates, scan, filter, ef, accepted);
   }
 
   private Rescoring rescoring(long[] candidates) {
@@ -143,9 +154,14 @@ final class IvfSearch implements StagedSearch {
     if (probe == null) {
       return new float[0];
     }
-    ListScan scan = probe.run();
+    ListScan scan = probe.get().run();
+    probe = null;
     codes = scan.scanned();
-    rescoring = rescoring(scan.finish());
+    long[] candidates = scan.finish();
+    rescoring = rescoring(candidates);
+    long kept = (long) candidates.length * Long.BYTES;
+    meter.giveBack(bytes - kept);
+    bytes = kept;
     float[] ranks = scan.likelyRanks();
     likely = ranks.length == k ? ranks[k - 1] : likely;
     return ranks;
@@ -153,7 +169,7 @@ final class IvfSearch implements StagedSearch {
 
   @Override
   public float[] bounds() {
-    return probe == null ? new float[0] : rescoring().bounds();
+    return plan == SearchPlan.EXACT_SCAN ? new float[0] : rescoring().bounds();
   }
 
   @Override
@@ -173,7 +189,6 @@ final class IvfSearch implements StagedSearch {
   public IndexResult finish(RowOrder ties, float rank) {
     rescoring().upTo(rank);
     meter.giveBack(bytes);
-    return rescoring()
-        .result(ties, codes, probe == null ? SearchPlan.EXACT_SCAN : SearchPlan.LIST_SCAN);
+    return rescoring().result(ties, codes, plan);
   }
 }

@@ -30,6 +30,12 @@ final class ProbeOrder {
     }
   }
 
+  /** About the heap of an order of which a search uses some share. */
+  static long bytes(IvfFile file, double share) {
+    double estimated = file.cells().count() * Math.min(1, 2 * CHOICE * share);
+    return (long) (Long.BYTES * (2.0 * file.table().lists() + estimated));
+  }
+
   int size() {
     return table.count();
   }

@@ -52,6 +52,9 @@ final class SegmentRounds {
   /** They are fewer where they would have more searches of segments under way. */
   private static final int MOST_SEARCHES = 256;
 
+  /** Or where these searches would cover more rows, since each holds the order of its cells. */
+  private static final long MOST_STAGED_ROWS = 32_000_000;
+
   private final RequestMeter meter = RequestMeter.current();
   private final List<SegmentSearch> segments;
   private final QueryBatch batch;
@@ -130,8 +133,8 @@ final class SegmentRounds {
   }
 
   private void stagedRounds(List<Part> parts) {
-    int step =
-        isRemote(parts) ? Math.max(1, Math.min(MOST_STAGED, MOST_SEARCHES / parts.size())) : 1;
+    long fitting = Math.min(MOST_SEARCHES / parts.size(), MOST_STAGED_ROWS / Math.max(1, rows));
+    int step = isRemote(parts) ? (int) Math.max(1, Math.min(MOST_STAGED, fitting)) : 1;
     for (int from = 0; from < queries.size(); from += step) {
       stagedRound(parts, queries.subList(from, Math.min(queries.size(), from + step)));
     }
