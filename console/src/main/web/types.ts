@@ -76,7 +76,7 @@ export interface SegmentExplanation {
   plan: {
     way: string;
     costs: { way: string; distances: number }[];
-    width?: { ef?: number; recall?: number; observedRecall?: number };
+    width?: { ef?: number; recall?: number; observedRecall?: number; observedAt?: string };
   };
   work: { distanceComputations: number; filterMicros: number; searchMicros: number };
 }

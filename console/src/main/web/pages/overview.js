@@ -2,7 +2,7 @@
 import { collectionHealth } from "../health.js";
 import { own } from "../json.js";
 import { h } from "../ui/dom.js";
-import { bytes, count, share } from "../ui/format.js";
+import { bytes, count, observed, share } from "../ui/format.js";
 import { loading } from "../ui/outlet.js";
 import { badge, figures, foldedCode, section, table } from "../ui/widgets.js";
 
@@ -49,7 +49,7 @@ export function overviewPage(collection) {
 
 /** @param {Collection} collection */
 function fieldTable({ api, path, fields, statistics }) {
-  /** @type {Promise<{observedRecall: Record<string, number>}> | undefined} */
+  /** @type {Promise<{observedRecall: Record<string, number>, observedAt?: Record<string, string>}> | undefined} */
   let answer;
   const checked = () => (answer ??= api.json(`${path}/recall`));
   const rows = fields.map((field) => ({ ...field, ...own(statistics.fields, field.name) }));
@@ -72,7 +72,11 @@ function fieldTable({ api, path, fields, statistics }) {
     ["Calibrated recall", ({ triedRecall }) => share(triedRecall), "number"],
     [
       "Observed recall",
-      ({ name }) => loading(async () => share(own((await checked()).observedRecall, name))),
+      ({ name }) =>
+        loading(async () => {
+          const { observedRecall, observedAt = {} } = await checked();
+          return observed(own(observedRecall, name), own(observedAt, name));
+        }),
       "number",
     ],
   ]);

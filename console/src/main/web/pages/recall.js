@@ -62,7 +62,7 @@ const report = (points, k, defaultEf) => [
     { class: "split" },
     h("div", { class: "card" }, h("h2", {}, `Recall@${k} against ef`), chart(points)),
     table("Recall", points, [
-      ["ef", ({ ef }) => (ef === defaultEf ? `${ef} (default)` : String(ef))],
+      ["ef", ({ ef }) => (ef === defaultEf ? `${ef} (efSearch)` : String(ef))],
       ["Recall", ({ recall }) => recall.toFixed(3), "number"],
       ["Distances", ({ distances }) => count(distances), "number"],
     ]),

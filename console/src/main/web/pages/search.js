@@ -6,7 +6,7 @@ import { apiKey } from "../api.js";
 import { own, toText } from "../json.js";
 import { excerpt, runQuery } from "../query.js";
 import { h } from "../ui/dom.js";
-import { count, counted, distance, duration, share } from "../ui/format.js";
+import { count, counted, distance, duration, observed, share } from "../ui/format.js";
 import { Outlet } from "../ui/outlet.js";
 import { queryForm } from "../ui/query-form.js";
 import { attributeColumn, idColumn } from "../ui/record.js";
@@ -117,7 +117,11 @@ function explanationTable(segments) {
     ["Strategy", ({ plan }) => strategy(plan)],
     ["ef", ({ plan }) => String(plan.width?.ef ?? "–"), "number"],
     ["Calibrated recall", ({ plan }) => share(plan.width?.recall), "number"],
-    ["Observed recall", ({ plan }) => share(plan.width?.observedRecall), "number"],
+    [
+      "Observed recall",
+      ({ plan }) => observed(plan.width?.observedRecall, plan.width?.observedAt),
+      "number",
+    ],
     ["Distances", ({ work }) => count(work.distanceComputations), "number"],
     ["Time", ({ work }) => duration((work.filterMicros + work.searchMicros) / 1000), "number"],
     [

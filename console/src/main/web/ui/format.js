@@ -28,3 +28,10 @@ export const duration = (/** @type {number} */ millis) =>
 /** A recall, or a dash if it is not known. */
 export const share = (/** @type {number | undefined} */ value) =>
   value ? Number(value).toFixed(3) : "–";
+
+/**
+ * An observed recall, with its age if that is known.
+ * @type {(value: number | undefined, at: string | undefined, now?: number) => string}
+ */
+export const observed = (value, at, now = Date.now()) =>
+  at ? `${share(value)}, ${duration(Math.max(0, now - Date.parse(at)))} ago` : share(value);

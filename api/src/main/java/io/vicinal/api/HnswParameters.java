@@ -7,7 +7,8 @@ package io.vicinal.api;
  *
  * @param m neighbours chosen for a new element on each layer, 2..256
  * @param efConstruction width of the search while building, m..100,000
- * @param efSearch width of the search at query time, 1..100,000; a request may override it
+ * @param efSearch width of the search at query time, 1..100,000; a request may override it. The
+ *     default is only a lower limit; see {@link VectorField#effectiveRecallTarget}
  * @param maxM greatest degree on layers above the ground layer, m..1,024
  * @param maxM0 greatest degree on the ground layer, m..2,048; at least 4 for new fields
  * @param levelMultiplier mL, the normalisation of the exponential level draw; the paper's optimum

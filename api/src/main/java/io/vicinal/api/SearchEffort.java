@@ -33,6 +33,9 @@ public sealed interface SearchEffort {
     /** The greatest target. */
     public static final double MOST = 0.999;
 
+    /** The target of a search that sets no effort, in a field that sets none either. */
+    public static final RecallTarget DEFAULT = new RecallTarget(0.95);
+
     /** Refuses a target outside its range. */
     public RecallTarget {
       if (!(recall >= LEAST && recall <= MOST)) {

@@ -1,6 +1,7 @@
 package io.vicinal.api;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -87,13 +88,26 @@ public record SearchExplanation(int rounds, List<Segment> segments) {
    *     calibrated on the segment's own rows; empty if it was not tried
    * @param observedRecall the same for the whole shard, as exact checks of real queries with this
    *     target and k have found it; empty if there were none
+   * @param observedAt the time of that check; empty if there was none, or if a node of an earlier
+   *     release does not tell it
    */
   public record Width(
       OptionalInt ef,
       OptionalDouble recallTarget,
       Source source,
       OptionalDouble recall,
-      OptionalDouble observedRecall) {
+      OptionalDouble observedRecall,
+      Optional<Instant> observedAt) {
+    /** A width whose observed recall has no time. */
+    public Width(
+        OptionalInt ef,
+        OptionalDouble recallTarget,
+        Source source,
+        OptionalDouble recall,
+        OptionalDouble observedRecall) {
+      this(ef, recallTarget, source, recall, observedRecall, Optional.empty());
+    }
+
     /** A width for which no real queries were checked. */
     public Width(
         OptionalInt ef, OptionalDouble recallTarget, Source source, OptionalDouble recall) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *     {@value Quantization.Scheme#MAX_DIMENSION} none or auto, which is none there
  * @param storage where searches of sealed segments find the vectors
  * @param recallTarget the share of the true neighbours that a search finds which does not say how
- *     hard it tries; if empty, such a search is as wide as the parameters' efSearch
+ *     hard it tries; if empty, see {@link #effectiveRecallTarget}
  * @param elementType the declared type of the components
  * @param nullable whether a record may lack the vector; no search of the field finds it then
  * @param index the kind of index. {@link IndexType#IVF} needs a metric and a dimension that can be
@@ -241,7 +241,23 @@ public record VectorField(
         precision);
   }
 
-  /** How hard a search tries that does not say it itself. */
+  /**
+   * The recall at which a search aims that sets no effort. It is the field's own target, or {@link
+   * SearchEffort.RecallTarget#DEFAULT} if the field has the default efSearch. In the second case, a
+   * graph is searched at least as wide as that efSearch.
+   *
+   * @return empty if the field has another efSearch and no target, so that searches use that ef
+   */
+  public Optional<SearchEffort.RecallTarget> effectiveRecallTarget() {
+    return recallTarget.isEmpty() && hnsw.efSearch() == HnswParameters.DEFAULT.efSearch()
+        ? Optional.of(SearchEffort.RecallTarget.DEFAULT)
+        : recallTarget;
+  }
+
+  /**
+   * The effort that the field declares. A search that sets none tries this hard, or harder where
+   * the {@link #effectiveRecallTarget} needs it.
+   */
   public SearchEffort effort() {
     return recallTarget.isPresent() ? recallTarget.get() : new SearchEffort.Width(hnsw.efSearch());
   }

@@ -18,6 +18,7 @@ import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.core.catalog.UnopenedCollection;
 import io.vicinal.core.engine.memory.MemoryUse;
+import io.vicinal.core.engine.search.CheckedRecall;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -191,13 +192,13 @@ public final class DatabaseStatus {
   }
 
   /** The lowest recall of real queries among this node's replicas, by collection and field. */
-  public Map<String, Map<String, Double>> observedRecall() {
-    Map<String, Map<String, Double>> all = new TreeMap<>();
+  public Map<String, Map<String, CheckedRecall>> observedRecall() {
+    Map<String, Map<String, CheckedRecall>> all = new TreeMap<>();
     for (OpenCollection each : served()) {
-      Map<String, Double> lowest = new TreeMap<>();
+      Map<String, CheckedRecall> lowest = new TreeMap<>();
       each.shards().stream()
           .flatMap(shard -> shard.engine().reader().observedRecall().entrySet().stream())
-          .forEach(field -> lowest.merge(field.getKey(), field.getValue(), Math::min));
+          .forEach(field -> lowest.merge(field.getKey(), field.getValue(), CheckedRecall::lower));
       all.put(each.entry().spec().name(), lowest);
     }
     return all;

@@ -65,11 +65,7 @@ public record NearestProgress(
         one.plan(),
         one.explanation()
             .map(ExplanationDocument::of)
-            .map(
-                all ->
-                    version.isAtLeast(ProtocolVersion.SCHEMA_IDS)
-                        ? all
-                        : all.withoutObservedRecall())
+            .map(all -> all.readableIn(version))
             .orElse(null),
         read);
   }

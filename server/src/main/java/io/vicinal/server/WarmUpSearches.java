@@ -16,6 +16,7 @@ import io.vicinal.server.flight.FlightOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +90,14 @@ final class WarmUpSearches implements AutoCloseable {
         SearchRequest request = request(field, query);
         searches.add(new Search(collection, request, post(collection, request, query), queries));
       }
+      if (!queries.isEmpty()) {
+        // Only one query has the field's effort: the recall monitor would check a sample of more.
+        DenseVector query = queries.get(0);
+        SearchRequest plain = SearchRequest.nearest(field.name(), query, 10);
+        Search search =
+            new Search(collection, plain, post(collection, plain, query), List.of(query));
+        searches.addAll(Collections.nCopies(SAMPLES / 8, search));
+      }
     }
   }
 
@@ -121,11 +130,9 @@ final class WarmUpSearches implements AutoCloseable {
   }
 
   private SearchRequest request(VectorField field, DenseVector query) {
-    SearchRequest request = SearchRequest.nearest(field.name(), query, 1 + random.nextInt(16));
-    // The recall monitor would take a search at a recall target for a client's.
-    if (field.recallTarget().isPresent() || random.nextInt(8) > 0) {
-      request = request.withEf(10 + random.nextInt(20));
-    }
+    SearchRequest request =
+        SearchRequest.nearest(field.name(), query, 1 + random.nextInt(16))
+            .withEf(10 + random.nextInt(20));
     return random.nextInt(8) == 0 ? request.returning(Projection.ATTRIBUTES) : request;
   }
 

@@ -101,7 +101,10 @@ public enum Feature {
   DOCUMENT_RULES(17),
 
   /** Nodes open inverted files whose lists are divided into cells. */
-  IVF_CELLS(17);
+  IVF_CELLS(17),
+
+  /** The explanation of a search says when its recall was observed. */
+  RECALL_TIMES(17);
 
   /** The newest format version that this release supports. */
   public static final int NEWEST_VERSION =

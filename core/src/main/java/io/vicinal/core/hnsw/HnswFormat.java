@@ -17,6 +17,7 @@ import io.vicinal.core.hnsw.merge.GraphPart;
 import io.vicinal.core.index.BuildMemory;
 import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.DenseColumn;
+import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.IndexFault;
 import io.vicinal.core.index.IndexInput;
 import io.vicinal.core.index.IndexOutput;
@@ -182,7 +183,8 @@ public final class HnswFormat implements VectorIndexFormat {
     RecallCalibration known =
         CalibrationJson.read(metadata.get(), field, (int) metadata.get().numberOr(VECTORS, rows));
     OptionalDouble recall =
-        RecallCalibrator.recall(known, field.metric(), field.effort(), HnswIndex.STATISTICS_K);
+        RecallCalibrator.recall(
+            known, field.metric(), IndexEffort.of(field), HnswIndex.STATISTICS_K);
     return recall.isEmpty()
         ? FieldStatistics.NONE
         : new FieldStatistics(IndexMemory.NONE, known.rows(), recall.getAsDouble());

@@ -332,12 +332,21 @@ public final class HnswIndex implements VectorIndex, IndexView {
     if (ef.isEmpty()) {
       return new SearchForecast(Map.of(), ef, OptionalDouble.empty(), shape);
     }
-    Map<SearchPlan, Double> costs = search.costs(effort.asked(), ef.getAsInt(), accepted);
+    Map<SearchPlan, Double> costs = search.costs(effort, ef.getAsInt(), accepted);
     return new SearchForecast(costs, ef, calibration().recall(k, ef.getAsInt()), shape);
   }
 
   @Override
   public FieldStatistics statistics(SearchEffort effort) {
+    return statistics(IndexEffort.of(effort));
+  }
+
+  @Override
+  public FieldStatistics statistics(VectorField field) {
+    return statistics(IndexEffort.of(field));
+  }
+
+  private FieldStatistics statistics(IndexEffort effort) {
     OptionalDouble recall = calibrator.recall(effort, STATISTICS_K);
     return recall.isEmpty()
         ? new FieldStatistics(memory(), 0, 0)
@@ -346,7 +355,7 @@ public final class HnswIndex implements VectorIndex, IndexView {
 
   @Override
   public OptionalInt ef(IndexEffort effort, int k) {
-    return effort.widen(calibrator.ef(effort.asked(), k));
+    return calibrator.ef(effort, k);
   }
 
   /** Reads the quantized vectors of a stored index, which are of the field's scheme or better. */
@@ -428,12 +437,8 @@ public final class HnswIndex implements VectorIndex, IndexView {
       return exact.nearest(query, k, ties, accept);
     }
     vectors.checkSearch(query, k);
-    int ef = calibrated.getAsInt();
-    SearchPlan plan =
-        effort.asked() instanceof SearchEffort.RecallTarget
-            ? search.planForRecall(ef, accept, estimatedAccepted)
-            : search.plan(ef, accept, estimatedAccepted);
-    return search.by(plan, query, k, ties, ef, accept, estimatedAccepted);
+    return search.withEffort(
+        effort, query, k, ties, calibrated.getAsInt(), accept, estimatedAccepted);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.vicinal.core.index;
 
 import io.vicinal.api.SearchEffort;
 import io.vicinal.api.SearchRequest;
+import io.vicinal.api.VectorField;
 import java.util.OptionalInt;
 
 /**
@@ -10,11 +11,32 @@ import java.util.OptionalInt;
  * @param asked by the request or the field
  * @param widening the factor by which real queries need more than the index's calibration says; 1
  *     or more, and infinite if they need an exact search
+ * @param leastEf the narrowest search of a graph under the default recall target; 0 for an effort
+ *     that a request or a field has set
+ * @param hasMargin whether to allow for queries that are harder than the rows; false once a check
+ *     has shown that they are not
  */
-public record IndexEffort(SearchEffort asked, double widening) {
+public record IndexEffort(SearchEffort asked, double widening, int leastEf, boolean hasMargin) {
+  /** An effort that a request or a field has set. */
+  public IndexEffort(SearchEffort asked, double widening) {
+    this(asked, widening, 0, true);
+  }
+
+  /** The effort of a search that sets none. */
+  public static IndexEffort of(VectorField field) {
+    return field.recallTarget().isEmpty() && field.effectiveRecallTarget().isPresent()
+        ? new IndexEffort(SearchEffort.RecallTarget.DEFAULT, 1, field.hnsw().efSearch(), true)
+        : of(field.effort());
+  }
+
   /** An effort that is not widened. */
   public static IndexEffort of(SearchEffort asked) {
     return new IndexEffort(asked, 1);
+  }
+
+  /** Whether neither the request nor the field has set it. */
+  public boolean isDefault() {
+    return leastEf > 0;
   }
 
   /** The ef for real queries, given the calibrated one; empty for an exact search. */
@@ -28,6 +50,6 @@ public record IndexEffort(SearchEffort asked, double widening) {
 
   /** The same widening of another effort. */
   public IndexEffort with(SearchEffort other) {
-    return new IndexEffort(other, widening);
+    return new IndexEffort(other, widening, leastEf, hasMargin);
   }
 }

@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.FieldStatistics;
 import io.vicinal.api.IndexMemory;
 import io.vicinal.api.SearchEffort;
+import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.exact.ExactSearch;
@@ -108,6 +109,11 @@ public interface VectorIndex {
 
   /** Its memory, and its expected recall under an effort. */
   FieldStatistics statistics(SearchEffort effort);
+
+  /** As above, for the searches of a field that set no effort. */
+  default FieldStatistics statistics(VectorField field) {
+    return statistics(IndexEffort.of(field).asked());
+  }
 
   /** The heap that it takes. */
   IndexMemory memory();

@@ -117,7 +117,7 @@ final class FieldIndex implements Resident {
     VectorIndex index = current;
     return index == null
         ? format.storedStatistics(settings, rows.count(), files.metadata(field))
-        : index.statistics(settings.effort());
+        : index.statistics(settings);
   }
 
   /** The index for a search or a merge, of the rows that have a vector. */

@@ -39,7 +39,7 @@ public interface Segment {
 
   /** As {@link VectorIndex#statistics}, without counting as a use of the index. */
   default FieldStatistics statistics(VectorField field) {
-    return index(field.name()).statistics(field.effort());
+    return index(field.name()).statistics(field);
   }
 
   /** The rows of that index's ordinals; of all rows that a view has, and perhaps of later ones. */

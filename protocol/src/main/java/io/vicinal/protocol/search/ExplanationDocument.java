@@ -10,7 +10,9 @@ import io.vicinal.api.SearchExplanation.Way;
 import io.vicinal.api.SearchExplanation.Width;
 import io.vicinal.api.SearchExplanation.Work;
 import io.vicinal.protocol.json.Required;
+import io.vicinal.protocol.transport.ProtocolVersion;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -35,10 +37,10 @@ public record ExplanationDocument(int rounds, List<SegmentDocument> segments) {
         explanation.rounds(), explanation.segments().stream().map(SegmentDocument::of).toList());
   }
 
-  /** This document for a client or a node of 0.2.0 or earlier, which refuses unknown keys. */
-  public ExplanationDocument withoutObservedRecall() {
+  /** This document without the keys that a client or a node of an earlier version would refuse. */
+  public ExplanationDocument readableIn(ProtocolVersion version) {
     return new ExplanationDocument(
-        rounds, segments.stream().map(SegmentDocument::withoutObservedRecall).toList());
+        rounds, segments.stream().map(segment -> segment.readableIn(version)).toList());
   }
 
   /** The explanation. */
@@ -66,13 +68,19 @@ public record ExplanationDocument(int rounds, List<SegmentDocument> segments) {
           WorkDocument.of(segment.work()));
     }
 
-    SegmentDocument withoutObservedRecall() {
+    SegmentDocument readableIn(ProtocolVersion version) {
       WidthDocument width = plan.width();
       if (width == null) {
         return this;
       }
       WidthDocument known =
-          new WidthDocument(width.ef(), width.recallTarget(), width.source(), width.recall(), null);
+          new WidthDocument(
+              width.ef(),
+              width.recallTarget(),
+              width.source(),
+              width.recall(),
+              version.isAtLeast(ProtocolVersion.SCHEMA_IDS) ? width.observedRecall() : null,
+              version.isAtLeast(ProtocolVersion.EXTENSIBLE) ? width.observedAt() : null);
       PlanDocument shown = new PlanDocument(plan.way(), plan.costs(), known, plan.codes());
       return new SegmentDocument(shard, segment, records, matching, shown, work);
     }
@@ -116,13 +124,15 @@ public record ExplanationDocument(int rounds, List<SegmentDocument> segments) {
    * @param source who said so
    * @param recall what the calibration expects; absent if it is not known
    * @param observedRecall what real queries have found in the shard; absent if none were checked
+   * @param observedAt the time of that check, in ISO 8601
    */
   public record WidthDocument(
       @Nullable Integer ef,
       @Nullable Double recallTarget,
       Source source,
       @Nullable Double recall,
-      @Nullable Double observedRecall) {
+      @Nullable Double observedRecall,
+      @Nullable String observedAt) {
     /** Refuses a document without a source. */
     public WidthDocument {
       source = Required.present(source, "source");
@@ -134,7 +144,8 @@ public record ExplanationDocument(int rounds, List<SegmentDocument> segments) {
           value(width.recallTarget()),
           width.source(),
           value(width.recall()),
-          value(width.observedRecall()));
+          value(width.observedRecall()),
+          width.observedAt().map(Instant::toString).orElse(null));
     }
 
     Width toWidth() {
@@ -143,7 +154,8 @@ public record ExplanationDocument(int rounds, List<SegmentDocument> segments) {
           optional(recallTarget),
           source,
           optional(recall),
-          optional(observedRecall));
+          optional(observedRecall),
+          Optional.ofNullable(observedAt).map(Instant::parse));
     }
 
     private static @Nullable Double value(OptionalDouble number) {

@@ -10,6 +10,7 @@ import io.vicinal.cluster.node.DatabaseThreads;
 import io.vicinal.core.catalog.AttachmentEntry;
 import io.vicinal.core.catalog.ExternalEntry;
 import io.vicinal.core.engine.CloseReason;
+import io.vicinal.core.engine.search.CheckedRecall;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.remote.RangeCache;
 import io.vicinal.server.config.NodeConfiguration;
@@ -61,7 +62,7 @@ public final class Attachments implements AutoCloseable {
   public record Status(
       Optional<CollectionStatistics> statistics,
       boolean isFailing,
-      Map<String, Double> observedRecall) {}
+      Map<String, CheckedRecall> observedRecall) {}
 
   private Attachments(
       ShardedDatabase database,

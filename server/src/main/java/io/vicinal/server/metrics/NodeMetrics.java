@@ -25,6 +25,7 @@ import io.vicinal.cluster.transaction.StagedUse;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.engine.memory.MemoryUse;
+import io.vicinal.core.engine.search.CheckedRecall;
 import io.vicinal.core.remote.RangeCache;
 import io.vicinal.server.backup.ConfiguredStore;
 import io.vicinal.server.health.Readiness;
@@ -75,7 +76,7 @@ public final class NodeMetrics {
   private volatile long lastSearchNanos = System.nanoTime();
   private volatile long lastWriteNanos = lastSearchNanos;
   private volatile Supplier<Map<String, Attachments.Status>> attached = Map::of;
-  private volatile Supplier<Map<String, Map<String, Double>>> recallOfShards = Map::of;
+  private volatile Supplier<Map<String, Map<String, CheckedRecall>>> recallOfShards = Map::of;
   private volatile SlowSearchLog slowSearches = new SlowSearchLog(Optional.empty());
 
   private NodeMetrics() {
@@ -169,14 +170,14 @@ public final class NodeMetrics {
   }
 
   /** Adds the recall of real queries in this node's replicas, by collection and field. */
-  public void observeRecall(Supplier<Map<String, Map<String, Double>>> ofShards) {
+  public void observeRecall(Supplier<Map<String, Map<String, CheckedRecall>>> ofShards) {
     recallOfShards = ofShards;
     registry.register(new RecallMetrics(this::observedRecall));
   }
 
   /** The recall of real queries by collection and field, with that of attached collections. */
-  public Map<String, Map<String, Double>> observedRecall() {
-    Map<String, Map<String, Double>> all = new HashMap<>(recallOfShards.get());
+  public Map<String, Map<String, CheckedRecall>> observedRecall() {
+    Map<String, Map<String, CheckedRecall>> all = new HashMap<>(recallOfShards.get());
     attached.get().forEach((name, status) -> all.put(name, status.observedRecall()));
     return all;
   }

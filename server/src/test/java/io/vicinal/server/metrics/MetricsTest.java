@@ -23,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -241,7 +242,7 @@ class MetricsTest {
       assertThat(node.get("/metrics").body()).doesNotContain(gauge);
 
       asked.searchEach(
-          near, IntStream.range(0, 128).mapToObj(i -> DenseVector.of(i / 3f, 7.3f)).toList());
+          near, IntStream.range(0, 40).mapToObj(i -> DenseVector.of(i / 3f, 7.3f)).toList());
       await().until(() -> node.get("/metrics").body().contains(gauge));
 
       double observed = value(gauge, node.get("/metrics").body().lines().toList());
@@ -253,6 +254,14 @@ class MetricsTest {
           asked.search(near.explain()).statistics().explanation().orElseThrow();
       assertThat(told.segments().get(0).plan().width().orElseThrow().observedRecall())
           .hasValue(observed);
+      Instant at = told.segments().get(0).plan().width().orElseThrow().observedAt().orElseThrow();
+      assertThat(node.get(path + "/recall").json().at("/observedAt/v").asText())
+          .isEqualTo(at.toString());
+      assertThat(
+              value(
+                  gauge.replace("{", "_timestamp_seconds{"),
+                  node.get("/metrics").body().lines().toList()))
+          .isEqualTo(at.toEpochMilli() / 1e3);
       SearchResult streamed =
           asked.searchEach(near.explain(), List.of(DenseVector.of(1, 1))).get(0);
       assertThat(streamed.statistics().explanation().orElseThrow().segments().get(0).plan())
@@ -260,7 +269,7 @@ class MetricsTest {
     }
     assertThat(searchWithoutHeaders("asked", near.explain()))
         .contains("\"recall\"")
-        .doesNotContain("observedRecall");
+        .doesNotContain("observed");
   }
 
   /** The answer as a released client gets it, for the query (0, 0). */

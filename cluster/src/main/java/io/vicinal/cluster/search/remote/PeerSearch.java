@@ -18,6 +18,7 @@ import io.vicinal.protocol.SearchOptions;
 import io.vicinal.protocol.records.RecordCodec;
 import io.vicinal.protocol.search.PackedVectors;
 import io.vicinal.protocol.snapshot.SnapshotDocument;
+import io.vicinal.protocol.transport.ProtocolVersion;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param cache whether the cache may be used
  * @param schema as in a {@link ShardRequest}
  * @param observedRecall true if explanations may have it; absent while a node would refuse the key
+ * @param observedAt the same for the time of the observed recall
  */
 record PeerSearch(
     List<Shard> shards,
@@ -45,7 +47,15 @@ record PeerSearch(
     boolean reported,
     boolean cache,
     @Nullable SchemaRef schema,
-    @Nullable Boolean observedRecall) {
+    @Nullable Boolean observedRecall,
+    @Nullable Boolean observedAt) {
+  /** The version of the clients' protocol whose explanations the asking node can read. */
+  ProtocolVersion explanationVersion() {
+    if (Boolean.TRUE.equals(observedAt)) {
+      return ProtocolVersion.EXTENSIBLE;
+    }
+    return Boolean.TRUE.equals(observedRecall) ? ProtocolVersion.SCHEMA_IDS : ProtocolVersion.FIRST;
+  }
 
   /** A shard, and the state of it to read, as in a {@link ShardRequest}. */
   record Shard(
@@ -154,6 +164,7 @@ record PeerSearch(
     RemoteTarget first = targets.get(0);
     boolean wantsRecall =
         isExplained && first.replicas().features().allows(Feature.OBSERVED_RECALL);
+    boolean wantsTime = isExplained && first.replicas().features().allows(Feature.RECALL_TIMES);
     PeerSearch document =
         new PeerSearch(
             targets.stream().map(RemoteTarget::document).toList(),
@@ -161,7 +172,8 @@ record PeerSearch(
             first.trace().isReported(),
             first.trace().usesCache(),
             first.schema(),
-            wantsRecall ? true : null);
+            wantsRecall ? true : null,
+            wantsTime ? true : null);
     ByteBuffer body = ShardMessage.of(document, PackedVectors.encode(queries)).encode();
     return new PeerRequest(PeerRequest.Kind.SEARCH, first.replicas().group(), body).encode();
   }

@@ -13,6 +13,7 @@ import io.vicinal.core.text.TextStatistics;
 import io.vicinal.protocol.json.RecurringDocuments;
 import io.vicinal.protocol.search.ExplanationDocument;
 import io.vicinal.protocol.search.PackedNeighbors;
+import io.vicinal.protocol.transport.ProtocolVersion;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -48,13 +49,12 @@ record PeerSearchResponse(
 
   /** A {@link ShardPlan}. */
   record Plan(int shard, String text, @Nullable ExplanationDocument explanation) {
-    static Plan of(ShardPlan plan, boolean tellsObservedRecall) {
+    static Plan of(ShardPlan plan, ProtocolVersion version) {
       if (plan.segments().isEmpty()) {
         return new Plan(plan.shard(), plan.text(), null);
       }
       ExplanationDocument all = ExplanationDocument.of(new SearchExplanation(1, plan.segments()));
-      return new Plan(
-          plan.shard(), plan.text(), tellsObservedRecall ? all : all.withoutObservedRecall());
+      return new Plan(plan.shard(), plan.text(), all.readableIn(version));
     }
 
     ShardPlan toPlan() {
@@ -89,7 +89,7 @@ record PeerSearchResponse(
       List<QueryBatch> batches,
       List<Hits> found,
       Function<Projection, RowMessages> rows,
-      boolean tellsObservedRecall) {
+      ProtocolVersion version) {
     Map<List<ShardPlan>, Integer> plans = new LinkedHashMap<>();
     List<ByteBuffer> parts = new ArrayList<>();
     Iterator<Hits> queries = found.iterator();
@@ -114,7 +114,7 @@ record PeerSearchResponse(
     parts.forEach(data::put);
     List<List<Plan>> documents =
         plans.keySet().stream()
-            .map(each -> each.stream().map(plan -> Plan.of(plan, tellsObservedRecall)).toList())
+            .map(each -> each.stream().map(plan -> Plan.of(plan, version)).toList())
             .toList();
     return ShardMessage.of(new PeerSearchResponse(shards, documents, null), data.flip());
   }

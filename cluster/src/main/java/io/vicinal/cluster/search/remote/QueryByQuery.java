@@ -20,6 +20,7 @@ import io.vicinal.core.engine.search.ResultMerge;
 import io.vicinal.core.engine.search.ShardPlan;
 import io.vicinal.core.engine.search.ShardSearcher;
 import io.vicinal.protocol.search.PackedVectors;
+import io.vicinal.protocol.transport.ProtocolVersion;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,7 +115,8 @@ final class QueryByQuery {
             .toBatch(vector, schema);
     try (ShardSearcher searcher = shard.openSearcher(reader, trace).orElseThrow()) {
       Hits hits = searcher.nearest(batch).get(0);
-      PeerSearchResponse.Plan plan = PeerSearchResponse.Plan.of(hits.plans().get(0), false);
+      PeerSearchResponse.Plan plan =
+          PeerSearchResponse.Plan.of(hits.plans().get(0), ProtocolVersion.FIRST);
       return ShardMessage.of(
           new ShardResponse.Nearest(
               hits.nearest().size(),

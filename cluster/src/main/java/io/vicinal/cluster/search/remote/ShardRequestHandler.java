@@ -154,7 +154,7 @@ public final class ShardRequestHandler implements AutoCloseable {
         batches,
         found,
         fields -> new RowMessages(schema, fields, memory),
-        Boolean.TRUE.equals(call.observedRecall()));
+        call.explanationVersion());
   }
 
   /** What is read of a shard; the commit number of a snapshot is 0. */

@@ -49,9 +49,11 @@ import io.vicinal.core.memory.MemoryLimits;
 import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.memory.Reservation;
 import io.vicinal.protocol.json.Json;
+import io.vicinal.protocol.transport.ProtocolVersion;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -186,7 +188,12 @@ class RemoteSearchTest {
     OptionalDouble recall = OptionalDouble.of(0.9);
     SearchExplanation.Width width =
         new SearchExplanation.Width(
-            OptionalInt.of(20), recall, SearchExplanation.Source.FIELD, recall, recall);
+            OptionalInt.of(20),
+            recall,
+            SearchExplanation.Source.FIELD,
+            recall,
+            recall,
+            Optional.of(Instant.EPOCH));
     SearchExplanation.Plan walk =
         new SearchExplanation.Plan(
             SearchExplanation.Way.GRAPH_WALK, List.of(), Optional.of(width), Optional.empty());
@@ -194,10 +201,14 @@ class RemoteSearchTest {
     ShardPlan plan =
         new ShardPlan(0, "walk", List.of(new SearchExplanation.Segment(0, 1, 9, 9, walk, work)));
 
-    assertThat(PeerSearchResponse.Plan.of(plan, true).toPlan()).isEqualTo(plan);
-    assertThat(Json.writeString(PeerSearchResponse.Plan.of(plan, false)))
+    assertThat(PeerSearchResponse.Plan.of(plan, ProtocolVersion.EXTENSIBLE).toPlan())
+        .isEqualTo(plan);
+    assertThat(Json.writeString(PeerSearchResponse.Plan.of(plan, ProtocolVersion.FIRST)))
         .contains("\"recall\"")
-        .doesNotContain("observedRecall");
+        .doesNotContain("observed");
+    assertThat(Json.writeString(PeerSearchResponse.Plan.of(plan, ProtocolVersion.SCHEMA_IDS)))
+        .contains("observedRecall")
+        .doesNotContain("observedAt");
   }
 
   @Test

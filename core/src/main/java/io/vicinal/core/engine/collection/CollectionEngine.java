@@ -118,6 +118,7 @@ public final class CollectionEngine implements AutoCloseable {
             Maintenance.recallChecks(options, state, lifetime, checkpoints.location()),
             this::openSearcher,
             lifetime::requireOpen,
+            clock,
             recallFile);
     this.snapshots = new EngineSnapshots(options, state, checkpoints, stored, rowSets, recall);
     this.maintenance = new Maintenance(options, state, checkpoints, snapshots, compactor, lifetime);

@@ -42,6 +42,7 @@ import io.vicinal.core.engine.scan.RowSelection;
 import io.vicinal.core.engine.scan.ViewDifference;
 import io.vicinal.core.engine.scan.ViewScan;
 import io.vicinal.core.engine.search.AcceptedRows;
+import io.vicinal.core.engine.search.CheckedRecall;
 import io.vicinal.core.engine.search.EngineSearch;
 import io.vicinal.core.engine.search.FilterCache;
 import io.vicinal.core.engine.search.HybridSearch;
@@ -335,7 +336,7 @@ public final class CollectionReader implements ShardReader {
   }
 
   /** The recall of real queries at the fields' own targets, by the fields that were checked. */
-  public Map<String, Double> observedRecall() {
+  public Map<String, CheckedRecall> observedRecall() {
     return observer.recall().observedIn(version);
   }
 

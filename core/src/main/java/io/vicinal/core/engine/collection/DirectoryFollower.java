@@ -21,6 +21,7 @@ import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.vector.SharedWork;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -54,6 +55,7 @@ public final class DirectoryFollower implements AutoCloseable {
   private final MemoryBudget budget;
   private final DatabaseMemory memory;
   private final Executor pool;
+  private final InstantSource clock;
   private final DirectorySegments segments;
   private final FilterCache.RowSets filters;
   private final Lifetime lifetime = new Lifetime();
@@ -90,6 +92,7 @@ public final class DirectoryFollower implements AutoCloseable {
     this.budget = options.budget();
     this.memory = memory;
     this.pool = pool;
+    this.clock = options.storage().clock();
     this.filters = options.filterCache().open();
     this.segments =
         new DirectorySegments(
@@ -260,7 +263,7 @@ public final class DirectoryFollower implements AutoCloseable {
       BackgroundTask checks =
           new BackgroundTask(
               pool, "checking the recall of " + location, lifetime, new KnownDamage());
-      recall = new RecallMonitor(checks::start, this::openSearcher, lifetime::requireOpen);
+      recall = new RecallMonitor(checks::start, this::openSearcher, lifetime::requireOpen, clock);
     }
     return new DirectoryVersion(versionId, manifest, view, recall, filters, budget);
   }

@@ -8,7 +8,6 @@ import io.vicinal.api.SearchExplanation.Source;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.TextField;
-import io.vicinal.api.VectorField;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.api.internal.schema.SchemaVersion;
@@ -17,13 +16,13 @@ import io.vicinal.core.engine.scan.RecordReader;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.index.IndexEffort;
+import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.text.TextStatistics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -81,22 +80,27 @@ public final class EngineSearch implements ShardSearcher {
           .toList();
     }
     observer.searching().accept(this, request);
-    SearchEffort effort = effort(request, schema);
-    if (!(effort instanceof SearchEffort.RecallTarget target) || !isApproximate(batch)) {
-      return nearest(view.segments(), batch, IndexEffort.of(effort), OptionalDouble.empty());
+    IndexEffort effort = effort(request, schema);
+    if (!(effort.asked() instanceof SearchEffort.RecallTarget target) || !isApproximate(batch)) {
+      return nearest(view.segments(), batch, effort, Optional.empty());
     }
     FieldRecall field = observer.recall().of(schema(), request.vectorField());
-    RecallGoal goal = new RecallGoal(target, batch.share().shardQuota(batch.wanted()));
+    RecallGoal goal =
+        new RecallGoal(
+            target,
+            batch.share().shardQuota(batch.wanted()),
+            batch.share().effort(effort).leastEf());
     ObservedRecall observed = field.observed(goal);
     long start = System.nanoTime();
     List<Hits> found =
         nearest(
             view.segments(),
             batch,
-            new IndexEffort(target, observed.widening()),
+            new IndexEffort(target, observed.widening(), effort.leastEf(), observed.hasMargin()),
             observed.recall());
     if (view.liveRows() >= RecallMonitor.LEAST_ROWS
-        && field.record(batch.queries(), goal, System.nanoTime() - start)) {
+        && field.record(
+            batch.queries(), i -> found.get(i).leastDistance(), goal, System.nanoTime() - start)) {
       observer.recall().checkLater(schema(), request.vectorField());
     }
     return found;
@@ -114,12 +118,15 @@ public final class EngineSearch implements ShardSearcher {
 
   /** Searches some of them with an effort, unobserved. The recall is for explanations. */
   List<Hits> nearest(
-      List<SegmentView> segments, QueryBatch batch, IndexEffort effort, OptionalDouble recall) {
+      List<SegmentView> segments,
+      QueryBatch batch,
+      IndexEffort effort,
+      Optional<CheckedRecall> recall) {
     return new SegmentRounds(searches(segments, batch, recall), batch, effort).run();
   }
 
   private List<SegmentSearch> searches(
-      List<SegmentView> segments, QueryBatch batch, OptionalDouble recall) {
+      List<SegmentView> segments, QueryBatch batch, Optional<CheckedRecall> recall) {
     SearchRequest request = batch.request();
     AcceptedRows accepted = accepted(request.filter());
     RecordReader records = readers.apply(request.projection());
@@ -203,31 +210,36 @@ public final class EngineSearch implements ShardSearcher {
 
   /** How many rows a search of an index finds, be it that fewer are wanted. */
   static int ef(SearchRequest request, CollectionSchema schema) {
-    return effort(request, schema) instanceof SearchEffort.Width width
-        ? width.ef()
-        : request.selection().depth();
+    IndexEffort effort = effort(request, schema);
+    if (effort.asked() instanceof SearchEffort.Width width) {
+      return width.ef();
+    }
+    return effort.isDefault() ? effort.leastEf() : request.selection().depth();
   }
 
-  private static SearchEffort effort(SearchRequest request, CollectionSchema schema) {
+  private static IndexEffort effort(SearchRequest request, CollectionSchema schema) {
     return request
         .effort()
-        .or(() -> schema.findVectorField(request.vectorField()).map(VectorField::effort))
-        .orElseGet(() -> new SearchEffort.Width(request.selection().depth()));
+        .map(IndexEffort::of)
+        .or(() -> schema.findVectorField(request.vectorField()).map(IndexEffort::of))
+        .orElseGet(() -> IndexEffort.of(new SearchEffort.Width(request.selection().depth())));
   }
 
   /** Whether a segment does not know from trials how wide it must be searched for a recall. */
   public boolean isCalibrationDue(SearchRequest request) {
     String field = request.vectorField();
+    IndexEffort effort = effort(request, schema);
     return request.mode() == SearchMode.APPROXIMATE
-        && effort(request, schema) instanceof SearchEffort.RecallTarget
+        && effort.asked() instanceof SearchEffort.RecallTarget
         && schema.findVectorField(field).isPresent()
-        && view.segments().stream()
-            .anyMatch(
-                segment ->
-                    segment
-                        .segment()
-                        .index(field)
-                        .isCalibrationDue(segment.ordinals(field).size()));
+        && view.segments().stream().anyMatch(segment -> isCalibrationDue(segment, field, effort));
+  }
+
+  /** A default search needs no calibration, unless it would scan the segment without one. */
+  private static boolean isCalibrationDue(SegmentView segment, String field, IndexEffort effort) {
+    VectorIndex index = segment.segment().index(field);
+    return index.isCalibrationDue(segment.ordinals(field).size())
+        && (!effort.isDefault() || index.ef(effort, 1).isEmpty());
   }
 
   @Override

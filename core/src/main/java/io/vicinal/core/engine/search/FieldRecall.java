@@ -1,29 +1,45 @@
 package io.vicinal.core.engine.search;
 
-import io.vicinal.api.SearchEffort;
+import io.vicinal.api.DenseVector;
 import io.vicinal.api.SearchQuery;
+import io.vicinal.core.index.IndexEffort;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntToDoubleFunction;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Samples the queries of one vector field in a shard, and keeps what their last check has found.
- * Thread safe.
+ * Thread safe, with one check at a time.
  *
- * <p>The next sample begins when searches have taken {@value #SEARCH_TIME_PER_CHECK} times as long
- * as that check. Where they are rare, it begins after {@value #TIME_PER_CHECK} times as long.
+ * <p>It looks at the queries in windows of {@value #WINDOW} distinct ones. Within the {@link
+ * CheckBudget}:
+ *
+ * <ul>
+ *   <li>A window is checked at once if it has a goal that was not checked on this kind of query.
+ *   <li>A window that differs from the last sample outdates all checks. It may mix two kinds of
+ *       query, so the next window is checked in its place. Until then, searches are widened as a
+ *       precaution.
+ *   <li>A full sample is checked as a routine. It is checked at once where a widening rests on a
+ *       smaller sample.
+ * </ul>
  */
 final class FieldRecall {
-  /** Gives a standard error of about 0.01 for k = 10 at a recall of 0.95. */
+  static final int WINDOW = 32;
+
+  /** A full sample. It gives a standard error of about 0.01 for k = 10 at a recall of 0.95. */
   static final int QUERIES = 128;
 
-  static final int SEARCH_TIME_PER_CHECK = 25;
-  static final int TIME_PER_CHECK = 1000;
+  /** The further widening between a change of the queries and its check. */
+  static final double PRECAUTION = 2;
 
   private static final int MOST_GOALS = 8;
 
@@ -31,14 +47,27 @@ final class FieldRecall {
   private static final int MOST_K = 1000;
 
   private final LongSupplier clock;
-  private final Set<SearchQuery> queries = new LinkedHashSet<>();
-  private final Set<RecallGoal> goals = new LinkedHashSet<>();
   private volatile Map<RecallGoal, ObservedRecall> observed;
-  private long searchNanosOwed;
-  private long resumesAt;
+  private volatile boolean hasDrifted;
+
+  // Guarded by this object's monitor. Each query has the distance of its nearest hit.
+  private final CheckBudget budget;
+  private final Map<DenseVector, Float> window = new LinkedHashMap<>();
+  private final Map<DenseVector, Float> sampled = new LinkedHashMap<>();
+  private final Set<RecallGoal> goals = new LinkedHashSet<>();
+  private final Set<RecallGoal> upToDate = new HashSet<>();
+  private @Nullable QueryDistribution lastChecked;
+  private boolean needsFullSample;
+
+  /** The sample that waits for its check, or is being checked. */
+  private volatile @Nullable Sample due;
 
   /** Queries, and the goals that they came with. */
-  record Sample(List<SearchQuery> queries, List<RecallGoal> goals) {}
+  record Sample(List<DenseVector> queries, List<RecallGoal> goals) {
+    boolean isFull() {
+      return queries.size() >= QUERIES;
+    }
+  }
 
   /**
    * One that samples at once.
@@ -48,6 +77,7 @@ final class FieldRecall {
    */
   FieldRecall(LongSupplier clock, Map<RecallGoal, ObservedRecall> earlier) {
     this.clock = clock;
+    this.budget = new CheckBudget(clock);
     this.observed = Map.copyOf(earlier);
   }
 
@@ -56,75 +86,110 @@ final class FieldRecall {
   }
 
   /**
-   * A goal that was not checked gets the greatest finite widening of those with no higher target.
+   * How to search for a goal now. A goal that was not checked gets the greatest finite widening of
+   * those with no higher target.
    */
   ObservedRecall observed(RecallGoal goal) {
-    Map<RecallGoal, ObservedRecall> all = observed;
-    ObservedRecall own = all.get(goal);
-    if (own != null || all.isEmpty()) {
-      return own == null ? ObservedRecall.NONE : own;
+    ObservedRecall own = observed.get(goal);
+    ObservedRecall known = own == null ? borrowed(goal) : own;
+    return hasDrifted ? new ObservedRecall(PRECAUTION * known.widening(), known.recall()) : known;
+  }
+
+  private ObservedRecall borrowed(RecallGoal goal) {
+    if (observed.isEmpty()) {
+      return ObservedRecall.NONE;
     }
     double widest =
-        all.entrySet().stream()
+        observed.entrySet().stream()
             .filter(each -> each.getKey().target().recall() <= goal.target().recall())
             .mapToDouble(each -> each.getValue().widening())
             .filter(Double::isFinite)
             .max()
             .orElse(1);
-    return new ObservedRecall(widest, OptionalDouble.empty());
+    return new ObservedRecall(widest, Optional.empty());
   }
 
-  /** The lowest recall that was found for a target, with any k. */
-  OptionalDouble recall(SearchEffort.RecallTarget target) {
+  /** The lowest recall that was found for an effort, with any k. */
+  Optional<CheckedRecall> recall(IndexEffort effort) {
     return observed.entrySet().stream()
-        .filter(each -> each.getKey().target().equals(target))
-        .flatMapToDouble(each -> each.getValue().recall().stream())
-        .min();
-  }
-
-  /** Notes a batch that took so long. Returns whether a sample waits for its check. */
-  synchronized boolean record(List<? extends SearchQuery> batch, RecallGoal goal, long nanos) {
-    searchNanosOwed = Math.max(0, searchNanosOwed - nanos);
-    boolean isNew = !observed.containsKey(goal) && observed.size() < MOST_GOALS;
-    if (goal.k() > MOST_K || (!isNew && searchNanosOwed > 0 && clock.getAsLong() - resumesAt < 0)) {
-      return false;
-    }
-    if (goals.size() < MOST_GOALS) {
-      goals.add(goal);
-    }
-    for (int i = 0; i < batch.size() && queries.size() < QUERIES; i++) {
-      queries.add(batch.get(i));
-    }
-    return queries.size() == QUERIES;
+        .filter(each -> each.getKey().isOf(effort))
+        .flatMap(each -> each.getValue().recall().stream())
+        .reduce(CheckedRecall::lower);
   }
 
   /**
-   * Checks the sample, if it is complete. A check that fails pauses the sampling too, but not for
-   * long.
+   * Notes a batch of dense queries that took so long. Returns whether a sample waits for its check.
+   *
+   * @param nearest gives the distance of the nearest hit of each query; infinite without a hit
    */
+  synchronized boolean record(
+      List<? extends SearchQuery> batch, IntToDoubleFunction nearest, RecallGoal goal, long nanos) {
+    budget.searched(nanos);
+    int count = goal.k() > MOST_K ? 0 : Math.min(batch.size(), QUERIES);
+    for (int i = 0; i < count && due == null; i++) {
+      float distance = (float) nearest.applyAsDouble(i);
+      if (Float.isFinite(distance)) {
+        add((DenseVector) batch.get(i), distance, goal);
+      }
+    }
+    return due != null;
+  }
+
+  private void add(DenseVector query, float distance, RecallGoal goal) {
+    if (goals.size() < MOST_GOALS) {
+      goals.add(goal);
+    }
+    window.put(query, distance);
+    if (window.size() == WINDOW) {
+      if (budget.allowsUrgentCheck()) {
+        judgeWindow();
+      }
+      window.clear();
+      if (sampled.isEmpty()) {
+        goals.clear();
+      }
+    }
+  }
+
+  private void judgeWindow() {
+    if (lastChecked != null && lastChecked.differsFrom(window)) {
+      Map<RecallGoal, ObservedRecall> withMargins = new HashMap<>(observed);
+      withMargins.replaceAll((goal, old) -> new ObservedRecall(old.widening(), old.recall()));
+      observed = Map.copyOf(withMargins);
+      hasDrifted = true;
+      lastChecked = null;
+      upToDate.clear();
+      sampled.clear();
+      return;
+    }
+    boolean isUrgent = upToDate.size() < MOST_GOALS && !upToDate.containsAll(goals);
+    if (isUrgent || needsFullSample || budget.allowsRoutineCheck()) {
+      sampled.putAll(window);
+    }
+    if (isUrgent || sampled.size() >= QUERIES) {
+      lastChecked = new QueryDistribution(sampled);
+      due = new Sample(List.copyOf(sampled.keySet()), List.copyOf(goals));
+      sampled.clear();
+    }
+  }
+
+  /** Checks the sample that waits, if there is one. A check that fails is charged too. */
   void check(Function<Sample, Map<RecallGoal, ObservedRecall>> check) {
-    Sample sample = sample();
-    if (sample.queries().size() < QUERIES) {
+    Sample sample = due;
+    if (sample == null) {
       return;
     }
     long start = clock.getAsLong();
-    Map<RecallGoal, ObservedRecall> found = new HashMap<>();
+    Map<RecallGoal, ObservedRecall> found = Map.of();
     try {
-      found.putAll(check.apply(sample));
+      found = check.apply(sample);
     } finally {
-      long nanos = clock.getAsLong() - start;
-      int pause = found.size() < sample.goals().size() ? SEARCH_TIME_PER_CHECK : TIME_PER_CHECK;
-      sample.goals().forEach(goal -> found.putIfAbsent(goal, observed(goal)));
-      publish(found, nanos, pause * nanos);
+      publish(sample, found, clock.getAsLong() - start);
     }
   }
 
-  private synchronized Sample sample() {
-    return new Sample(List.copyOf(queries), List.copyOf(goals));
-  }
-
   private synchronized void publish(
-      Map<RecallGoal, ObservedRecall> found, long nanos, long pauseNanos) {
+      Sample sample, Map<RecallGoal, ObservedRecall> found, long nanos) {
     Map<RecallGoal, ObservedRecall> all = new HashMap<>(found);
     observed.forEach(
         (goal, earlier) -> {
@@ -132,12 +197,13 @@ final class FieldRecall {
             all.putIfAbsent(goal, earlier);
           }
         });
-
     observed = Map.copyOf(all);
-
-    queries.clear();
-    goals.clear();
-    searchNanosOwed += SEARCH_TIME_PER_CHECK * nanos;
-    resumesAt = clock.getAsLong() + pauseNanos;
+    upToDate.addAll(found.keySet());
+    upToDate.retainAll(all.keySet());
+    needsFullSample =
+        !sample.isFull() && found.values().stream().anyMatch(each -> each.widening() > 1);
+    budget.checked(nanos);
+    hasDrifted = false;
+    due = null;
   }
 }

@@ -22,6 +22,11 @@ public record Hits(
         && (nearest.size() < wanted || !(nearest.get(wanted - 1).distance() < horizon));
   }
 
+  /** The distance of the nearest hit; infinite if there is none. */
+  float leastDistance() {
+    return nearest.isEmpty() ? Float.POSITIVE_INFINITY : nearest.get(0).distance();
+  }
+
   /** These hits, which replace those of an attempt whose cost still counts. */
   public Hits after(Hits attempt) {
     return new Hits(nearest, horizon, distanceComputations + attempt.distanceComputations, plans);

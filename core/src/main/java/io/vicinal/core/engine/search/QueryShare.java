@@ -1,6 +1,7 @@
 package io.vicinal.core.engine.search;
 
 import io.vicinal.api.SearchEffort;
+import io.vicinal.core.index.IndexEffort;
 
 /**
  * Computes the share of a query's work that one shard or segment does. Immutable.
@@ -68,13 +69,19 @@ public record QueryShare(double fraction) {
    * and a smaller graph needs less of that by about the fourth root. A recall target stays: each
    * index knows its ef for the smaller k.
    */
-  SearchEffort effort(SearchEffort whole) {
-    if (isWhole() || !(whole instanceof SearchEffort.Width width)) {
+  IndexEffort effort(IndexEffort whole) {
+    if (isWhole()) {
       return whole;
     }
-    int divided = Math.min(DIVIDED_EF, width.ef());
-    double rest = (width.ef() - divided) * Math.sqrt(Math.sqrt(fraction));
-    return new SearchEffort.Width((int) Math.ceil(divided * fraction + rest));
+    return whole.asked() instanceof SearchEffort.Width width
+        ? whole.with(new SearchEffort.Width(ef(width.ef())))
+        : new IndexEffort(whole.asked(), whole.widening(), ef(whole.leastEf()), whole.hasMargin());
+  }
+
+  private int ef(int whole) {
+    int divided = Math.min(DIVIDED_EF, whole);
+    double rest = (whole - divided) * Math.sqrt(Math.sqrt(fraction));
+    return (int) Math.ceil(divided * fraction + rest);
   }
 
   private int atMost(int nearest, double deviations) {

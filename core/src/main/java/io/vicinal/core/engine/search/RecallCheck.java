@@ -8,17 +8,25 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.SampleMean;
+import io.vicinal.core.vector.SearchPlan;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.stream.Collectors;
 
 /**
- * Searches a sample of real queries exactly, and then ever wider until each goal is met. The
- * filters of the queries are left out. For one thread.
+ * Finds the true neighbors of a sample of real queries, and then searches the whole shard ever
+ * wider until each goal is met. The filters of the queries are left out. For one thread.
  *
- * <p>An exact search would download remote segments. So only the largest of these are checked,
- * against their widest search, which reads all codes and few vectors.
+ * <p>A local graph is scanned for the true neighbors. A scan of an inverted file would read all its
+ * vectors from disk, so its widest search stands in, which reads the codes and few vectors. That
+ * would still download all codes of a remote segment, which is therefore searched {@value
+ * #REMOTE_WIDENING} times as wide as the goals search it now.
  */
 final class RecallCheck {
   private static final double STEP = 1.5;
@@ -29,67 +37,125 @@ final class RecallCheck {
   /** So much may a sample's recall, less its standard error, be below the target. */
   private static final double TOLERANCE = 0.005;
 
-  /** Of remote segments, so many rows are enough. */
-  private static final int REMOTE_ROWS = 1_000_000;
+  private static final int REMOTE_WIDENING = 8;
 
   private final EngineSearch search;
-  private final List<SegmentView> segments;
   private final String field;
-  private final List<SearchQuery> queries;
+  private final FieldRecall.Sample sample;
+  private final List<DenseVector> queries;
+  private final Map<RecallGoal, ObservedRecall> earlier;
   private final Runnable beforeQuery;
-  private final List<Hits> exact;
+  private final List<TopHits> exact = new ArrayList<>();
 
-  /** Finds the true neighbors. What {@code beforeQuery} throws ends the check. */
-  RecallCheck(EngineSearch search, String field, FieldRecall.Sample sample, Runnable beforeQuery) {
+  /** Prepares a check that follows earlier ones. What {@code beforeQuery} throws ends it. */
+  RecallCheck(
+      EngineSearch search,
+      String field,
+      FieldRecall.Sample sample,
+      Map<RecallGoal, ObservedRecall> earlier,
+      Runnable beforeQuery) {
     this.search = search;
     this.field = field;
+    this.sample = sample;
     this.queries = sample.queries();
+    this.earlier = earlier;
     this.beforeQuery = beforeQuery;
-    int k = sample.goals().stream().mapToInt(RecallGoal::k).max().orElseThrow();
-    if (search.segments().stream().anyMatch(segment -> segment.rows().isRemote())) {
-      this.segments = largest(search.segments());
-      IndexEffort widest = IndexEffort.of(new SearchEffort.Width(SearchRequest.MAX_K));
-      this.exact = queries.stream().map(query -> nearest(query, k, widest)).toList();
-    } else {
-      this.segments = search.segments();
-      QueryBatch batch = QueryBatch.of(request(k).in(SearchMode.EXACT), queries, k, null);
-      IndexEffort any = IndexEffort.of(new SearchEffort.Width(k));
-      this.exact = search.nearest(segments, batch, any, OptionalDouble.empty());
+  }
+
+  /** Returns the least widening that meets each goal; call it once. */
+  Map<RecallGoal, ObservedRecall> run(Instant now) {
+    findTrueNeighbors(sample.goals().stream().mapToInt(RecallGoal::k).max().orElseThrow());
+    return sample.goals().stream().collect(Collectors.toMap(goal -> goal, goal -> meet(goal, now)));
+  }
+
+  private void findTrueNeighbors(int k) {
+    queries.forEach(query -> exact.add(new TopHits(k)));
+    List<SegmentView> searched = new ArrayList<>();
+    for (SegmentView segment : search.segments()) {
+      if (isScanned(segment)) {
+        scan(segment, k);
+      } else {
+        searched.add(segment);
+      }
+    }
+    if (!searched.isEmpty()) {
+      IndexEffort reference = reference(searched);
+      for (int i = 0; i < queries.size(); i++) {
+        exact.get(i).add(nearest(searched, queries.get(i), k, reference).nearest());
+      }
     }
   }
 
-  private static List<SegmentView> largest(List<SegmentView> all) {
-    List<SegmentView> some = new ArrayList<>(all);
-    some.sort(Comparator.comparingLong(SegmentView::liveRows).reversed());
-    int count = 0;
-    for (long rows = 0; count < some.size() && rows < REMOTE_ROWS; count++) {
-      rows += some.get(count).liveRows();
+  private boolean isScanned(SegmentView segment) {
+    return !segment.rows().isRemote()
+        && !segment
+            .segment()
+            .index(field)
+            .forecast(width(1), 1, OptionalInt.empty())
+            .costs()
+            .containsKey(SearchPlan.LIST_SCAN);
+  }
+
+  private void scan(SegmentView segment, int k) {
+    beforeQuery.run();
+    QueryBatch batch = QueryBatch.of(request(k).in(SearchMode.EXACT), queries, k, null);
+    List<Hits> found = search.nearest(List.of(segment), batch, width(k), Optional.empty());
+    for (int i = 0; i < queries.size(); i++) {
+      exact.get(i).add(found.get(i).nearest());
     }
-    return some.subList(0, count);
+  }
+
+  /** The effort whose hits count as the true neighbors. */
+  private IndexEffort reference(List<SegmentView> segments) {
+    if (segments.stream().noneMatch(segment -> segment.rows().isRemote())) {
+      return width(SearchRequest.MAX_K);
+    }
+    SearchEffort highest =
+        sample.goals().stream()
+            .map(RecallGoal::target)
+            .max(Comparator.comparingDouble(SearchEffort.RecallTarget::recall))
+            .orElseThrow();
+    double widest = sample.goals().stream().mapToDouble(this::present).max().orElseThrow();
+    return new IndexEffort(highest, REMOTE_WIDENING * widest);
+  }
+
+  private static IndexEffort width(int ef) {
+    return IndexEffort.of(new SearchEffort.Width(ef));
+  }
+
+  private double present(RecallGoal goal) {
+    return Math.min(MOST_WIDENING, earlier.getOrDefault(goal, ObservedRecall.NONE).widening());
   }
 
   /** Alone, since a batch might be scanned. */
-  private Hits nearest(SearchQuery query, int k, IndexEffort effort) {
+  private Hits nearest(List<SegmentView> segments, SearchQuery query, int k, IndexEffort effort) {
     beforeQuery.run();
     QueryBatch batch = QueryBatch.of(request(k), List.of(query), k, null);
-    return search.nearest(segments, batch, effort, OptionalDouble.empty()).get(0);
+    return search.nearest(segments, batch, effort, Optional.empty()).get(0);
   }
 
   private SearchRequest request(int k) {
-    return SearchRequest.nearest(field, (DenseVector) queries.get(0), k);
+    return SearchRequest.nearest(field, queries.get(0), k);
   }
 
-  /** The least widening that meets a goal; it begins one step below that of its last check. */
-  ObservedRecall meet(RecallGoal goal, ObservedRecall last) {
-    double present = last.recall().isPresent() ? last.widening() : 1;
-    double first = Math.max(1, Math.min(present, MOST_WIDENING) / STEP);
-    for (double widening = first; widening <= MOST_WIDENING; widening *= STEP) {
-      OptionalDouble recall = recallIfMet(goal, new IndexEffort(goal.target(), widening));
+  /** Only a full sample is precise enough to lower a widening, or to drop the margin. */
+  private ObservedRecall meet(RecallGoal goal, Instant now) {
+    if (sample.isFull()) {
+      OptionalDouble recall = recallIfMet(goal, goal.effort(1, false));
       if (recall.isPresent()) {
-        return new ObservedRecall(widening, recall);
+        return new ObservedRecall(
+            1, Optional.of(new CheckedRecall(recall.getAsDouble(), now)), false);
       }
     }
-    return new ObservedRecall(Double.POSITIVE_INFINITY, OptionalDouble.of(1));
+    double first = sample.isFull() ? 1 : present(goal);
+    for (double widening = first; widening <= MOST_WIDENING; widening *= STEP) {
+      OptionalDouble recall = recallIfMet(goal, goal.effort(widening, true));
+      if (recall.isPresent()) {
+        return new ObservedRecall(
+            widening, Optional.of(new CheckedRecall(recall.getAsDouble(), now)));
+      }
+    }
+    return new ObservedRecall(Double.POSITIVE_INFINITY, Optional.of(new CheckedRecall(1, now)));
   }
 
   /** It stops as soon as the misses are too many, which for most efforts is early. */
@@ -112,13 +178,13 @@ final class RecallCheck {
 
   /** A hit counts by its distance, since rows may tie. */
   private double recall(int query, int k, IndexEffort effort) {
-    List<Hit> truth = exact.get(query).nearest();
+    List<Hit> truth = exact.get(query).list();
     int wanted = Math.min(k, truth.size());
     if (wanted == 0) {
       return 1;
     }
     float last = truth.get(wanted - 1).distance();
-    List<Hit> found = nearest(queries.get(query), k, effort).nearest();
+    List<Hit> found = nearest(search.segments(), queries.get(query), k, effort).nearest();
     return found.stream().filter(hit -> !(hit.distance() > last)).count() / (double) wanted;
   }
 }

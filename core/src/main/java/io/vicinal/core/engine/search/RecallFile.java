@@ -8,9 +8,10 @@ import io.vicinal.core.io.FormatVersions;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.manifest.ChecksummedJson;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.OptionalDouble;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,7 +63,9 @@ public final class RecallFile implements AutoCloseable {
               .computeIfAbsent(goal.integer("column"), id -> new HashMap<>())
               .put(
                   new RecallGoal(
-                      new SearchEffort.RecallTarget(goal.decimal("target")), goal.integer("k")),
+                      new SearchEffort.RecallTarget(goal.decimal("target")),
+                      goal.integer("k"),
+                      (int) goal.numberOr("leastEf", 0)),
                   observed(goal));
         }
       }
@@ -73,10 +76,15 @@ public final class RecallFile implements AutoCloseable {
     }
   }
 
+  /** Release 0.3.0 stored no time. Its widening is used, but its recall is not reported. */
   private static ObservedRecall observed(StoredJson goal) {
     return new ObservedRecall(
         goal.node().has("widening") ? goal.decimal("widening") : Double.POSITIVE_INFINITY,
-        OptionalDouble.of(goal.decimal("recall")));
+        goal.node().has("checkedAt")
+            ? Optional.of(
+                new CheckedRecall(
+                    goal.decimal("recall"), Instant.ofEpochMilli(goal.number("checkedAt"))))
+            : Optional.empty());
   }
 
   /** Replaces the content by those of these goals that were checked. */
@@ -102,7 +110,9 @@ public final class RecallFile implements AutoCloseable {
               .put("column", column)
               .put("target", goal.target().recall())
               .put("k", goal.k())
-              .put("recall", found.recall().getAsDouble());
+              .put("leastEf", goal.leastEf())
+              .put("recall", found.recall().get().recall())
+              .put("checkedAt", found.recall().get().checkedAt().toEpochMilli());
       if (Double.isFinite(found.widening())) {
         json.put("widening", found.widening());
       }

@@ -1,6 +1,20 @@
 package io.vicinal.core.engine.search;
 
 import io.vicinal.api.SearchEffort;
+import io.vicinal.core.index.IndexEffort;
 
-/** Asks a shard for a share of its k nearest rows. */
-record RecallGoal(SearchEffort.RecallTarget target, int k) {}
+/**
+ * Asks a shard for a share of its k nearest rows.
+ *
+ * @param leastEf the shard's share of {@link IndexEffort#leastEf}
+ */
+record RecallGoal(SearchEffort.RecallTarget target, int k, int leastEf) {
+  IndexEffort effort(double widening, boolean hasMargin) {
+    return new IndexEffort(target, widening, leastEf, hasMargin);
+  }
+
+  /** Whether searches with an effort have this goal, for some k and some number of shards. */
+  boolean isOf(IndexEffort effort) {
+    return target.equals(effort.asked()) && (leastEf > 0) == effort.isDefault();
+  }
+}

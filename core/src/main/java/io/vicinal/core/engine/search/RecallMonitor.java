@@ -4,7 +4,10 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.schema.SchemaVersion;
-import java.util.HashMap;
+import io.vicinal.core.index.IndexEffort;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,13 +26,14 @@ import org.slf4j.LoggerFactory;
 public final class RecallMonitor {
   private static final Logger logger = LoggerFactory.getLogger(RecallMonitor.class);
 
-  /** A smaller shard is searched exactly. */
+  /** A smaller shard is not checked. */
   static final int LEAST_ROWS = 2000;
 
   private final Executor checks;
   private final Function<SchemaVersion, EngineSearch> searches;
   private final Runnable beforeQuery;
   private final RecallFile file;
+  private final InstantSource clock;
 
   /** By the id of the column. */
   private final Map<Integer, FieldRecall> fields = new ConcurrentHashMap<>();
@@ -40,10 +44,14 @@ public final class RecallMonitor {
    * @param checks runs them in the background; one that it drops is asked for again
    * @param searches opens the present state of the shard in a schema
    * @param beforeQuery is called between the steps of a check; what it throws ends the check
+   * @param clock dates the results
    */
   public RecallMonitor(
-      Executor checks, Function<SchemaVersion, EngineSearch> searches, Runnable beforeQuery) {
-    this(checks, searches, beforeQuery, RecallFile.none());
+      Executor checks,
+      Function<SchemaVersion, EngineSearch> searches,
+      Runnable beforeQuery,
+      InstantSource clock) {
+    this(checks, searches, beforeQuery, clock, RecallFile.none());
   }
 
   /** As above, for one that goes on from what a file has, and keeps it up to date. */
@@ -51,10 +59,12 @@ public final class RecallMonitor {
       Executor checks,
       Function<SchemaVersion, EngineSearch> searches,
       Runnable beforeQuery,
+      InstantSource clock,
       RecallFile file) {
     this.checks = checks;
     this.searches = searches;
     this.beforeQuery = beforeQuery;
+    this.clock = clock;
     this.file = file;
     file.read().forEach((id, goals) -> fields.put(id, new FieldRecall(System::nanoTime, goals)));
   }
@@ -66,7 +76,8 @@ public final class RecallMonitor {
         schema -> {
           throw new IllegalStateException("an idle monitor checks nothing");
         },
-        () -> {});
+        () -> {},
+        InstantSource.fixed(Instant.EPOCH));
   }
 
   FieldRecall of(SchemaVersion schema, String field) {
@@ -75,12 +86,12 @@ public final class RecallMonitor {
   }
 
   /** The recall of real queries at the fields' own targets, by the fields that were checked. */
-  public Map<String, Double> observedIn(SchemaVersion schema) {
-    Map<String, Double> all = new TreeMap<>();
+  public Map<String, CheckedRecall> observedIn(SchemaVersion schema) {
+    Map<String, CheckedRecall> all = new TreeMap<>();
     for (VectorField field : schema.schema().vectorFields()) {
       FieldRecall known = fields.get(columnId(schema, field.name()));
-      if (known != null && field.recallTarget().isPresent()) {
-        known.recall(field.recallTarget().get()).ifPresent(recall -> all.put(field.name(), recall));
+      if (known != null) {
+        known.recall(IndexEffort.of(field)).ifPresent(recall -> all.put(field.name(), recall));
       }
     }
     return all;
@@ -113,19 +124,17 @@ public final class RecallMonitor {
 
   private Map<RecallGoal, ObservedRecall> check(
       SchemaVersion schema, String field, FieldRecall.Sample sample) {
-    Map<RecallGoal, ObservedRecall> found = new HashMap<>();
+
     try (EngineSearch search = searches.apply(schema)) {
-      RecallCheck check = new RecallCheck(search, field, sample, beforeQuery);
-      for (RecallGoal goal : sample.goals()) {
-        found.put(goal, check.meet(goal, of(schema, field).observed(goal)));
-      }
+      return new RecallCheck(search, field, sample, of(schema, field).observed(), beforeQuery)
+          .run(clock.instant().truncatedTo(ChronoUnit.MILLIS));
     } catch (VicinalException e) {
       if (e.code() != ErrorCode.UNAVAILABLE) {
         throw e;
       }
       // Its schema or shard has gone, or its remote store is down.
       logger.info("the recall of '{}' is not checked now: {}", field, e.getMessage());
+      return Map.of();
     }
-    return found;
   }
 }

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  */
 final class SegmentExplainer {
   private final Source source;
-  private final OptionalDouble observed;
+  private final Optional<CheckedRecall> observed;
   private final long filterNanos;
   private long searchNanos;
   private Plan plan = unplanned(Way.NOTHING);
@@ -34,7 +34,7 @@ final class SegmentExplainer {
    * @param observed the recall of such searches in the shard, if it was checked
    * @param filterNanos nanoseconds
    */
-  SegmentExplainer(Source source, OptionalDouble observed, long filterNanos) {
+  SegmentExplainer(Source source, Optional<CheckedRecall> observed, long filterNanos) {
     this.observed = observed;
     this.source = source;
     this.filterNanos = filterNanos;
@@ -67,7 +67,14 @@ final class SegmentExplainer {
         new Plan(
             way(by),
             costs,
-            Optional.of(new Width(forecast.ef(), target, source, forecast.recall(), observed)),
+            Optional.of(
+                new Width(
+                    forecast.ef(),
+                    target,
+                    source,
+                    forecast.recall(),
+                    observed.stream().mapToDouble(CheckedRecall::recall).findAny(),
+                    observed.map(CheckedRecall::checkedAt))),
             forecast.codes().map(codes -> new Codes(codes.components(), codes.bits())));
   }
 

@@ -1,7 +1,6 @@
 package io.vicinal.core.engine.search;
 
 import io.vicinal.api.RecordId;
-import io.vicinal.api.SearchEffort;
 import io.vicinal.api.SearchQuery;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.core.engine.search.SegmentSearch.Depth;
@@ -156,8 +155,7 @@ final class SegmentRounds {
   }
 
   private Depth depth(QueryShare ofShard) {
-    SearchEffort share = ofShard.of(batch.share()).effort(effort.asked());
-    return new Depth(ofShard.segmentQuota(quota), effort.with(share));
+    return new Depth(ofShard.segmentQuota(quota), ofShard.of(batch.share()).effort(effort));
   }
 
   private void scan(int number, DenseSearch segment, Depth depth) {

@@ -99,24 +99,36 @@ final class HeldOutQueries {
     if (rows < QuantizationChoice.LEAST_ROWS) {
       return curves;
     }
-    List<HeldOut> held = heldOut(scratch);
+    List<HeldOut> held = heldOut(MOST, KS[KS.length - 1], scratch);
     for (int i = 0; i < KS.length && !held.isEmpty(); i++) {
       curves.add(curve(KS[i], held, scratch));
     }
     return curves;
   }
 
+  /** Measures on a few rows, with an ever larger ef until a recall or the widest ef is reached. */
+  RecallCurve sample(int count, int k, double recall, int widest, Scratch scratch) {
+    List<Trial> trials = heldOut(count, k, scratch).stream().map(row -> row.trial(k)).toList();
+    List<RecallCurve.Point> points = new ArrayList<>();
+    double found = 0;
+    for (double ef = k; ef <= widest && found < recall && !trials.isEmpty(); ef *= STEP) {
+      RecallCurve.Point point = point((int) Math.ceil(ef), trials, scratch);
+      points.add(point);
+      found = point.recall();
+    }
+    return new RecallCurve(k, points);
+  }
+
   /** Rows all over the index, and so are the first of them; none that cannot be hidden. */
-  private List<HeldOut> heldOut(Scratch scratch) {
+  private List<HeldOut> heldOut(int count, int k, Scratch scratch) {
     // An odd number steps through a power of two of places in an irregular order.
     int[] sample =
-        IntStream.range(0, MOST)
+        IntStream.range(0, count)
             .map(i -> graph.original(IndexVectors.spread(i * ODD % MOST, MOST, rows)))
             .distinct()
             .toArray();
     List<float[]> queries = Arrays.stream(sample).mapToObj(this::vector).toList();
-    List<IndexResult> found =
-        exact.nearest(queries, KS[KS.length - 1] + MOST_TWINS, accept, Runnable::run, 1);
+    List<IndexResult> found = exact.nearest(queries, k + MOST_TWINS, accept, Runnable::run, 1);
     int entry = HnswGraph.entryNode(graph.entry());
     return IntStream.range(0, sample.length)
         .mapToObj(i -> heldOut(sample[i], found.get(i).ordinals(), scratch))

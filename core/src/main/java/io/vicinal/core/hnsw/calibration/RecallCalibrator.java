@@ -2,11 +2,13 @@ package io.vicinal.core.hnsw.calibration;
 
 import io.vicinal.api.Metric;
 import io.vicinal.api.SearchEffort;
+import io.vicinal.api.SearchRequest;
 import io.vicinal.core.hnsw.graph.HnswGraph;
 import io.vicinal.core.hnsw.search.GraphSearcher;
 import io.vicinal.core.hnsw.search.HnswSearch;
 import io.vicinal.core.hnsw.search.IndexView;
 import io.vicinal.core.hnsw.search.Scratch;
+import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.vector.IndexVectors;
 import java.util.List;
@@ -30,12 +32,27 @@ public final class RecallCalibrator {
   /** Trials say nothing of a graph that has more than so many times their rows. */
   private static final int OUTGROWN = 2;
 
+  /** Scales the {@link #margin}. */
+  private static final double MARGIN = 0.38;
+
+  /** The margin grows no further for targets that allow fewer misses. */
+  private static final double LEAST_MISSED = 0.01;
+
+  /**
+   * A search with a fixed ef does not extend itself for a hard query, so it needs a larger margin.
+   */
+  private static final double FIXED_EF_MARGIN = 0.5;
+
+  /** A smaller graph has fewer local minima, and needs only a part of the margin. */
+  private static final double FULL_MARGIN_ROWS = 40_000;
+
   private final IndexView index;
   private final HnswSearch search;
   private final IndexVectors vectors;
   private final HnswGraph graph;
   private final GraphSearcher walk;
   private final Scratch.Pool scratches;
+  private final QuickCalibration quick;
   private final Object publishing = new Object();
 
   private volatile RecallCalibration learnt = RecallCalibration.NONE;
@@ -52,6 +69,7 @@ public final class RecallCalibrator {
     this.graph = index.graph();
     this.walk = walk;
     this.scratches = scratches;
+    this.quick = new QuickCalibration(index, search, scratches);
   }
 
   /** The latest result, or {@link RecallCalibration#NONE}. */
@@ -97,27 +115,25 @@ public final class RecallCalibrator {
   }
 
   /** The ef of a search for k neighbours; empty if none is known to do. */
-  public OptionalInt ef(SearchEffort effort, int k) {
-    OptionalInt asked =
-        effort instanceof SearchEffort.RecallTarget target
-            ? ef(target, k)
-            : OptionalInt.of(((SearchEffort.Width) effort).ef());
-    return asked.isPresent() ? OptionalInt.of(search.ef(k, asked.getAsInt())) : asked;
+  public OptionalInt ef(IndexEffort effort, int k) {
+    RecallCalibration known = learnt;
+    // One run of linking can outgrow the trials many times, and their ef then finds too little.
+    boolean isCalibrated = !known.recall().isEmpty() && graph.size() / OUTGROWN <= known.rows();
+    OptionalInt ef =
+        isCalibrated || effort.asked() instanceof SearchEffort.Width
+            ? ef(known, vectors.metric().metric(), effort, k)
+            : uncalibratedEf(effort, k);
+    return ef.isPresent() ? OptionalInt.of(search.ef(k, ef.getAsInt())) : ef;
   }
 
-  /**
-   * One run of linking can outgrow the trials many times, and the calibrated ef then finds too
-   * little.
-   */
-  private OptionalInt ef(SearchEffort.RecallTarget target, int k) {
-    RecallCalibration known = learnt;
-    return graph.size() / OUTGROWN > known.rows()
-        ? OptionalInt.empty()
-        : ef(known, vectors.metric().metric(), target, k);
+  private OptionalInt uncalibratedEf(IndexEffort effort, int k) {
+    return effort.isDefault()
+        ? forQueries(quick.ef(k), index.linked(), learnt, effort, k)
+        : OptionalInt.empty();
   }
 
   /** The recall of searches that try so hard; 1 where they compare all rows. */
-  public OptionalDouble recall(SearchEffort effort, int k) {
+  public OptionalDouble recall(IndexEffort effort, int k) {
     RecallCalibration known = learnt;
     if (known.recall().isEmpty()) {
       return OptionalDouble.empty();
@@ -128,19 +144,51 @@ public final class RecallCalibrator {
 
   /** The same as far as a calibration alone can tell. */
   public static OptionalDouble recall(
-      RecallCalibration known, Metric metric, SearchEffort effort, int k) {
-    OptionalInt ef =
-        effort instanceof SearchEffort.RecallTarget target
-            ? ef(known, metric, target, k)
-            : OptionalInt.of(Math.max(k, ((SearchEffort.Width) effort).ef()));
+      RecallCalibration known, Metric metric, IndexEffort effort, int k) {
+    OptionalInt ef = ef(known, metric, effort, k);
     return ef.isPresent() ? known.recall(k, ef.getAsInt()) : OptionalDouble.of(1);
   }
 
   /** Trials must find more than the target, so that queries find that much. */
-  private static OptionalInt ef(
-      RecallCalibration known, Metric metric, SearchEffort.RecallTarget target, int k) {
+  private static OptionalInt ef(RecallCalibration known, Metric metric, IndexEffort effort, int k) {
+    if (!(effort.asked() instanceof SearchEffort.RecallTarget target)) {
+      return OptionalInt.of(Math.max(k, ((SearchEffort.Width) effort.asked()).ef()));
+    }
     double missed = metric == Metric.DOT ? DOT_MISSED : MISSED;
-    return known.ef(k, 1 - missed * (1 - target.recall()));
+    double recall = 1 - missed * (1 - target.recall());
+    OptionalInt ofRows = known.ef(k, recall);
+    if (ofRows.isEmpty() && effort.isDefault() && k > 1) {
+      // The trials of one neighbor end at a small ef. The ef of more neighbors spares a scan.
+      ofRows = known.ef(Math.max(k, QuickCalibration.K), recall);
+    }
+    return ofRows.isEmpty()
+        ? ofRows
+        : forQueries(ofRows.getAsInt(), known.rows(), known, effort, k);
+  }
+
+  /** The ef for real queries under a recall target, given the one that held-out rows need. */
+  private static OptionalInt forQueries(
+      double ofRows, int rows, RecallCalibration known, IndexEffort effort, int k) {
+    double ef = ofRows * effort.widening();
+    if (effort.hasMargin() && effort.asked() instanceof SearchEffort.RecallTarget target) {
+      double weight = Math.min(1, Math.sqrt(rows / FULL_MARGIN_ROWS));
+      ef *= 1 + weight * margin(target, k);
+      ef *= Float.isFinite(known.slack(k, (int) Math.ceil(ef))) ? 1 : 1 + weight * FIXED_EF_MARGIN;
+    }
+    return rounded(Math.max(effort.leastEf(), ef));
+  }
+
+  /**
+   * The share by which queries of another kind need a larger ef than held-out rows. It is fitted to
+   * single words that search definitions, which are harder than questions. For k = 10, it is 0.6 at
+   * recall 0.9, 0.8 at 0.95 and 1.8 at 0.99.
+   */
+  private static double margin(SearchEffort.RecallTarget target, int k) {
+    return MARGIN / Math.sqrt(Math.max(LEAST_MISSED, 1 - target.recall())) / Math.cbrt(k);
+  }
+
+  private static OptionalInt rounded(double ef) {
+    return ef > SearchRequest.MAX_K ? OptionalInt.empty() : OptionalInt.of((int) Math.ceil(ef));
   }
 
   private int changes() {

@@ -136,6 +136,7 @@ public final class GraphSearcher {
     CandidatePool pool = scratch.pool;
     CandidateHeap frontier = scratch.frontier;
     TwoHops hops = scratch.twoHops;
+    long mostDistances = hops.startAt(graph, start, accept, scratch);
     limit(query, k, ef, slack, pool);
     frontier.clear();
     begin(scratch, start);
@@ -164,6 +165,11 @@ public final class GraphSearcher {
       long nearest = frontier.pop();
       float farthest = expanded++ < ef ? pool.limit() : Math.min(kth, pool.limit());
       if (nearest > pool.threshold() || Candidates.rank(nearest) > farthest) {
+        return;
+      }
+      if (scratch.distances > mostDistances) {
+        // Without results, the caller scans.
+        pool.truncate(0);
         return;
       }
       if (!hops.isInUse()) {

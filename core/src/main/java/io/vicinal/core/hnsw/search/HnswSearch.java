@@ -5,6 +5,7 @@ import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.exact.NearestSelection;
 import io.vicinal.core.exact.QuantizedTail;
 import io.vicinal.core.hnsw.graph.HnswGraph;
+import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.PreparedFilter;
 import io.vicinal.core.quantization.QuantizedVectors;
 import io.vicinal.core.vector.IndexResult;
@@ -87,7 +88,7 @@ public final class HnswSearch {
   }
 
   /** As {@link #plan}, among the plans that skip no nodes and so have the calibrated recall. */
-  public SearchPlan planForRecall(int ef, @Nullable IntPredicate accept, int accepted) {
+  private SearchPlan planForRecall(int ef, @Nullable IntPredicate accept, int accepted) {
     int rows = index.linked();
     int known = acceptedInGraph(rows, accept, accepted);
     return SearchPlanner.planThrough(rows, known, ef, graph.parameters().maxM0(), scanCost());
@@ -107,7 +108,7 @@ public final class HnswSearch {
   }
 
   /** The estimated cost of each plan that a search considers, including the scan of the tail. */
-  public Map<SearchPlan, Double> costs(SearchEffort effort, int ef, OptionalInt accepted) {
+  public Map<SearchPlan, Double> costs(IndexEffort effort, int ef, OptionalInt accepted) {
     int linked = index.linked();
     int rows = Math.max(1, vectors.size());
     int matching = Math.min(accepted.orElse(rows), rows);
@@ -118,10 +119,35 @@ public final class HnswSearch {
     Map<SearchPlan, Double> costs =
         SearchPlanner.costs(linked, known, ef, graph.parameters().maxM0(), scan);
     costs.replaceAll((plan, cost) -> cost + scan * (matching - inGraph));
-    if (effort instanceof SearchEffort.RecallTarget) {
+    if (!allowsTwoHops(effort)) {
       costs.remove(SearchPlan.TWO_HOP_WALK);
     }
     return costs;
+  }
+
+  private static boolean allowsTwoHops(IndexEffort effort) {
+    return effort.isDefault() || effort.asked() instanceof SearchEffort.Width;
+  }
+
+  /** As {@link #by}, with the cheapest plan that suits an effort. */
+  public IndexResult withEffort(
+      IndexEffort effort,
+      float[] query,
+      int k,
+      RowOrder ties,
+      int ef,
+      @Nullable IntPredicate filter,
+      int accepted) {
+    SearchPlan plan =
+        allowsTwoHops(effort) ? plan(ef, filter, accepted) : planForRecall(ef, filter, accepted);
+    if (plan != SearchPlan.TWO_HOP_WALK || !effort.isDefault()) {
+      return by(plan, query, k, ties, ef, filter, accepted);
+    }
+    Scratch scratch = scratchFor(query);
+    int rows = vectors.size();
+    scratch.twoHops.guard(
+        accepted / (double) rows, (long) SearchPlanner.filteredScan(rows, accepted, scanCost()));
+    return inGraph(plan, scratch, k, ties, ef, filter, accepted);
   }
 
   /**
@@ -138,13 +164,32 @@ public final class HnswSearch {
       int ef,
       @Nullable IntPredicate filter,
       int accepted) {
-    IntPredicate accept = filter instanceof PreparedFilter prepared ? prepared.live() : filter;
-    int linked = index.linked();
-    if (plan == SearchPlan.EXACT_SCAN || linked == 0) {
-      return index.exact().nearest(query, k, ties, accept);
-    }
+    return plan == SearchPlan.EXACT_SCAN || index.linked() == 0
+        ? index.exact().nearest(query, k, ties, live(filter))
+        : inGraph(plan, scratchFor(query), k, ties, ef, filter, accepted);
+  }
+
+  private static @Nullable IntPredicate live(@Nullable IntPredicate filter) {
+    return filter instanceof PreparedFilter prepared ? prepared.live() : filter;
+  }
+
+  private Scratch scratchFor(float[] query) {
     Scratch scratch = scratches.borrow();
     vectors.prepare(query, scratch.prepared);
+    return scratch;
+  }
+
+  /** Searches the graph and the tail for the query of a scratch, and gives the scratch back. */
+  private IndexResult inGraph(
+      SearchPlan plan,
+      Scratch scratch,
+      int k,
+      RowOrder ties,
+      int ef,
+      @Nullable IntPredicate filter,
+      int accepted) {
+    IntPredicate accept = live(filter);
+    int linked = index.linked();
     // No more than size() are found: the bounds are for memory.
     int size = vectors.size();
     AcceptedDuplicates any = orCopy(accept, accepted);
@@ -154,6 +199,9 @@ public final class HnswSearch {
     }
     CandidatePool nearest =
         walkOriginals(Math.min(k, size), Math.min(ef(k, ef), size), nodes, scratch);
+    boolean hasFailedGuard =
+        plan == SearchPlan.TWO_HOP_WALK && nodes != null && !scratch.twoHops.isInUse();
+    SearchPlan taken = hasFailedGuard ? SearchPlan.FILTERED_WALK : plan;
     if (graph.hasCopies()) {
       nearest = withCopies(nearest, Math.min(k, size), any, scratch);
     }
@@ -164,7 +212,7 @@ public final class HnswSearch {
     if (accept != null && nearest.size() < Math.min(k, size)) {
       result = selection.nearest(0, vectors.size(), tail, accept);
     } else {
-      selection.among(plan, nearest.sorted(), nearest.size());
+      selection.among(taken, nearest.sorted(), nearest.size());
       result = linked < size ? selection.nearest(linked, size, tail, accept) : selection.nearest();
     }
     scratches.giveBack(scratch);

@@ -16,11 +16,19 @@ import org.jspecify.annotations.Nullable;
  * searches change only the speed of a walk, unless {@link AcceptedDuplicates} gives up.
  */
 final class TwoHops {
+  /** The share of matches around a query must be above this part of their share of all rows. */
+  private static final double LEAST_PART = 0.1;
+
   private final int[] near;
   private int[] whole;
 
   private @Nullable IntPredicate filter;
   private @Nullable TwoHopLists kept;
+
+  /** The share of all rows that match; 0 unless the walk is {@linkplain #guard guarded}. */
+  private double share;
+
+  private long scanCost;
 
   TwoHops(int maxDegree) {
     this.near = new int[maxDegree];
@@ -33,6 +41,49 @@ final class TwoHops {
     kept = lists;
   }
 
+  /**
+   * Lets the walk skip nodes only if there are matches around the query. Where a filter rejects the
+   * query's surroundings, the nearest matches lie in islands that two hops do not connect.
+   *
+   * @param ofRows the share of all rows that match
+   * @param ofScan the cost of scanning them, in distances
+   */
+  void guard(double ofRows, long ofScan) {
+    share = ofRows;
+    scanCost = ofScan;
+  }
+
+  /**
+   * Ends the use of two hops if the guard fails at the first node of a walk.
+   *
+   * @return the number of distances after which the walk should give way to a scan
+   */
+  long startAt(HnswGraph graph, int start, IntPredicate accept, Scratch scratch) {
+    if (share == 0 || hasMatchesAround(graph, start, accept, scratch)) {
+      return Long.MAX_VALUE;
+    }
+    end();
+    return scanCost;
+  }
+
+  private boolean hasMatchesAround(
+      HnswGraph graph, int node, IntPredicate accept, Scratch scratch) {
+    int degree = graph.neighbors(node, 0, near);
+    touchLists(graph.links(0), degree, scratch);
+    int tested = 0;
+    int matches = 0;
+    for (int i = 0; i < degree; i++) {
+      int count = graph.neighbors(near[i], 0, scratch.links);
+      for (int j = 0; j < count; j++) {
+        if (scratch.links[j] != node) {
+          tested++;
+          matches += accept.test(scratch.links[j]) ? 1 : 0;
+        }
+      }
+    }
+    return matches > LEAST_PART * share * tested;
+  }
+
   boolean isInUse() {
     return filter != null;
   }
@@ -41,6 +92,7 @@ final class TwoHops {
   void end() {
     filter = null;
     kept = null;
+    share = 0;
   }
 
   /** Puts the unseen neighbours of a node into the batch, marks them as seen, and counts them. */

@@ -55,6 +55,7 @@ import io.vicinal.testkit.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -174,7 +175,9 @@ class RemoteSegmentsTest {
               version,
               view::shared,
               snapshot -> view.shared(),
-              SearchObserver.of(new RecallMonitor(checks::add, this::openSearcher, () -> {})),
+              SearchObserver.of(
+                  new RecallMonitor(
+                      checks::add, this::openSearcher, () -> {}, InstantSource.system())),
               filters,
               MemoryBudget.shared(),
               each -> 0);

@@ -11,11 +11,10 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Neighbor;
 import io.vicinal.api.RecordId;
-import io.vicinal.api.SearchEffort;
 import io.vicinal.api.SearchExplanation;
 import io.vicinal.api.SearchMode;
-import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SearchRequest;
+import io.vicinal.api.SearchResult;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.internal.schema.SchemaHistory;
@@ -29,17 +28,12 @@ import io.vicinal.testkit.Seed;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalDouble;
 import java.util.Queue;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -49,7 +43,6 @@ class RecallMonitorTest {
   private static final int DIMENSION = 32;
   private static final int K = 10;
   private static final double TARGET = 0.9;
-  private static final RecallGoal GOAL = new RecallGoal(new SearchEffort.RecallTarget(TARGET), K);
 
   private final SplittableRandom random = Seed.ofRun().random();
   private final Queue<Runnable> background = new ArrayDeque<>();
@@ -77,6 +70,11 @@ class RecallMonitorTest {
     return found / (double) (K * queries);
   }
 
+  private SearchExplanation.Plan plan(CollectionEngine engine) {
+    SearchResult result = engine.reader().search(foreign().explain());
+    return result.statistics().explanation().orElseThrow().segments().get(0).plan();
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"HNSW", "IVF"})
   void widensSearchesUntilForeignQueriesMeetTheTargetAndSaysWhatItFound(IndexType index) {
@@ -89,6 +87,7 @@ class RecallMonitorTest {
         EngineOptions.of(StorageOptions.DEFAULT, 1, background::add, Runnable::run, Runnable::run);
     StorageDirectory directory = FaultyDirectory.create();
     SchemaHistory schemas = SchemaHistory.of(schema);
+    CheckedRecall checked;
     try (BufferAllocator allocator = new RootAllocator();
         CollectionEngine engine = CollectionEngine.open(directory, schemas, options, allocator)) {
       List<Mutation> rows =
@@ -101,25 +100,26 @@ class RecallMonitorTest {
         background.remove().run(); // The linking of rows, which the seal has done.
       }
 
-      assertThat(recall(engine, FieldRecall.QUERIES - 1)).isLessThan(TARGET - 0.1);
-      assertThat(background).isEmpty();
-      engine.reader().search(foreign());
+      for (int i = 0; i < FieldRecall.WINDOW; i++) {
+        assertThat(background).isEmpty();
+        engine.reader().search(SearchRequest.nearest("v", row(i), K));
+      }
       assertThat(engine.reader().observedRecall()).isEmpty();
       background.remove().run();
+      assertThat(engine.reader().observedRecall()).containsKey("v");
 
-      double reported = Objects.requireNonNull(engine.reader().observedRecall().get("v"));
-      SearchExplanation.Plan plan =
-          engine
-              .reader()
-              .search(foreign().explain())
-              .statistics()
-              .explanation()
-              .orElseThrow()
-              .segments()
-              .get(0)
-              .plan();
+      // One window shows the change, and the next is checked. A full sample then confirms that.
+      recall(engine, 2 * FieldRecall.WINDOW);
+      background.remove().run();
+      recall(engine, FieldRecall.QUERIES);
+      background.remove().run();
+
+      checked = Objects.requireNonNull(engine.reader().observedRecall().get("v"));
+      double reported = checked.recall();
+      SearchExplanation.Plan plan = plan(engine);
       assertThat(plan.way()).isNotEqualTo(SearchExplanation.Way.EXACT_SCAN);
       assertThat(plan.width().orElseThrow().observedRecall()).hasValue(reported);
+      assertThat(plan.width().orElseThrow().observedAt()).contains(checked.checkedAt());
       assertThat(recall(engine, 200))
           .isGreaterThan(TARGET - 0.02)
           .isCloseTo(reported, within(0.05));
@@ -127,40 +127,16 @@ class RecallMonitorTest {
 
     try (BufferAllocator allocator = new RootAllocator();
         CollectionEngine engine = CollectionEngine.open(directory, schemas, options, allocator)) {
+      assertThat(engine.reader().observedRecall())
+          .hasEntrySatisfying(
+              "v", stored -> assertThat(stored.checkedAt()).isBeforeOrEqualTo(checked.checkedAt()));
       assertThat(recall(engine, 100)).as("after a restart").isGreaterThan(TARGET - 0.04);
     }
     directory.writeAtomically(RecallFile.FILE, ByteBuffer.allocate(10));
     try (BufferAllocator allocator = new RootAllocator();
         CollectionEngine engine = CollectionEngine.open(directory, schemas, options, allocator)) {
-      assertThat(recall(engine, 100)).as("with a damaged file").isLessThan(TARGET - 0.1);
+      assertThat(engine.reader().observedRecall()).as("with a damaged file").isEmpty();
+      assertThat(recall(engine, 100)).isLessThan(TARGET - 0.02);
     }
-  }
-
-  @Test
-  void samplesAgainOnlyAfterSearchesHavePaidForTheCheckOrMuchLater() {
-    AtomicLong now = new AtomicLong();
-    FieldRecall field = new FieldRecall(now::get, Map.of());
-    List<SearchQuery> queries =
-        Stream.generate(() -> foreign().query()).limit(FieldRecall.QUERIES).toList();
-    Runnable check =
-        () ->
-            field.check(
-                sample -> {
-                  now.addAndGet(100);
-                  return Map.of(GOAL, new ObservedRecall(3, OptionalDouble.of(0.93)));
-                });
-    assertThat(field.record(queries, GOAL, 0)).isTrue();
-    check.run();
-
-    assertThat(field.record(queries, GOAL, 100L * FieldRecall.SEARCH_TIME_PER_CHECK - 1)).isFalse();
-    assertThat(field.record(queries, GOAL, 1)).isTrue();
-    check.run();
-    assertThat(field.record(queries, GOAL, 0)).isFalse();
-    now.addAndGet(100L * FieldRecall.TIME_PER_CHECK);
-    assertThat(field.record(queries, GOAL, 0)).isTrue();
-    assertThat(field.observed(new RecallGoal(GOAL.target(), 1)))
-        .isEqualTo(new ObservedRecall(3, OptionalDouble.empty()));
-    assertThat(field.observed(new RecallGoal(new SearchEffort.RecallTarget(0.8), K)))
-        .isEqualTo(ObservedRecall.NONE);
   }
 }

@@ -95,6 +95,9 @@ class RecallCalibrationTest {
     int narrow = index.ef(IndexEffort.of(new RecallTarget(0.8)), K).orElseThrow();
     int wide = index.ef(IndexEffort.of(new RecallTarget(0.97)), K).orElseThrow();
     assertThat(narrow).isLessThan(wide);
+    assertThat(index.ef(new IndexEffort(new RecallTarget(0.97), 1, 0, false), K).orElseThrow())
+        .as("without the margin for other queries than rows")
+        .isBetween(wide / 2, wide * 4 / 5);
     assertThat(wide).isLessThan(index.size());
     assertThat(index.ef(IndexEffort.of(new RecallTarget(0.8)), 3 * K).orElseThrow())
         .isGreaterThan(narrow);
@@ -107,7 +110,7 @@ class RecallCalibrationTest {
     HnswIndex index = builder.index();
     assertThat(index.isCalibrationDue(index.size())).isTrue();
     float[] query = source.next();
-    RecallTarget target = new RecallTarget(0.9);
+    RecallTarget target = new RecallTarget(0.8);
     assertThat(index.search(query, K, target, null).plan()).isEqualTo(SearchPlan.EXACT_SCAN);
     index.calibrate(index.size(), () -> {});
     assertThat(index.isCalibrationDue(index.size())).isFalse();
@@ -135,6 +138,18 @@ class RecallCalibrationTest {
         .isEqualTo(SearchPlan.EXACT_SCAN);
     assertThat(index.statistics(target).triedRecall()).isEqualTo(1);
     assertThat(index.statistics(new SearchEffort.Width(10)).triedRecall()).isEqualTo(0.5);
+  }
+
+  /** A segment's share of ten neighbors is three or more, and it must not be scanned for that. */
+  @Test
+  void searchTheGraphByDefaultWhereOnlyTheTrialsOfOneNeighborFallShort() {
+    HnswIndex index = HnswFixture.indexOf(PARAMETERS, Metric.EUCLIDEAN, source.next(100));
+    List<RecallCurve> curves =
+        List.of(curve(1, point(195, 0.95, 0)), curve(K, point(385, 0.97, 0)));
+    HnswFixture.readCalibration(index, new RecallCalibration(100, RankProfile.UNKNOWN, curves));
+    IndexEffort effort = new IndexEffort(RecallTarget.DEFAULT, 1, 64, false);
+    assertThat(index.ef(effort, 3)).hasValue(385);
+    assertThat(index.ef(effort, 1)).isEmpty();
   }
 
   /** By their inner product long rows are nearer to a row than the row itself. */

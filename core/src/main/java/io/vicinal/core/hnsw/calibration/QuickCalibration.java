@@ -1,0 +1,91 @@
+package io.vicinal.core.hnsw.calibration;
+
+import io.vicinal.core.hnsw.search.HnswSearch;
+import io.vicinal.core.hnsw.search.IndexView;
+import io.vicinal.core.hnsw.search.Scratch;
+import io.vicinal.core.index.RecallCurve;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Estimates how wide the default search of an uncalibrated graph must be. It runs on the thread of
+ * a search, once for each doubling of the graph, and costs about as much as ten exact searches. A
+ * full calibration would come too late for the first queries, and would slow the writes of a
+ * growing segment. Thread safe.
+ */
+final class QuickCalibration {
+  /** A smaller graph is scanned, or searched almost in full. */
+  private static final int LEAST_ROWS = 512;
+
+  private static final int QUERIES = 64;
+  static final int K = 10;
+
+  /** The recall that held-out rows must have. */
+  private static final double ENOUGH = 0.97;
+
+  private static final int WIDEST = 400;
+
+  /** The ef grows with these powers of k, below and above {@link #K}, as on text embeddings. */
+  private static final double POWER_BELOW = 1 / 3.0;
+
+  private static final double POWER_ABOVE = 2 / 3.0;
+
+  private static final Estimate NONE = new Estimate(LEAST_ROWS / 2, 1);
+
+  private final IndexView index;
+  private final HnswSearch search;
+  private final Scratch.Pool scratches;
+  private final Lock measuring = new ReentrantLock();
+  private volatile Estimate last = NONE;
+
+  private record Estimate(int rows, double ef) {}
+
+  QuickCalibration(IndexView index, HnswSearch search, Scratch.Pool scratches) {
+    this.index = index;
+    this.search = search;
+    this.scratches = scratches;
+  }
+
+  /** The ef that held-out rows need for k neighbors; infinite if none that was tried is enough. */
+  double ef(int k) {
+    if (isDue() && lock()) {
+      try {
+        measure();
+      } finally {
+        measuring.unlock();
+      }
+    }
+    return last.ef() * Math.pow(k / (double) K, k < K ? POWER_BELOW : POWER_ABOVE);
+  }
+
+  /** Waits for another thread's measurement only if there is no earlier estimate to use. */
+  private boolean lock() {
+    if (!last.equals(NONE)) {
+      return measuring.tryLock();
+    }
+    measuring.lock();
+    return true;
+  }
+
+  private boolean isDue() {
+    return index.linked() / 2 >= last.rows();
+  }
+
+  private void measure() {
+    if (!isDue()) {
+      return;
+    }
+    int rows = index.linked();
+    Scratch scratch = scratches.borrow();
+    RecallCurve curve =
+        new HeldOutQueries(index, search, rows, () -> {})
+            .sample(QUERIES, K, ENOUGH, WIDEST, scratch);
+    scratches.giveBack(scratch);
+    // No row can be held out where almost all are duplicates of the entry, which every search
+    // finds.
+    last =
+        new Estimate(
+            rows,
+            curve.points().isEmpty() ? K : curve.triedEf(ENOUGH).orElse(Double.POSITIVE_INFINITY));
+  }
+}

@@ -1,0 +1,135 @@
+package io.vicinal.core.engine.search;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.SearchEffort;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** When the queries of a field are checked. */
+class FieldRecallTest {
+  private static final RecallGoal GOAL = new RecallGoal(new SearchEffort.RecallTarget(0.9), 10, 0);
+  private static final long CHECK_NANOS = 100;
+
+  private final Random random = new Random(3);
+  private final AtomicLong now = new AtomicLong();
+  private final FieldRecall field = new FieldRecall(now::get, Map.of());
+
+  /** The mean of the queries' components, and that of the distances to their nearest hits. */
+  private float center;
+
+  private float distance = 10;
+
+  @Test
+  void checksTheFirstWindowAndThenOnlyWhatSearchesOrTimeHavePaidFor() {
+    assertThat(queriesUntilCheck(GOAL)).hasValue(FieldRecall.WINDOW);
+    check(1);
+    assertThat(queriesUntilCheck(GOAL)).isEmpty();
+
+    field.record(List.of(), i -> 0, GOAL, CHECK_NANOS * CheckBudget.SEARCH_TIME_PER_CHECK);
+    assertThat(queriesUntilCheck(GOAL)).hasValue(FieldRecall.QUERIES);
+    check(1);
+    assertThat(queriesUntilCheck(GOAL)).isEmpty();
+
+    now.addAndGet(CHECK_NANOS * CheckBudget.TIME_PER_CHECK);
+    assertThat(queriesUntilCheck(GOAL)).hasValue(FieldRecall.QUERIES);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0.5, 10", "0, 12"})
+  void widensAtOnceAndChecksAgainWhenTheQueriesChange(float nextCenter, float nextDistance) {
+    queriesUntilCheck(GOAL);
+    check(1);
+    center = nextCenter;
+    distance = nextDistance;
+
+    assertThat(queriesUntilCheck(GOAL)).hasValue(2 * FieldRecall.WINDOW);
+    assertThat(field.observed(GOAL).widening()).isEqualTo(FieldRecall.PRECAUTION);
+    check(3);
+    assertThat(field.observed(GOAL).widening()).isEqualTo(3);
+    assertThat(queriesUntilCheck(GOAL)).hasValue(FieldRecall.QUERIES);
+    check(3);
+    assertThat(queriesUntilCheck(GOAL)).isEmpty();
+  }
+
+  @Test
+  void restoresTheMarginOfEveryGoalWhenTheQueriesChange() {
+    RecallGoal other = new RecallGoal(GOAL.target(), 1, 0);
+    queriesUntilCheck(other);
+    field.check(sample -> Map.of(other, new ObservedRecall(1, Optional.empty(), false)));
+    assertThat(field.observed(other).hasMargin()).isFalse();
+    center++;
+    queriesUntilCheck(GOAL);
+    check(1);
+    assertThat(field.observed(other).hasMargin()).isTrue();
+  }
+
+  @Test
+  void staysWithinItsBudgetWhenTheQueriesAlwaysChange() {
+    for (int i = 0; i < CheckBudget.MOST_UNPAID; i++) {
+      assertThat(queriesUntilCheck(GOAL)).isPresent();
+      check(1);
+      center++;
+    }
+    assertThat(queriesUntilCheck(GOAL)).isEmpty();
+    assertThat(field.observed(GOAL).widening()).isEqualTo(1);
+  }
+
+  @Test
+  void lendsAWideningToAnotherGoalUntilThatIsChecked() {
+    queriesUntilCheck(GOAL);
+    check(3);
+    RecallGoal other = new RecallGoal(GOAL.target(), 1, 0);
+    assertThat(field.observed(other)).isEqualTo(new ObservedRecall(3, Optional.empty()));
+    assertThat(field.observed(new RecallGoal(new SearchEffort.RecallTarget(0.8), 10, 0)))
+        .isEqualTo(ObservedRecall.NONE);
+    assertThat(queriesUntilCheck(other)).hasValue(FieldRecall.WINDOW);
+  }
+
+  @Test
+  void checksTheNextWindowAfterAFailure() {
+    queriesUntilCheck(GOAL);
+    assertThatThrownBy(
+            () ->
+                field.check(
+                    sample -> {
+                      throw new IllegalStateException("no disk");
+                    }))
+        .hasMessage("no disk");
+    assertThat(queriesUntilCheck(GOAL)).hasValue(FieldRecall.WINDOW);
+  }
+
+  private OptionalInt queriesUntilCheck(RecallGoal goal) {
+    for (int count = 1; count <= 20 * FieldRecall.WINDOW; count++) {
+      float[] query = new float[64];
+      for (int i = 0; i < query.length; i++) {
+        query[i] = center + (float) random.nextGaussian();
+      }
+      float nearest = distance + (float) random.nextGaussian();
+      if (field.record(List.of(DenseVector.of(query)), i -> nearest, goal, 0)) {
+        return OptionalInt.of(count);
+      }
+    }
+    return OptionalInt.empty();
+  }
+
+  private void check(double widening) {
+    field.check(
+        sample -> {
+          now.addAndGet(CHECK_NANOS);
+          return Map.of(
+              GOAL,
+              new ObservedRecall(widening, Optional.of(new CheckedRecall(0.93, Instant.EPOCH))));
+        });
+  }
+}
