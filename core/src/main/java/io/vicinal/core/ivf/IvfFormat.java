@@ -8,6 +8,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.core.index.BuildMemory;
 import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.DenseColumn;
+import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.IndexFault;
 import io.vicinal.core.index.IndexInput;
 import io.vicinal.core.index.IndexOutput;
@@ -98,7 +99,8 @@ public final class IvfFormat implements VectorIndexFormat {
   public FieldStatistics storedStatistics(
       VectorField field, int rows, Optional<StoredJson> metadata) {
     int vectors = metadata.map(json -> json.integer(VECTORS)).orElse(rows);
-    return IvfIndex.statistics(IndexMemory.NONE, curves(metadata, field), vectors, field.effort());
+    return IvfIndex.statistics(
+        IndexMemory.NONE, curves(metadata, field), vectors, IndexEffort.of(field).asked());
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.vicinal.core.ivf;
 import io.vicinal.api.FieldStatistics;
 import io.vicinal.api.IndexMemory;
 import io.vicinal.api.SearchEffort;
-import io.vicinal.api.SearchRequest;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.exact.ExactSearch;
 import io.vicinal.core.index.FilterMatches;
@@ -123,18 +122,20 @@ final class IvfIndex implements VectorIndex {
 
   @Override
   public OptionalInt ef(IndexEffort effort, int k) {
-    return effort.widen(ef(curves, size(), effort.asked(), k));
+    return ef(curves, size(), effort, k);
   }
 
-  private static OptionalInt ef(IvfRecall curves, int rows, SearchEffort effort, int k) {
-    return rows < LEAST_ROWS ? OptionalInt.empty() : OptionalInt.of(curves.ef(effort, k, 1));
+  private static OptionalInt ef(IvfRecall curves, int rows, IndexEffort effort, int k) {
+    return rows < LEAST_ROWS || Double.isInfinite(effort.widening())
+        ? OptionalInt.empty()
+        : OptionalInt.of(curves.ef(effort, k, 1));
   }
 
   /** A search of whole lists scans all those among which the trials chose their cells. */
   private IvfSearch.Breadth breadth(int ef, IndexEffort effort, int k) {
     int factor = file.cells().dividesLists() ? ProbeOrder.CHOICE : 1;
-    OptionalInt ofLists = effort.widen(OptionalInt.of(curves.ef(effort.asked(), k, factor)));
-    return new IvfSearch.Breadth(ef, ofLists.orElse(SearchRequest.MAX_K));
+
+    return new IvfSearch.Breadth(ef, curves.ef(effort, k, factor));
   }
 
   @Override
@@ -177,7 +178,7 @@ final class IvfIndex implements VectorIndex {
   /** Those of an index with so many vectors, which need not be open. */
   static FieldStatistics statistics(
       IndexMemory memory, IvfRecall curves, int rows, SearchEffort effort) {
-    OptionalInt ef = ef(curves, rows, effort, IvfRecall.USUAL_K);
+    OptionalInt ef = ef(curves, rows, IndexEffort.of(effort), IvfRecall.USUAL_K);
     OptionalDouble recall =
         ef.isEmpty()
             ? OptionalDouble.empty()

@@ -3,6 +3,7 @@ package io.vicinal.core.ivf;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.SearchEffort;
 import io.vicinal.api.SearchRequest;
+import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.index.RecallCurves;
 import io.vicinal.core.io.StoredJson;
@@ -51,12 +52,12 @@ record IvfRecall(RecallCurves ofRows, RecallCurves ofForeign) {
   }
 
   /** The ef of a search for k neighbors that needs so many times the ef of the trials. */
-  int ef(SearchEffort effort, int k, int factor) {
+  int ef(IndexEffort effort, int k, int factor) {
     int ef =
-        effort instanceof SearchEffort.Width width
+        effort.asked() instanceof SearchEffort.Width width
             ? Math.max(width.ef(), factor * leastEf(width, k))
-            : factor * targetEf((SearchEffort.RecallTarget) effort, k);
-    return Math.max(k, Math.min(ef, SearchRequest.MAX_K));
+            : factor * targetEf(effort, k);
+    return (int) Math.max(k, Math.min(Math.ceil(ef * effort.widening()), SearchRequest.MAX_K));
   }
 
   /**
@@ -69,10 +70,17 @@ record IvfRecall(RecallCurves ofRows, RecallCurves ofForeign) {
     return ofRows.ef(tried, 1 - Math.max(LEAST_MISSED, missed)).orElse(0);
   }
 
-  /** A target holds for both kinds of query. */
-  private int targetEf(SearchEffort.RecallTarget target, int k) {
+  /**
+   * The default always allows for foreign queries, since those that come before the next check
+   * would otherwise find far too little.
+   */
+  private int targetEf(IndexEffort effort, int k) {
+    SearchEffort.RecallTarget target = (SearchEffort.RecallTarget) effort.asked();
     double recall = 1 - MISSED * (1 - target.recall());
     int likeRows = efOf(ofRows, recall, k);
+    if (!effort.hasMargin() && !effort.isDefault()) {
+      return likeRows;
+    }
     return ofForeign.recall().isEmpty()
         ? ASSUMED_FOREIGN_FACTOR * likeRows
         : Math.max(likeRows, efOf(ofForeign, recall, k));

@@ -427,8 +427,11 @@ class IvfIndexTest {
     curves.writeTo(json);
     IvfRecall released = IvfRecall.read(StoredJson.of(json, "segment.json"));
 
-    assertThat(released.ef(new SearchEffort.RecallTarget(0.95), K, 1)).isEqualTo(200);
-    assertThat(released.ef(new SearchEffort.Width(64), K, 1)).isEqualTo(64);
+    SearchEffort target = SearchEffort.RecallTarget.DEFAULT;
+    assertThat(released.ef(IndexEffort.of(target), K, 1)).isEqualTo(200);
+    assertThat(released.ef(new IndexEffort(target, 1, 0, false), K, 1)).isEqualTo(50);
+    assertThat(released.ef(new IndexEffort(target, 1, 64, false), K, 1)).isEqualTo(200);
+    assertThat(released.ef(DEFAULT, K, 1)).isEqualTo(64);
   }
 
   @ParameterizedTest
