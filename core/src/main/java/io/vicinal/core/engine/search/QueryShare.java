@@ -65,9 +65,9 @@ public record QueryShare(double fraction) {
   }
 
   /**
-   * The effort of the part, the same for every page. Most of ef leads a search past local minima,
-   * and a smaller graph needs less of that by about the fourth root. A recall target stays: each
-   * index knows its ef for the smaller k.
+   * The effort of the part. Most of ef leads a search past local minima, and a smaller graph needs
+   * less of that by about the fourth root. A recall target stays: each index knows its ef for the
+   * smaller k.
    */
   IndexEffort effort(IndexEffort whole) {
     if (isWhole()) {

@@ -37,6 +37,9 @@ final class RecallCheck {
   /** So much may a sample's recall, less its standard error, be below the target. */
   private static final double TOLERANCE = 0.005;
 
+  /** The factor by which a small sample may raise a widening. One hard query can fail it. */
+  private static final int MOST_RAISE = 8;
+
   private static final int REMOTE_WIDENING = 8;
 
   private final EngineSearch search;
@@ -138,7 +141,7 @@ final class RecallCheck {
     return SearchRequest.nearest(field, queries.get(0), k);
   }
 
-  /** Only a full sample is precise enough to lower a widening, or to drop the margin. */
+  /** A small sample is too imprecise to change a widening by much, or to drop the margin. */
   private ObservedRecall meet(RecallGoal goal, Instant now) {
     if (sample.isFull()) {
       OptionalDouble recall = recallIfMet(goal, goal.effort(1, false));
@@ -147,15 +150,19 @@ final class RecallCheck {
             1, Optional.of(new CheckedRecall(recall.getAsDouble(), now)), false);
       }
     }
-    double first = sample.isFull() ? 1 : present(goal);
-    for (double widening = first; widening <= MOST_WIDENING; widening *= STEP) {
+    double first = sample.isFull() ? 1 : Math.max(1, present(goal) / STEP);
+    double last =
+        sample.isFull() ? MOST_WIDENING : Math.min(MOST_WIDENING, MOST_RAISE * present(goal));
+    for (double widening = first; widening <= last; widening *= STEP) {
       OptionalDouble recall = recallIfMet(goal, goal.effort(widening, true));
       if (recall.isPresent()) {
         return new ObservedRecall(
             widening, Optional.of(new CheckedRecall(recall.getAsDouble(), now)));
       }
     }
-    return new ObservedRecall(Double.POSITIVE_INFINITY, Optional.of(new CheckedRecall(1, now)));
+    return last < MOST_WIDENING
+        ? new ObservedRecall(last, Optional.empty())
+        : new ObservedRecall(Double.POSITIVE_INFINITY, Optional.of(new CheckedRecall(1, now)));
   }
 
   /** It stops as soon as the misses are too many, which for most efforts is early. */

@@ -46,6 +46,9 @@ public final class RecallCalibrator {
   /** A smaller graph has fewer local minima, and needs only a part of the margin. */
   private static final double FULL_MARGIN_ROWS = 40_000;
 
+  /** About twice the widest ef of the trials of one neighbor. */
+  private static final int UNTRIED_EF = 400;
+
   private final IndexView index;
   private final HnswSearch search;
   private final IndexVectors vectors;
@@ -157,9 +160,13 @@ public final class RecallCalibrator {
     double missed = metric == Metric.DOT ? DOT_MISSED : MISSED;
     double recall = 1 - missed * (1 - target.recall());
     OptionalInt ofRows = known.ef(k, recall);
-    if (ofRows.isEmpty() && effort.isDefault() && k > 1) {
+    if (ofRows.isEmpty() && effort.isDefault()) {
       // The trials of one neighbor end at a small ef. The ef of more neighbors spares a scan.
-      ofRows = known.ef(Math.max(k, QuickCalibration.K), recall);
+      int least = k == 1 ? UNTRIED_EF : 0;
+      ofRows =
+          known.ef(Math.max(k, QuickCalibration.K), recall).stream()
+              .map(ef -> Math.max(least, ef))
+              .findAny();
     }
     return ofRows.isEmpty()
         ? ofRows

@@ -34,8 +34,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.api.Test;
 
 /** Recall targets with queries that are unlike the rows. */
 class RecallMonitorTest {
@@ -46,6 +45,8 @@ class RecallMonitorTest {
 
   private final SplittableRandom random = Seed.ofRun().random();
   private final Queue<Runnable> background = new ArrayDeque<>();
+  private final EngineOptions options =
+      EngineOptions.of(StorageOptions.DEFAULT, 1, background::add, Runnable::run, Runnable::run);
 
   /** Near one of 150 centres; a foreign query is near none. */
   private DenseVector row(int number) {
@@ -75,30 +76,49 @@ class RecallMonitorTest {
     return result.statistics().explanation().orElseThrow().segments().get(0).plan();
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"HNSW", "IVF"})
-  void widensSearchesUntilForeignQueriesMeetTheTargetAndSaysWhatItFound(IndexType index) {
+  private static CollectionSchema schema(IndexType index) {
     VectorField field =
         new VectorField("v", DIMENSION, Metric.EUCLIDEAN, EngineFixture.HNSW)
             .with(index)
             .withRecallTarget(TARGET);
-    CollectionSchema schema = new CollectionSchema(IdType.INT64, List.of(field), List.of());
-    EngineOptions options =
-        EngineOptions.of(StorageOptions.DEFAULT, 1, background::add, Runnable::run, Runnable::run);
+    return new CollectionSchema(IdType.INT64, List.of(field), List.of());
+  }
+
+  private void load(CollectionEngine engine, BufferAllocator allocator) {
+    List<Mutation> rows =
+        IntStream.range(0, ROWS)
+            .mapToObj(id -> EngineFixture.upsert(VectorRecord.of(RecordId.of(id), "v", row(id))))
+            .toList();
+    EngineFixture.apply(engine, 1, rows, allocator);
+    engine.checkpoint();
+    while (!background.isEmpty()) {
+      background.remove().run(); // The linking of rows, which the seal has done.
+    }
+  }
+
+  @Test
+  void anInvertedFileMeetsTheTargetBeforeItsFirstCheck() {
+    SchemaHistory schemas = SchemaHistory.of(schema(IndexType.IVF));
+    try (BufferAllocator allocator = new RootAllocator();
+        CollectionEngine engine =
+            CollectionEngine.open(FaultyDirectory.create(), schemas, options, allocator)) {
+      load(engine, allocator);
+
+      assertThat(recall(engine, 200)).isGreaterThan(TARGET - 0.02);
+      background.remove().run();
+      assertThat(plan(engine).width().orElseThrow().observedRecall())
+          .hasValueCloseTo(recall(engine, 100), within(0.1));
+    }
+  }
+
+  @Test
+  void widensSearchesUntilForeignQueriesMeetTheTargetAndSaysWhatItFound() {
     StorageDirectory directory = FaultyDirectory.create();
-    SchemaHistory schemas = SchemaHistory.of(schema);
+    SchemaHistory schemas = SchemaHistory.of(schema(IndexType.HNSW));
     CheckedRecall checked;
     try (BufferAllocator allocator = new RootAllocator();
         CollectionEngine engine = CollectionEngine.open(directory, schemas, options, allocator)) {
-      List<Mutation> rows =
-          IntStream.range(0, ROWS)
-              .mapToObj(id -> EngineFixture.upsert(VectorRecord.of(RecordId.of(id), "v", row(id))))
-              .toList();
-      EngineFixture.apply(engine, 1, rows, allocator);
-      engine.checkpoint();
-      while (!background.isEmpty()) {
-        background.remove().run(); // The linking of rows, which the seal has done.
-      }
+      load(engine, allocator);
 
       for (int i = 0; i < FieldRecall.WINDOW; i++) {
         assertThat(background).isEmpty();
