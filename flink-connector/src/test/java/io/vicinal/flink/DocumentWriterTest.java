@@ -465,6 +465,45 @@ final class DocumentWriterTest {
   }
 
   @Test
+  void aStandbyFieldKeepsTheVectorsOfANamedModel() throws Exception {
+    CollectionSchema plain =
+        new CollectionSchema(
+            IdType.STRING,
+            List.of(
+                VectorField.of("v", 2, Metric.DOT).asNullable(),
+                VectorField.of("w", 2, Metric.DOT).asNullable()),
+            List.of(new Attribute("title", ScalarType.STRING)));
+    Map<String, String> properties =
+        Map.of(
+            "embedding.v.model",
+            "own",
+            "vicinal.embedding.v.source",
+            "title",
+            "vicinal.embedding.v.mode",
+            "lenient",
+            "vicinal.embedding.w.replaces",
+            "v",
+            "vicinal.embedding.w.switched",
+            "true");
+    node.create(
+        CollectionSpec.of("standby", plain.withLayout(plain.layout().withProperties(properties))));
+    MutationWriter<Mutation> writer =
+        open(
+            sink()
+                .setCollection("standby")
+                .setEmbeddingModel(EmbeddingSource.BUILT_IN_MODEL)
+                .setVectorModels(Map.of("v", "own")));
+
+    for (String title : List.of("Up", "UP")) {
+      VectorRecord own =
+          new VectorRecord(
+              RecordId.of("a"), Map.of("v", DenseVector.of(7, 8)), Map.of("title", title));
+      write(writer, new Mutation.Upsert(own));
+      assertThat(node.records("standby").values()).containsExactly(own);
+    }
+  }
+
+  @Test
   void countsTheVectorsThatTheNodeAddsToAStagedBatch() throws Exception {
     node.create(
         CollectionSpec.of(

@@ -196,6 +196,12 @@ final class EmbeddingSourcesTest {
     assertEmbedded("standby", Map.of("A pump", 1L));
     assertThat(spark.rows("SELECT v[0] FROM vec.standby WHERE id > 0 ORDER BY id"))
         .hasToString("[[1.0], [2.0]]");
+    spark.sql(
+        """
+        MERGE INTO vec.standby t
+        USING (SELECT 9L AS id, 'A pump' AS title, v, w FROM vec.standby WHERE id = 1) s
+        ON t.id = s.id WHEN MATCHED THEN UPDATE SET * WHEN NOT MATCHED THEN INSERT *""");
+    assertEmbedded("standby", Map.of("A pump", 2L));
     assertThatThrownBy(() -> spark.sql("UPDATE vec.standby SET title = ''"))
         .hasStackTraceContaining("drop the field");
   }

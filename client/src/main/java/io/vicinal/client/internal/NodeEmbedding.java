@@ -1,7 +1,7 @@
 package io.vicinal.client.internal;
 
-import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.internal.model.StaleVectors.Embedded;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.arrow.SourceColumns;
 import io.vicinal.client.RemoteCollection;
@@ -26,6 +26,7 @@ public final class NodeEmbedding {
   private final RemoteCollection collection;
   private final Consumer<String> warnings;
   private final Set<String> told = new HashSet<>();
+  private final Map<String, Boolean> hasModel = new HashMap<>();
 
   /** For each lenient field, the number of texts in a row that have got no vector. */
   private final Map<String, Integer> failures = new HashMap<>();
@@ -44,16 +45,25 @@ public final class NodeEmbedding {
 
   /** Fills the vectors of one source. */
   public void fill(SourceColumns columns) {
-    EmbeddingSource source = columns.source();
-    Map<String, float[]> vectors = new HashMap<>();
     Map<String, RecordId> missing = columns.idsOfMissingTexts(collection.schema().idType());
-    for (List<SourceTexts.Text> texts : requests(missing)) {
+    columns.fill(vectorsOf(columns.source().field(), missing).vectors());
+  }
+
+  /** Whether the node had the model of a field when it was last asked for vectors. */
+  public boolean hasModel(String field) {
+    return hasModel.getOrDefault(field, false);
+  }
+
+  /** Embeds texts, each of which comes with the id of one of its records. */
+  public Embedded vectorsOf(String field, Map<String, RecordId> idsByText) {
+    Map<String, float[]> vectors = new HashMap<>();
+    for (List<SourceTexts.Text> texts : requests(idsByText)) {
       // A dead endpoint would cost each request a timeout, so the rest is left to the backfill.
-      if (failures.getOrDefault(source.field(), 0) < SourceTexts.MAX_RECORDS) {
-        embed(source.field(), texts, vectors);
+      if (failures.getOrDefault(field, 0) < SourceTexts.MAX_RECORDS) {
+        embed(field, texts, vectors);
       }
     }
-    columns.fill(vectors);
+    return new Embedded(vectors, hasModel(field));
   }
 
   private static List<List<SourceTexts.Text>> requests(Map<String, RecordId> idsByText) {
@@ -84,6 +94,7 @@ public final class NodeEmbedding {
               .formatted(collection.name(), field));
       return;
     }
+    hasModel.put(field, answer.get().hasModel());
     answer.map(SourceTexts.Answer::warning).ifPresent(this::warn);
     for (int i = 0; i < texts.size(); i++) {
       float[] vector = answer.get().vectors().get(i);

@@ -60,8 +60,10 @@ public final class SourceEmbedder implements AutoCloseable {
 
   private void open(CollectionSchema schema) {
     VectorModels.check(options.sentModels(), schema);
+    // A change of model can make any field a standby field while the job runs.
+    models.putAll(options.sentModels());
     for (EmbeddingSource source : EmbeddingSource.allIn(schema)) {
-      if (options.sentModels().containsKey(source.field()) || load(source, schema)) {
+      if (!models.containsKey(source.field()) && load(source, schema)) {
         models.put(source.field(), source.model());
       }
     }

@@ -32,6 +32,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -129,7 +130,11 @@ public final class Embedding implements ChunkModel, AutoCloseable {
 
   /** The model of each field with a source that this process embeds for records. */
   public Map<String, String> models(CollectionSchema schema) {
-    return ownSources(schema).stream()
+    Set<String> computed = optionTexts(schema).keySet();
+    Stream<EmbeddingSource> lenient =
+        SourceProperties.lenient(schema).stream()
+            .filter(source -> computed.contains(source.field()) && hasModelOf(source));
+    return Stream.concat(ownSources(schema).stream(), lenient)
         .collect(Collectors.toMap(EmbeddingSource::field, EmbeddingSource::model));
   }
 

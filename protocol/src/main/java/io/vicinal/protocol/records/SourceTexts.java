@@ -36,6 +36,7 @@ public record SourceTexts(String field, List<Text> records) {
    * Holds a vector for each text, which is empty if the text gets none.
    *
    * @param warning present if the model of a lenient source has failed or is missing
+   * @param hasModel false if the node lacks the model, or the field has no source
    */
-  public record Answer(List<float[]> vectors, @Nullable String warning) {}
+  public record Answer(List<float[]> vectors, @Nullable String warning, boolean hasModel) {}
 }

@@ -68,6 +68,13 @@ public final class EmbeddingCalls {
     return result;
   }
 
+  /** As {@link #embed}, but it goes on after a refused text. */
+  TextVectors embedPastRefusals(Collection<String> texts, int earlier) {
+    TextVectors result = new TextVectors();
+    groups(texts).forEach(some -> result.addAll(embed(some, earlier + result.vectors().size())));
+    return result;
+  }
+
   /**
    * As {@link #embed}, for a write that must not fail. It goes on after a refused text, and waits
    * only for a rate limit. After any other failure, the remaining texts count as refused.

@@ -5,17 +5,20 @@ import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Printable;
+import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.model.ReportedFields;
 import io.vicinal.api.internal.model.StaleVectors;
+import io.vicinal.api.internal.model.StaleVectors.Embedded;
 import io.vicinal.api.internal.model.StaleVectors.Verdict;
 import io.vicinal.api.internal.rules.ChunkDigest;
 import io.vicinal.api.internal.rules.ReplaceRules;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -99,10 +102,10 @@ final class SentVectors {
    * For a write to a standby field that names no model: applies the verdicts of {@link
    * StaleVectors}.
    *
-   * @param model returns the vectors of those texts that it can embed
+   * @param model embeds texts, each of which comes with the id of one of its records
    */
   List<Mutation> withoutStale(
-      List<Mutation> changes, Function<List<String>, Map<String, float[]>> model) {
+      List<Mutation> changes, Function<Map<String, RecordId>, Embedded> model) {
     StaleVectors rule = new StaleVectors(collection, source);
     List<VectorRecord> sent =
         changes.stream().flatMap(this::rewritten).filter(this::isUnproven).toList();
@@ -112,18 +115,15 @@ final class SentVectors {
             .filter(i -> verdicts.get(i) != Verdict.UNCHANGED)
             .boxed()
             .toList();
-    Map<String, float[]> vectors =
-        model.apply(
-            changed.stream()
-                .map(sent::get)
-                .map(rule::textOf)
-                .filter(text -> !text.isBlank())
-                .toList());
+    Map<String, RecordId> idsByText = new LinkedHashMap<>();
+    changed.forEach(i -> idsByText.putIfAbsent(rule.textOf(sent.get(i)), sent.get(i).id()));
+    idsByText.keySet().removeIf(String::isBlank);
+    Embedded embedded = model.apply(idsByText);
     IdentityHashMap<VectorRecord, VectorRecord> edits = new IdentityHashMap<>();
     for (int i : changed) {
       VectorRecord record = sent.get(i);
-      float[] vector = vectors.get(rule.textOf(record));
-      if (vector != null || verdicts.get(i) == Verdict.STALE) {
+      float[] vector = embedded.vectors().get(rule.textOf(record));
+      if (vector != null || rule.discards(record, verdicts.get(i), embedded.hasModel())) {
         edits.put(record, withVector(record, vector));
       }
     }

@@ -14,6 +14,7 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.model.StaleVectors;
+import io.vicinal.api.internal.model.StaleVectors.Embedded;
 import io.vicinal.api.internal.model.TextVectors;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.api.internal.rules.FieldSuccession;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -67,7 +69,8 @@ public final class TextIntake {
   /** The number of vectors that the present call of {@link #complete} has got so far. */
   private int embedded;
 
-  private boolean isClient;
+  /** Present only in a client. */
+  private Optional<BiFunction<String, Map<String, RecordId>, Embedded>> node = Optional.empty();
 
   /**
    * The intake of one writer.
@@ -135,9 +138,14 @@ public final class TextIntake {
     return Optional.of(Printable.of(warning));
   }
 
-  /** For a client: skips a field whose model it lacks, if the collection has several. */
-  public void leaveMissingModelsToNode() {
-    isClient = true;
+  /**
+   * For a client: skips a field whose model it lacks, if the collection has several.
+   *
+   * @param embedder has the node embed texts for a standby field, given a record's id for each text
+   */
+  public void leaveMissingModelsToNode(
+      BiFunction<String, Map<String, RecordId>, Embedded> embedder) {
+    node = Optional.of(embedder);
   }
 
   /** Throws what {@link #complete} would for the faults of a change, and embeds nothing. */
@@ -220,7 +228,7 @@ public final class TextIntake {
     if (source == null) {
       // A lenient source can be unset under a running writer.
       return new SourceTexts.Answer(
-          Collections.nCopies(texts.records().size(), new float[0]), null);
+          Collections.nCopies(texts.records().size(), new float[0]), null, false);
     }
     // As floats, and as JSON.
     RequestMeter.current().take(32L * field.dimension() * texts.records().size());
@@ -240,7 +248,8 @@ public final class TextIntake {
             .map(each -> ((Mutation.Upsert) each).record().vectors().get(source.field()))
             .map(vector -> vector == null ? new float[0] : vector.toArray())
             .toList(),
-        takeWarning().orElse(null));
+        takeWarning().orElse(null),
+        !lapsed.containsKey(source.field()));
   }
 
   private List<Mutation> embedSources(List<Mutation> changes) {
@@ -269,15 +278,19 @@ public final class TextIntake {
     return new StaleVectors(collection, source).isStandby() && !isVouchedFor(source);
   }
 
-  /** A failure of the model must not fail a write that brings its own vectors. */
-  private Map<String, float[]> embedAgain(String field, List<String> texts) {
-    if (texts.isEmpty() || !hasModel(field)) {
-      return Map.of();
+  /** Embeds the texts whose sent vectors a standby field distrusts. */
+  private Embedded embedAgain(String field, Map<String, RecordId> idsByText) {
+    if (idsByText.isEmpty() || !hasModel(field)) {
+      return node.map(each -> each.apply(field, idsByText)).orElse(new Embedded(Map.of(), false));
     }
-    chargeVectors(field, texts.size());
-    Map<String, float[]> vectors = calls(field).embedLeniently(texts, embedded).vectors();
+    if (collection.schema().vectorField(field).nullable()) {
+      // The sent vectors are discarded, and fillMissing then embeds the texts or warns.
+      return new Embedded(Map.of(), true);
+    }
+    chargeVectors(field, idsByText.size());
+    Map<String, float[]> vectors = embedMissing(field, List.copyOf(idsByText.keySet())).vectors();
     embedded += vectors.size();
-    return vectors;
+    return new Embedded(vectors, true);
   }
 
   /**
@@ -295,7 +308,7 @@ public final class TextIntake {
   }
 
   private boolean isLeftToNode(EmbeddedColumn column, List<Mutation> changes) {
-    return isClient
+    return node.isPresent()
         && FieldSuccession.mayLeaveToNode(collection.schema(), column.vector())
         && changes.stream().flatMap(column::texts).findAny().isPresent()
         && !hasModel(column.vector());
@@ -327,7 +340,7 @@ public final class TextIntake {
   private TextVectors embedMissing(String field, List<String> texts) {
     return FieldSuccession.isStandby(collection.schema(), field)
             && !collection.schema().vectorField(field).nullable()
-        ? calls(field).embed(texts, embedded)
+        ? calls(field).embedPastRefusals(texts, embedded)
         : calls(field).embedLeniently(texts, embedded);
   }
 
@@ -370,7 +383,8 @@ public final class TextIntake {
         return chunking.vector().equals(source.field());
       }
     }
-    return input.embed().containsKey(source.field()) || input.models().containsKey(source.field());
+    String named = input.models().get(source.field());
+    return input.embed().containsKey(source.field()) || (named != null && source.hasModel(named));
   }
 
   private Mutation stored(Mutation change) {

@@ -167,6 +167,24 @@ class ChangeModelCommandTest {
     assertThat(upsert(films.withModels(Map.of("v", first)), "Own", own)).contains(own);
     assertThat(upsert(films, "Own", own)).as("with an unchanged text").contains(own);
 
+    for (String attempt : List.of("an edit in an outage", "its retry")) {
+      endpoint.thenResponds(503, "{}", Map.of());
+      // With the new field's vector, only the old model is called.
+      films
+          .withModels(Map.of("v_2", second))
+          .upsert(
+              List.of(
+                  new VectorRecord(
+                      RecordId.of(0), Map.of("v", own, "v_2", own), Map.of("title", "Down"))));
+      assertThat(films.get(List.of(RecordId.of(0)), Projection.of("v")).get(0).vectors())
+          .as(attempt)
+          .isEmpty();
+    }
+    assertThat(upsert(films.withModels(Map.of("v", second)), "Ran", own))
+        .as("with another model's name")
+        .contains(vectorOf("Ran"));
+    assertThat(upsert(films.withModels(Map.of("v", first)), "Own", own)).contains(own);
+
     setProperty("resent", "embedding.v.model", Optional.of("absent"));
     assertThat(upsert(films, "Ran", own)).isEmpty();
     assertThat(upsert(films, "Heat", vectorOf("Heat"))).contains(vectorOf("Heat"));
@@ -214,6 +232,12 @@ class ChangeModelCommandTest {
     endpoint.refuses(texts -> texts.contains("Late") && isDown.getAndSet(false), 503, "{}");
     patch("required", 0, "Late");
     assertThat(isDown).isFalse();
+    isDown.set(true);
+    endpoint.refuses(texts -> texts.contains("Later") && isDown.getAndSet(false), 503, "{}");
+    assertThatThrownBy(() -> upsert(database.collection("required"), "Later", vectorOf("Up")))
+        .hasMessageContaining("Try again later");
+    assertThat(upsert(database.collection("required"), "Later", vectorOf("Up")))
+        .contains(vectorOf("Later"));
     endpoint.refuses(texts -> texts.contains("Banned"), 400, "{}");
 
     patch("required", 0, "Heat");

@@ -184,8 +184,7 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
   }
 
   private void embed() {
-    rows.batches().forEach(embedding::fill);
-    updated.replaceStale(rows.batches(), embedding);
+    updated.embed(rows.batches(), embedding);
   }
 
   private void stagePlain() {

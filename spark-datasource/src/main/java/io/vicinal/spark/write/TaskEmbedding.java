@@ -4,6 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
+import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.model.ReportedFields;
 import io.vicinal.api.internal.model.StaleVectors;
@@ -13,9 +14,11 @@ import io.vicinal.arrow.SourceColumns;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.internal.NodeEmbedding;
 import io.vicinal.spark.connection.TableOption;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +44,11 @@ public final class TaskEmbedding {
    * Embeds with the task's model. It also replaces the vectors of an unnamed model, as a node does.
    */
   void fill(VectorSchemaRoot batch) {
+    fill(batch, new BitSet());
+  }
+
+  /** As above, for a batch of which {@link UpdatedRows} has already examined some rows. */
+  void fill(VectorSchemaRoot batch, BitSet updated) {
     for (EmbeddingSource source : EmbeddingSource.allIn(schema)) {
       if (options.hasModel(source)) {
         SourceColumns columns = new SourceColumns(batch, source);
@@ -53,10 +61,9 @@ public final class TaskEmbedding {
     for (EmbeddingSource source : SourceProperties.lenient(schema)) {
       SourceColumns columns = new SourceColumns(batch, source);
       StaleVectors rule = new StaleVectors(collection, source);
-      if (rule.isStandby()
-          && !options.sentModels().containsKey(source.field())
-          && !options.scanned().contains(source.field())) {
-        replace(columns, changedRows(columns, rule));
+      if (rule.isStandby() && !options.sentModels().containsKey(source.field())) {
+        BitSet exempt = options.scanned().contains(source.field()) ? updated : new BitSet();
+        replace(columns, changedRows(columns, rule, exempt));
       }
       fillLenient(columns);
     }
@@ -72,8 +79,9 @@ public final class TaskEmbedding {
     node.fill(batch);
   }
 
-  private Map<Integer, Verdict> changedRows(SourceColumns columns, StaleVectors rule) {
-    List<Integer> rows = columns.rowsWithVector();
+  private Map<Integer, Verdict> changedRows(
+      SourceColumns columns, StaleVectors rule, BitSet exempt) {
+    List<Integer> rows = columns.rowsWithVector().stream().filter(row -> !exempt.get(row)).toList();
     List<Verdict> verdicts =
         rule.judge(rows.stream().map(row -> columns.record(schema.idType(), row)).toList());
     Map<Integer, Verdict> changed = new HashMap<>();
@@ -100,8 +108,10 @@ public final class TaskEmbedding {
           node.fill(columns);
         };
     for (int row : columns.embedAgain(rows.keySet(), filler)) {
-      if (rows.get(row) == Verdict.STALE) {
-        rule.checkUnembedded(columns.record(schema.idType(), row).id());
+      VectorRecord written = columns.record(schema.idType(), row);
+      Verdict verdict = Objects.requireNonNull(rows.get(row));
+      if (rule.discards(written, verdict, node.hasModel(columns.source().field()))) {
+        rule.checkUnembedded(written.id());
         if (schema.vectorField(columns.source().field()).nullable()) {
           columns.clearRow(row);
         }

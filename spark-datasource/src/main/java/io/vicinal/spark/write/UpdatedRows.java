@@ -33,6 +33,9 @@ final class UpdatedRows {
   /** For each source, the positions of the buffered rows with a stale vector. */
   private final Map<EmbeddingSource, BitSet> stale = new HashMap<>();
 
+  /** The positions of the buffered rows that are updates. A MERGE can also insert rows. */
+  private final BitSet updated = new BitSet();
+
   /** See {@link SourceVectors#scanned}. */
   UpdatedRows(CollectionSchema schema, StructType columns, List<String> scanned) {
     this.schema = schema;
@@ -46,6 +49,7 @@ final class UpdatedRows {
 
   /** Examines the updated row at a position of the buffer. */
   void add(int position, InternalRow metadata, InternalRow row) {
+    updated.set(position);
     stale.forEach((source, rows) -> rows.set(position, isStale(source, metadata, row)));
   }
 
@@ -63,19 +67,20 @@ final class UpdatedRows {
     return row.isNullAt(ordinal) ? UTF8String.EMPTY_UTF8 : row.getUTF8String(ordinal);
   }
 
-  /** Replaces the stale vectors in all batches of the buffer, and forgets their rows. */
-  void replaceStale(List<VectorSchemaRoot> batches, TaskEmbedding embedding) {
-    stale.forEach(
-        (source, rows) -> {
-          int first = 0;
-          for (VectorSchemaRoot batch : batches) {
-            Map<Integer, Verdict> verdicts = new HashMap<>();
-            rows.get(first, first + batch.getRowCount()).stream()
-                .forEach(row -> verdicts.put(row, Verdict.STALE));
-            embedding.replace(new SourceColumns(batch, source), verdicts);
-            first += batch.getRowCount();
-          }
-          rows.clear();
-        });
+  /** Fills all batches of the buffer, replaces their stale vectors, and forgets their rows. */
+  void embed(List<VectorSchemaRoot> batches, TaskEmbedding embedding) {
+    int first = 0;
+    for (VectorSchemaRoot batch : batches) {
+      int end = first + batch.getRowCount();
+      embedding.fill(batch, updated.get(first, end));
+      for (Map.Entry<EmbeddingSource, BitSet> each : stale.entrySet()) {
+        Map<Integer, Verdict> verdicts = new HashMap<>();
+        each.getValue().get(first, end).stream().forEach(row -> verdicts.put(row, Verdict.STALE));
+        embedding.replace(new SourceColumns(batch, each.getKey()), verdicts);
+      }
+      first = end;
+    }
+    updated.clear();
+    stale.values().forEach(BitSet::clear);
   }
 }

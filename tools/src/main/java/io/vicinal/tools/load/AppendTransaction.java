@@ -5,7 +5,6 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.PartOwner;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
-import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
@@ -74,7 +73,7 @@ final class AppendTransaction implements Destination {
   }
 
   @Override
-  public VectorCollection collection() {
+  public RemoteCollection collection() {
     return collection;
   }
 

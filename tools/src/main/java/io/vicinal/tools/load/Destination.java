@@ -2,8 +2,8 @@ package io.vicinal.tools.load;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
-import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
+import io.vicinal.client.RemoteCollection;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -18,7 +18,7 @@ interface Destination extends AutoCloseable {
   Duration KEEP = Duration.ofDays(1);
 
   /** The collection that gets them. */
-  VectorCollection collection();
+  RemoteCollection collection();
 
   /**
    * Writes changes that fit into one message; of two with one id the later replaces the earlier.

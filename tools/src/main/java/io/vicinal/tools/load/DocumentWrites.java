@@ -1,7 +1,6 @@
 package io.vicinal.tools.load;
 
 import io.vicinal.api.Mutation;
-import io.vicinal.api.VectorCollection;
 import io.vicinal.client.RemoteCollection;
 import java.util.List;
 
@@ -18,7 +17,7 @@ final class DocumentWrites implements Destination {
   }
 
   @Override
-  public VectorCollection collection() {
+  public RemoteCollection collection() {
     return collection;
   }
 

@@ -5,7 +5,6 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.Existing;
 import io.vicinal.api.Mutation;
-import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.internal.rules.SourceProperties;
@@ -37,7 +36,7 @@ final class NewCollection implements Destination {
   }
 
   @Override
-  public synchronized VectorCollection collection() {
+  public synchronized RemoteCollection collection() {
     return staged();
   }
 

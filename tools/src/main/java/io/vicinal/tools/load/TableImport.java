@@ -16,6 +16,7 @@ import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.arrow.Faults;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
+import io.vicinal.client.internal.NodeEmbedding;
 import io.vicinal.core.key.KeyShards;
 import io.vicinal.server.text.TextIntake;
 import io.vicinal.tools.files.DataSet;
@@ -260,7 +261,7 @@ public final class TableImport {
     try (target) {
       TextIntake intake =
           embedding.intake(target.collection(), texts.input().withModels(models), notes);
-      intake.leaveMissingModelsToNode();
+      intake.leaveMissingModelsToNode(new NodeEmbedding(target.collection(), notes)::vectorsOf);
       if (!intake.isIdle()) {
         prepare(intake, sources);
       }

@@ -11,6 +11,7 @@ import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.MatchQuery;
 import io.vicinal.api.Metric;
+import io.vicinal.api.Projection;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
@@ -19,6 +20,7 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.server.Node;
@@ -30,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -216,6 +219,49 @@ class TextImportTest {
     assertThat(run("export", "declared", export).err()).isEmpty();
     assertThat(run("import", export, "--as=copied").err()).isEmpty();
     assertThat(records("copied")).isEqualTo(records("declared"));
+  }
+
+  @Test
+  void theNodeEmbedsForAStandbyFieldWhoseModelTheImportLacks() throws IOException {
+    Path models = folder.resolve("models");
+    Path model = endpoint.folder(models.resolve("old"));
+    Path file =
+        Files.writeString(folder.resolve("standby.jsonl"), "{\"id\": 1, \"title\": \"Up\"}");
+    try (Node other = LocalNode.start(folder.resolve("other"), "embedding.models=" + models);
+        RemoteDatabase remote = RemoteDatabase.connect(other.flightUri())) {
+      String address = "--node=" + other.restUri();
+      assertThat(
+              Outcome.of(
+                      "import",
+                      file.toString(),
+                      address,
+                      "--embed=title=v",
+                      "--embed-model=" + model)
+                  .err())
+          .isEmpty();
+      RemoteCollection films =
+          remote.updateSchema(
+              "standby",
+              List.of(
+                  new SchemaChange.Add(VectorField.of("w", 3, Metric.DOT).asNullable()),
+                  new SchemaChange.SetProperty(
+                      "vicinal.embedding.v.backfill", Optional.of("manual")),
+                  new SchemaChange.SetProperty("vicinal.embedding.w.replaces", Optional.of("v")),
+                  new SchemaChange.SetProperty(
+                      "vicinal.embedding.w.switched", Optional.of("true"))));
+
+      for (String title : List.of("Heat", "In an outage")) {
+        if (title.contains("outage")) {
+          // The import discards the sent vector, and the node embeds the text of the write.
+          endpoint.thenResponds(503, "{}", Map.of());
+        }
+        Files.writeString(
+            file, Json.writeString(Map.of("id", 1, "title", title, "v", List.of(7, 8, 9))));
+        assertThat(Outcome.of("import", file.toString(), address).out()).contains("imported 1");
+        assertThat(films.get(List.of(RecordId.of(1)), Projection.ALL).get(0).vectors())
+            .containsEntry("v", vector(title));
+      }
+    }
   }
 
   @Test

@@ -31,11 +31,18 @@ public record StaleVectors(VectorCollection collection, EmbeddingSource source) 
   public enum Verdict {
     /** The record has this vector for this text, so the vector stays. */
     UNCHANGED,
-    /** The text is embedded. The vector stays only if the text gets none. */
+    /** The text is embedded. If it gets no vector, {@link StaleVectors#discards} decides. */
     UNPROVEN,
     /** The record has this vector for another text. The new text is embedded. */
     STALE
   }
+
+  /**
+   * Holds the vectors that some texts have got.
+   *
+   * @param hasModel whether the model exists, even if it has failed
+   */
+  public record Embedded(Map<String, float[]> vectors, boolean hasModel) {}
 
   /** Whether the vectors that writers send need a {@link Verdict}. */
   public boolean isStandby() {
@@ -65,6 +72,17 @@ public record StaleVectors(VectorCollection collection, EmbeddingSource source) 
       return Verdict.UNPROVEN;
     }
     return textOf(written).equals(textOf(stored)) ? Verdict.UNCHANGED : Verdict.STALE;
+  }
+
+  /**
+   * Whether a changed record loses its sent vector if its text gets none. The retry of a stale
+   * write is unproven, so such a vector stays only where no backfill could replace it.
+   */
+  public boolean discards(VectorRecord written, Verdict verdict, boolean hasModel) {
+    return verdict == Verdict.STALE
+        || (hasModel
+            && collection.schema().vectorField(source.field()).nullable()
+            && !textOf(written).isBlank());
   }
 
   /** The text of a record, which is empty if it has none. */
