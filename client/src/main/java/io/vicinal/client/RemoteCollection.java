@@ -378,6 +378,14 @@ public final class RemoteCollection implements VectorCollection {
     return describeCommit("any").map(LastCommitDocument::raisesPropertyLimit).orElse(false);
   }
 
+  /**
+   * Whether the nodes write inverted files with cells, so that staged segments may have them too.
+   */
+  public boolean usesIvfCells() {
+    // Both begin with format version 17.
+    return raisesPropertyLimit();
+  }
+
   /** Empty from an older node. It is asked each time: once upgraded, it may have properties. */
   private Optional<LastCommitDocument> describeCommit(String writer) {
     return connection

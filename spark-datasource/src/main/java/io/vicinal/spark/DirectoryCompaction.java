@@ -37,7 +37,8 @@ public final class DirectoryCompaction {
 
   /**
    * With an option: {@code segment-megabytes}, {@code large-directory-megabytes}, {@code
-   * write-buffer-megabytes}, {@code write-threads}, {@code keep-versions-hours}, or one of Hadoop.
+   * write-buffer-megabytes}, {@code write-threads}, {@code ivf-version}, {@code
+   * keep-versions-hours}, or one of Hadoop.
    */
   public DirectoryCompaction option(String name, String value) {
     Map<String, String> more = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);

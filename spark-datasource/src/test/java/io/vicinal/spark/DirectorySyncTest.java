@@ -7,6 +7,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Metric;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.directory.DirectoryManifest;
+import io.vicinal.core.index.IndexRevision;
 import io.vicinal.spark.sync.DirectorySync;
 import io.vicinal.spark.sync.LakeTable;
 import io.vicinal.spark.sync.SyncOptions;
@@ -203,12 +204,13 @@ final class DirectorySyncTest {
   @Test
   void aReloadKeepsTheStyleOfTheDirectory() throws IOException {
     commit("id, v, text", "(1, V, repeat('x', 300000))");
-    sync(Map.of("large-directory-megabytes", "0"));
+    sync(Map.of("large-directory-megabytes", "0", "ivf-version", "1"));
 
     sync(Map.of("reload", "true"));
 
     assertThat(directory.resolve(decoded(2).segments().get(0).folder()).resolve("rows.arrow.crc"))
         .exists();
+    assertThat(decoded(2).revision()).isEqualTo(IndexRevision.INITIAL);
   }
 
   private void commit(String columns, String values) {

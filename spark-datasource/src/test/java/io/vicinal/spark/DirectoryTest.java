@@ -12,6 +12,9 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.core.IndexDirectory;
 import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.ShippedSegment;
+import io.vicinal.core.index.IndexRevision;
+import io.vicinal.core.io.FileSystemDirectory;
+import io.vicinal.core.segment.SegmentCopies;
 import io.vicinal.spark.directory.DirectoryScan;
 import io.vicinal.spark.directory.SegmentSet;
 import io.vicinal.spark.directory.SegmentShipment;
@@ -622,6 +625,46 @@ final class DirectoryTest {
     flipBit(directory.resolve(scan(read()).segments().get(0).folder()).resolve("segment.json"));
     writer(longText()).mode("overwrite").save(path);
     assertThat(newestHasBlockChecksums()).isFalse();
+  }
+
+  @Test
+  void aDirectoryKeepsItsIvfVersionUnlessAJobHasTheOption() {
+    String path = directory.toString();
+    Supplier<DirectoryCompaction> compaction = () -> DirectoryCompaction.of(spark.session(), path);
+    writer(points(1)).option("vector.v.index", "ivf").save(path);
+    assertThat(haveCells()).containsExactly(true);
+
+    compaction.get().option("ivf-version", "1").run();
+    append(points(2).where("id = 1"));
+    assertThat(haveCells()).containsExactly(false, false);
+    compaction.get().run();
+    assertThat(haveCells()).containsExactly(false);
+    writer(points(1)).option("vector.v.index", "ivf").mode("overwrite").save(path);
+    assertThat(haveCells()).containsExactly(false);
+
+    compaction.get().option("ivf-version", "2").run();
+    append(points(2).where("id = 1"));
+    assertThat(haveCells()).containsExactly(true, true);
+    assertThatThrownBy(() -> compaction.get().option("ivf-version", "3").run())
+        .hasMessageContaining("'ivf-version' is '3'; expected a whole number from 1 to 2");
+  }
+
+  @Test
+  void aCompactionSetsTheIvfVersionOfADirectoryWithoutInvertedFiles() {
+    String path = directory.toString();
+    writer(points(1)).option("ivf-version", 1).save(path);
+
+    DirectoryCompaction.of(spark.session(), path).option("ivf-version", "2").run();
+
+    writer(points(1)).option("vector.v.index", "ivf").mode("overwrite").save(path);
+    assertThat(haveCells()).containsExactly(true);
+  }
+
+  private List<Boolean> haveCells() {
+    return scan(read()).segments().stream()
+        .map(segment -> FileSystemDirectory.openReadOnly(directory.resolve(segment.folder())))
+        .map(folder -> SegmentCopies.hasInvertedFile(folder, IndexRevision.CELLS))
+        .toList();
   }
 
   @Test

@@ -233,6 +233,8 @@ public record ShardWriter(
       leader.features().require(Feature.WRITER_ENTRIES, "deleting a writer");
     } else if (step instanceof Step.Stage stage && ForeignRows.isNamedBy(stage.segmentFile())) {
       leader.features().require(Feature.FOREIGN_ROWS, "a segment that was built before a split");
+    } else if (step instanceof Step.Stage stage && StepEntries.stagesCells(stage)) {
+      leader.features().require(Feature.IVF_CELLS, "a segment with an inverted file of version 2");
     }
     ByteBuffer entry = StepEntries.encode(withAttempt(withRules(step)).at(now())).encode();
     return send(

@@ -3,6 +3,7 @@ package io.vicinal.cluster.upgrade;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.peer.Feature;
+import io.vicinal.core.index.IndexRevision;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.manifest.ChecksummedJson;
 import io.vicinal.core.manifest.Manifest;
@@ -25,6 +26,11 @@ public final class RestoredFormats {
         within(collection).flatMapToInt(RestoredFormats::manifestVersions).max().orElse(0);
     if (manifest >= Manifest.WITH_DELETED_WRITERS) {
       return Feature.WRITER_ENTRIES;
+    }
+    if (within(collection)
+        .flatMap(RestoredFormats::within)
+        .anyMatch(segment -> SegmentCopies.hasInvertedFile(segment, IndexRevision.CELLS))) {
+      return Feature.IVF_CELLS;
     }
     if (schemas.hasEvolved()) {
       return Feature.SCHEMA_IDS;

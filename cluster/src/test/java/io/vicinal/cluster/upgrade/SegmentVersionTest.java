@@ -5,24 +5,38 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.CommitMode;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IdType;
+import io.vicinal.api.IndexType;
 import io.vicinal.api.Metric;
+import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.StagedPart;
+import io.vicinal.api.Staging;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.SimulatedDatabase;
 import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.raft.SimulatedReplicatedLogs;
+import io.vicinal.core.bulk.ShardRows;
+import io.vicinal.core.index.IndexRevision;
 import io.vicinal.core.io.FaultyDirectory;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.apache.arrow.vector.VectorSchemaRoot;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests when a standalone node writes segments that the former release cannot open. */
 class SegmentVersionTest {
@@ -64,6 +78,38 @@ class SegmentVersionTest {
     assertThat(versionOf(1)).isLessThan(Feature.BLOCK_CHECKSUMS.version());
     assertThat(versionOf(2)).isEqualTo(Feature.BLOCK_CHECKSUMS.version());
     assertRefused(ErrorCode.FORMAT_TOO_NEW, () -> MembersFile.open(disk, 15), "version 16");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 16", "true, 17"})
+  void aStagedOrRestoredInvertedFileNeedsVersion17OnlyWithCells(
+      boolean hasCells, int version, @TempDir Path folder) {
+    CollectionSchema schema =
+        new CollectionSchema(
+            IdType.INT64, List.of(SCHEMA.vectorField("v").with(IndexType.IVF)), List.of());
+    open().close();
+    disk.delete(MembersFile.FILE);
+
+    try (ShardedDatabase database = open();
+        VectorSchemaRoot batch =
+            WriteBatches.of(schema)
+                .encode(List.of(new Mutation.Upsert(record(1))), database.allocator())) {
+      ShardedCollection collection = database.createCollection(CollectionSpec.of("a", schema));
+      Path segment =
+          ShardRows.of(collection.spec(), List.of(batch))
+              .get(0)
+              .seal(
+                  folder, IndexRevision.forUpload(schema, () -> hasCells), 1, database.allocator());
+      Staging staging = collection.staging();
+      StagedPart part = staging.stageSegment(segment, Duration.ofMinutes(5));
+      assertThat(database.admin().features().isInUse(Feature.IVF_CELLS)).isEqualTo(hasCells);
+
+      staging.commit(staging.claim("loader"), 1, List.of(part), CommitMode.APPEND);
+      collection.upsert(List.of(record(2)));
+      collection.flush();
+    }
+
+    assertThat(versionOf(1)).isEqualTo(version);
   }
 
   private ShardedDatabase open() {

@@ -10,6 +10,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.write.RowGatherer;
 import io.vicinal.core.index.BuildOptions;
+import io.vicinal.core.index.IndexRevision;
 import io.vicinal.core.key.KeyShards;
 import io.vicinal.core.key.ShardKeys;
 import io.vicinal.core.rows.RowGroup;
@@ -105,6 +106,11 @@ public final class SegmentBuilder implements AutoCloseable {
    *     ErrorCode#STORAGE_FAILURE}
    */
   public Path seal(Path parent, Executor executor, int threads) {
+    return seal(parent, IndexRevision.INITIAL, executor, threads);
+  }
+
+  /** As above, for nodes that read a revision. */
+  Path seal(Path parent, IndexRevision revision, Executor executor, int threads) {
     List<RowGroup> rowGroups = rows.finish();
     if (rowGroups.isEmpty()) {
       throw SegmentRecords.none();
@@ -112,7 +118,8 @@ public final class SegmentBuilder implements AutoCloseable {
     try {
       Path home = parent.resolve("shard-" + records.shard() + "-" + UUID.randomUUID());
       BuildOptions options = BuildOptions.onCaller(() -> {}).with(executor, threads);
-      return SegmentLayout.WHOLE.write(home, spec.schema(), rowGroups, options, allocator);
+      return SegmentLayout.WHOLE.write(
+          home, spec.schema(), revision, rowGroups, options, allocator);
     } finally {
       rowGroups.forEach(RowGroup::release);
     }

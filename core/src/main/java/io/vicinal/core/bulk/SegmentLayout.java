@@ -6,6 +6,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.DenseColumn;
+import io.vicinal.core.index.IndexRevision;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.rows.RowGroup;
@@ -52,6 +53,7 @@ public enum SegmentLayout {
   Path write(
       Path home,
       CollectionSchema schema,
+      IndexRevision revision,
       Iterable<RowGroup> rowGroups,
       BuildOptions options,
       BufferAllocator allocator) {
@@ -60,7 +62,7 @@ public enum SegmentLayout {
             SchemaVersion.first(schema),
             allocator,
             options,
-            this == RANGED ? SegmentVersions.ALL : SegmentVersions.OLDEST,
+            new SegmentVersions(() -> this == RANGED, () -> revision),
             MemoryBudget.shared().blockCache())
         .write(
             SegmentBuilder.ID,

@@ -5,6 +5,7 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.RecordId;
 import io.vicinal.arrow.ColumnValues;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.core.index.IndexRevision;
 import io.vicinal.core.key.KeyShards;
 import io.vicinal.core.key.ShardKeys;
 import java.nio.file.Path;
@@ -56,12 +57,12 @@ public final class ShardRows {
   }
 
   /** Builds the segment; see {@link SegmentBuilder#seal}. */
-  public Path seal(Path parent, int threads, BufferAllocator allocator) {
+  public Path seal(Path parent, IndexRevision revision, int threads, BufferAllocator allocator) {
     // It starts threads as they are asked for: none if the caller is the only one.
     ExecutorService others = Executors.newCachedThreadPool();
     try (SegmentBuilder builder = new SegmentBuilder(spec, allocator)) {
       rows.forEach(builder::add);
-      return builder.seal(parent, others, threads);
+      return builder.seal(parent, revision, others, threads);
     } finally {
       others.shutdown();
     }

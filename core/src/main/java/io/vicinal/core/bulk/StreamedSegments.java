@@ -5,6 +5,7 @@ import io.vicinal.core.engine.RowGroupLimits;
 import io.vicinal.core.engine.scan.LiveRows;
 import io.vicinal.core.engine.scan.RowSelection;
 import io.vicinal.core.index.BuildOptions;
+import io.vicinal.core.index.IndexRevision;
 import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.rows.SegmentSchema;
@@ -24,7 +25,11 @@ import org.roaringbitmap.RoaringBitmap;
  * @param threads how many build an index, the caller included
  */
 public record StreamedSegments(
-    CollectionSchema schema, SegmentLayout layout, int threads, BufferAllocator allocator) {
+    CollectionSchema schema,
+    SegmentLayout layout,
+    IndexRevision revision,
+    int threads,
+    BufferAllocator allocator) {
   /** The most rows that a segment should get. */
   public static final int MOST_ROWS = 1 << 24;
 
@@ -59,7 +64,7 @@ public record StreamedSegments(
     ExecutorService others = Executors.newCachedThreadPool();
     try {
       BuildOptions options = BuildOptions.onCaller(() -> {}).with(others, threads);
-      return layout.write(home, schema, () -> rowGroups, options, allocator);
+      return layout.write(home, schema, revision, () -> rowGroups, options, allocator);
     } finally {
       others.shutdown();
     }

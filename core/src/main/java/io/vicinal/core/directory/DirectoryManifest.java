@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.core.catalog.SpecJson;
+import io.vicinal.core.index.IndexRevision;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.FormatVersions;
 import io.vicinal.core.io.StoredJson;
@@ -23,15 +24,18 @@ import java.util.stream.Stream;
  * @param keepHours how long a superseded version stays
  * @param lastAppend the last version that appended or synced rows, or 0
  * @param sync which source the rows equal, and at which of its commits; empty if none
+ * @param revision of the indexes that jobs add
  */
 public record DirectoryManifest(
     CollectionSpec spec,
     List<ShippedSegment> segments,
     long keepHours,
     long lastAppend,
-    Map<String, String> sync) {
+    Map<String, String> sync,
+    IndexRevision revision) {
   private static final long DEFAULT_KEEP_HOURS = 24;
   private static final String BY_RANGE = "searchedByRange";
+  private static final String IVF_VERSION = "ivfVersion";
   private static final FormatVersions VERSIONS = new FormatVersions(1, 3);
 
   /** Nothing that leads out of the directory. */
@@ -40,6 +44,16 @@ public record DirectoryManifest(
   public DirectoryManifest {
     segments = List.copyOf(segments);
     sync = Map.copyOf(sync);
+  }
+
+  /** That of a directory with the initial revision. */
+  public DirectoryManifest(
+      CollectionSpec spec,
+      List<ShippedSegment> segments,
+      long keepHours,
+      long lastAppend,
+      Map<String, String> sync) {
+    this(spec, segments, keepHours, lastAppend, sync, IndexRevision.INITIAL);
   }
 
   /** That of a directory that follows no source. */
@@ -51,6 +65,10 @@ public record DirectoryManifest(
   /** That of a new directory. */
   public DirectoryManifest(CollectionSpec spec, List<ShippedSegment> segments) {
     this(spec, segments, DEFAULT_KEEP_HOURS, 0);
+  }
+
+  public DirectoryManifest with(IndexRevision other) {
+    return new DirectoryManifest(spec, segments, keepHours, lastAppend, sync, other);
   }
 
   public long rows() {
@@ -85,6 +103,9 @@ public record DirectoryManifest(
     }
     if (!sync.isEmpty()) {
       new TreeMap<>(sync).forEach(json.putObject("sync")::put);
+    }
+    if (revision != IndexRevision.INITIAL) {
+      json.put(IVF_VERSION, revision.ivfVersion());
     }
     ArrayNode list = json.putArray("segments");
     for (ShippedSegment segment : segments) {
@@ -138,7 +159,8 @@ public record DirectoryManifest(
         json.list("segments").stream().map(DirectoryManifest::segment).toList(),
         json.numberOr("keepVersionsHours", DEFAULT_KEEP_HOURS),
         json.numberOr("lastAppend", 0),
-        json.findObject("sync").map(StoredJson::texts).orElse(Map.of()));
+        json.findObject("sync").map(StoredJson::texts).orElse(Map.of()),
+        IndexRevision.ofIvfVersion(json.numberOr(IVF_VERSION, 1)));
   }
 
   private static ShippedSegment segment(StoredJson json) {

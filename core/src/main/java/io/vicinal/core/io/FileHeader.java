@@ -129,6 +129,18 @@ public record FileHeader(FileKind kind, int version, UUID owner) {
     return new FileHeader(expected, version, owner);
   }
 
+  /** Whether some bytes begin with an intact header of a kind and a version. Consumes none. */
+  public static boolean begins(ByteBuffer source, FileKind kind, int version) {
+    if (source.remaining() < LENGTH) {
+      return false;
+    }
+    ByteBuffer bytes = source.slice(source.position(), LENGTH).order(ByteOrder.LITTLE_ENDIAN);
+    return bytes.getLong(MAGIC_OFFSET) == MAGIC
+        && bytes.getInt(KIND_OFFSET) == kind.code()
+        && bytes.getInt(VERSION_OFFSET) == version
+        && bytes.getInt(CHECKSUM_OFFSET) == checksum(bytes);
+  }
+
   /**
    * Returns this header if it names that owner.
    *

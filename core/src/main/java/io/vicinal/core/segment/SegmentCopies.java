@@ -3,7 +3,11 @@ package io.vicinal.core.segment;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaMapping;
 import io.vicinal.api.internal.schema.SchemaVersion;
+import io.vicinal.core.index.IndexRevision;
 import io.vicinal.core.io.DamagedFileException;
+import io.vicinal.core.io.FileHeader;
+import io.vicinal.core.io.FileKind;
+import io.vicinal.core.io.ReadableFile;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.rows.RowsFile;
 import java.nio.ByteBuffer;
@@ -41,6 +45,28 @@ public final class SegmentCopies {
     SegmentDescriptor descriptor = SegmentDescriptor.read(segment);
     return descriptor.layout().isPresent()
         || descriptor.files().keySet().stream().anyMatch(IndexFormats::isInvertedFile);
+  }
+
+  /** Whether a directory holds a segment with an inverted file of a revision. */
+  public static boolean hasInvertedFile(StorageDirectory segment, IndexRevision revision) {
+    return segment.exists(SegmentDescriptor.FILE)
+        && SegmentDescriptor.read(segment).files().keySet().stream()
+            .filter(IndexFormats::isInvertedFile)
+            .anyMatch(name -> beginsInvertedFile(name, header(segment, name), revision));
+  }
+
+  /** Whether a chunk of a segment's file is the start of an inverted file of a revision. */
+  public static boolean beginsInvertedFile(String name, ByteBuffer chunk, IndexRevision revision) {
+    return IndexFormats.isInvertedFile(name)
+        && FileHeader.begins(chunk, FileKind.IVF, revision.ivfVersion());
+  }
+
+  private static ByteBuffer header(StorageDirectory segment, String name) {
+    try (ReadableFile file = segment.open(name)) {
+      ByteBuffer bytes = ByteBuffer.allocate(FileHeader.LENGTH);
+      file.read(0, bytes);
+      return bytes.flip();
+    }
   }
 
   /** Whether a directory holds the segment with that descriptor, complete and undamaged. */

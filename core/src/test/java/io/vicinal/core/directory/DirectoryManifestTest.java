@@ -9,6 +9,7 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.VectorField;
+import io.vicinal.core.index.IndexRevision;
 import io.vicinal.core.manifest.ChecksummedJson;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -61,7 +62,7 @@ final class DirectoryManifestTest {
 
   @Test
   void hasTheFieldsOfItsPage() throws IOException {
-    JsonNode json = ChecksummedJson.decode(SYNCED.encode(), "written");
+    JsonNode json = ChecksummedJson.decode(SYNCED.with(IndexRevision.CELLS).encode(), "written");
     List<String> fields = new ArrayList<>();
     json.fieldNames().forEachRemaining(fields::add);
     json.path("segments").path(0).fieldNames().forEachRemaining(fields::add);

@@ -7,9 +7,12 @@ import io.vicinal.api.internal.search.QueryEmbedder;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.metadata.MetadataLog;
 import io.vicinal.cluster.node.DatabaseThreads;
+import io.vicinal.cluster.peer.Feature;
+import io.vicinal.cluster.peer.FeatureGate;
 import io.vicinal.core.catalog.AttachmentEntry;
 import io.vicinal.core.catalog.ExternalEntry;
 import io.vicinal.core.engine.CloseReason;
+import io.vicinal.core.engine.collection.DirectoryVersion;
 import io.vicinal.core.engine.search.CheckedRecall;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.remote.RangeCache;
@@ -107,6 +110,7 @@ public final class Attachments implements AutoCloseable {
       directory.open();
       // Refuses an illegal name, and that of a staged collection.
       CollectionSpec unused = AttachedCollection.of(directory, embedder, pool).spec().named(name);
+      requireReadableByAllNodes(entry.location());
       database.externals().create(entry);
     } catch (RuntimeException | Error e) {
       directory.close(CloseReason.DROPPED);
@@ -114,6 +118,13 @@ public final class Attachments implements AutoCloseable {
     }
     adopt(directory);
     return collection(entry);
+  }
+
+  private void requireReadableByAllNodes(String location) {
+    FeatureGate features = database.admin().features();
+    if (!features.isInUse(Feature.IVF_CELLS) && DirectoryVersion.hasCells(storage.list(location))) {
+      features.require(Feature.IVF_CELLS, "directory " + location + " with 'ivf-version' 2");
+    }
   }
 
   /** The collection of an entry, in its present schema. If no version is open, it waits for one. */

@@ -50,7 +50,9 @@ import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
+import io.vicinal.cluster.upgrade.MembersFile;
 import io.vicinal.core.directory.ShippedSegment;
+import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.segment.SegmentFiles;
 import io.vicinal.server.TestNode;
 import io.vicinal.testkit.ExactDatabase;
@@ -131,6 +133,27 @@ class AttachmentTest {
             .findAny()
             .orElseThrow();
     return Double.parseDouble(line.substring(name.length()));
+  }
+
+  @Test
+  void onlyADirectoryWithCellsMovesAStandaloneNodeToVersion17() throws IOException {
+    start("upgraded").close();
+    Path data = folder.resolve("upgraded");
+    Files.delete(data.resolve(MembersFile.FILE));
+    MembersFile.create(FileSystemDirectory.open(data), 16);
+
+    try (TestNode upgraded = start("upgraded");
+        RemoteDatabase database = upgraded.connect()) {
+      database.createCollection(CollectionSpec.of("own", BOOKS));
+      for (IndexType index : List.of(IndexType.HNSW, IndexType.IVF)) {
+        TestDirectory directory = new TestDirectory(lake.resolve("gated_" + index), books(index));
+        directory.publish(directory.segment(books(0, 10)));
+
+        database.attachCollection(index.name(), directory.location());
+
+        assertThat(database.collection("own").usesIvfCells()).isEqualTo(index == IndexType.IVF);
+      }
+    }
   }
 
   @ParameterizedTest

@@ -75,7 +75,8 @@ public enum TableOption {
 
   /** The size in MiB of a directory's segments, unless memory limits it. */
   SEGMENT_SIZE("segment-megabytes", "2048"),
-
+  /** The version of the inverted files of a directory, which remembers it. */
+  IVF_VERSION("ivf-version", null),
   /** The heap, in MiB, of the segments of directories that an executor keeps open. */
   SEGMENT_CACHE("segment-cache-megabytes", null),
   /** How many hours a directory keeps a version after the next was written; it remembers that. */

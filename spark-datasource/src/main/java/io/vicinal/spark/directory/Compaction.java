@@ -14,6 +14,7 @@ import io.vicinal.spark.write.SegmentSizes;
 import io.vicinal.spark.write.WriteSettings;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,7 @@ public final class Compaction {
       List.of(
           TableOption.LARGE_DIRECTORY,
           TableOption.SEGMENT_SIZE,
+          TableOption.IVF_VERSION,
           TableOption.WRITE_BUFFER,
           TableOption.WRITE_THREADS,
           TableOption.KEEP_VERSIONS);
@@ -78,7 +80,7 @@ public final class Compaction {
             commit.beginOnLatest().orElseThrow(() -> VersionId.noneIn(files.toString())), commit);
     try {
       List<Rewrite> rewrites = job.rewrite(sizes, settings);
-      if (!rewrites.isEmpty()) {
+      if (!rewrites.isEmpty() || job.changesRevision(job.base)) {
         commit.revise(
             latest ->
                 job.revised(
@@ -116,17 +118,17 @@ public final class Compaction {
             .filter(each -> layout == SegmentLayout.RANGED && each.bytes() >= LEAST_OUTDATED_BYTES)
             .map(ShippedSegment::folder)
             .filter(folder -> !ranged.contains(folder))
-            .collect(Collectors.toSet());
+            .collect(Collectors.toCollection(HashSet::new));
+    commit
+        .chosenRevision()
+        .ifPresent(chosen -> outdated.addAll(base.source().notOf(chosen, segments)));
     CompactionPolicy policy =
         layout.buildsGraph(base.schema())
             ? new CompactionPolicy(settings.bufferBytes(), SegmentSizes.MOST_GRAPH_ROWS, outdated)
             : new CompactionPolicy(sizes.segmentBytes(), StreamedSegments.MOST_ROWS, outdated);
     Rewriter rewriter =
         new Rewriter(
-            base.source(),
-            new SegmentKeeper(base.files(), commit.folder()),
-            layout,
-            settings.bulk());
+            base.source(), commit.keeper(Optional.of(base.manifest())), layout, settings.bulk());
     List<List<ShippedSegment>> groups =
         byShard(segments.stream().filter(policy::wants).toList(), rewriter).stream()
             .flatMap(shard -> policy.groups(shard).stream())
@@ -169,7 +171,7 @@ public final class Compaction {
         used.add(rewrite);
       }
     }
-    if (used.isEmpty()) {
+    if (used.isEmpty() && !changesRevision(latest)) {
       result = unchanged(latest);
       return Optional.empty();
     }
@@ -188,6 +190,13 @@ public final class Compaction {
             commit.keepHoursAfter(before),
             before.lastAppend(),
             before.sync()));
+  }
+
+  private boolean changesRevision(DirectoryHandle directory) {
+    return commit
+        .chosenRevision()
+        .filter(chosen -> chosen != directory.manifest().revision())
+        .isPresent();
   }
 
   private static Row unchanged(DirectoryHandle directory) {

@@ -11,7 +11,7 @@ import java.util.Set;
  *
  * @param mostBytes of the live rows of a group
  * @param mostRows of a group, deleted ones included
- * @param outdated the folders of the segments that are to get another layout
+ * @param outdated the folders of the segments that are to get another layout or revision
  */
 record CompactionPolicy(long mostBytes, long mostRows, Set<String> outdated) {
   /** A segment is rewritten by itself if one of so many rows is deleted. */

@@ -7,6 +7,7 @@ import io.vicinal.core.directory.DeletionVector;
 import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.directory.VersionId;
+import io.vicinal.core.index.IndexRevision;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.write.job.SegmentJob;
@@ -33,6 +34,7 @@ final class DirectoryCommit {
   private final HadoopDirectory files;
   private final SaveMode mode;
   private final Optional<Integer> keepHours;
+  private final Optional<IndexRevision> chosenRevision;
   private final List<DirectoryManifest> read;
   private final UUID job = UUID.randomUUID();
   private final Map<String, ShippedSegment> searched = new HashMap<>();
@@ -43,27 +45,47 @@ final class DirectoryCommit {
   /**
    * The commit of a new job.
    *
-   * @param keepHours the option, if it is set; 0 holds only for this job's clean-up
+   * @param options of the job; a {@code keep-versions-hours} of 0 holds only for this job's
+   *     clean-up
    * @param read the versions of the directory that the job's rows come from
    */
   DirectoryCommit(
       HadoopDirectory files,
       SaveMode mode,
-      Optional<Integer> keepHours,
+      CaseInsensitiveStringMap options,
       List<DirectoryManifest> read) {
     this.files = files;
     this.mode = mode;
-    this.keepHours = keepHours;
+    this.keepHours = TableOption.KEEP_VERSIONS.findBetween(options, 0, MAX_KEEP_HOURS);
+    this.chosenRevision =
+        TableOption.IVF_VERSION
+            .findPositive(options, IndexRevision.CELLS.ivfVersion())
+            .map(IndexRevision::ofIvfVersion);
     this.read = read;
   }
 
   /** The commit of a job that {@linkplain #revise revises} the latest version. */
   static DirectoryCommit revising(HadoopDirectory files, CaseInsensitiveStringMap options) {
-    return new DirectoryCommit(files, SaveMode.Append, keepHoursIn(options), List.of());
+    return new DirectoryCommit(files, SaveMode.Append, options, List.of());
   }
 
-  static Optional<Integer> keepHoursIn(CaseInsensitiveStringMap options) {
-    return TableOption.KEEP_VERSIONS.findBetween(options, 0, MAX_KEEP_HOURS);
+  /** The revision that the job's options ask for. */
+  Optional<IndexRevision> chosenRevision() {
+    return chosenRevision;
+  }
+
+  /**
+   * An existing directory changes its revision only on request, since it may have older readers.
+   */
+  private IndexRevision revisionAfter(Optional<DirectoryManifest> before) {
+    return chosenRevision
+        .or(() -> before.map(DirectoryManifest::revision))
+        .orElse(IndexRevision.CELLS);
+  }
+
+  /** Takes the segments of the job, given the version that it starts from. */
+  SegmentKeeper keeper(Optional<DirectoryManifest> before) {
+    return new SegmentKeeper(files, folder(), revisionAfter(before));
   }
 
   /** Where the job's tasks put their segments. */
@@ -128,12 +150,15 @@ final class DirectoryCommit {
    * Publishes what a function makes of the latest version. It is called again whenever another job
    * was faster, and returns nothing to give the job up.
    */
-  void revise(Function<Optional<DirectoryHandle>, Optional<DirectoryManifest>> revision) {
+  void revise(Function<Optional<DirectoryHandle>, Optional<DirectoryManifest>> change) {
     publishFirst(
         versionIds -> {
           Optional<VersionId> base = VersionId.greatest(versionIds);
-          return revision
-              .apply(base.map(versionId -> DirectoryHandle.of(files, versionId)))
+          Optional<DirectoryHandle> latest =
+              base.map(versionId -> DirectoryHandle.of(files, versionId));
+          return change
+              .apply(latest)
+              .map(manifest -> manifest.with(revisionAfter(latest.map(DirectoryHandle::manifest))))
               .map(manifest -> new Draft(VersionId.after(base), manifest));
         });
   }
@@ -203,7 +228,8 @@ final class DirectoryCommit {
         changed(present, new SegmentJob.Built<>(segments, List.of())),
         keepHoursAfter(before),
         segments.isEmpty() ? before.lastAppend() : base.number() + 1,
-        before.sync());
+        before.sync(),
+        revisionAfter(Optional.of(before)));
   }
 
   /** The segments of a version after this job's upserts and deletes. */
@@ -230,13 +256,14 @@ final class DirectoryCommit {
 
   private DirectoryManifest replaced(
       List<VersionId> versionIds, CollectionSpec spec, List<ShippedSegment> segments) {
-    DirectoryManifest before =
-        overwritten(versionIds).orElse(new DirectoryManifest(spec, List.of()));
+    Optional<DirectoryManifest> found = overwritten(versionIds);
+    DirectoryManifest before = found.orElse(new DirectoryManifest(spec, List.of()));
     if (!read.isEmpty()
         && !before.paths().equals(atStart.map(DirectoryManifest::paths).orElse(Set.of()))) {
       throw wouldUndo("another job's write");
     }
-    return new DirectoryManifest(spec, segments, keepHoursAfter(before), before.lastAppend());
+    return new DirectoryManifest(spec, segments, keepHoursAfter(before), before.lastAppend())
+        .with(revisionAfter(found));
   }
 
   /** Overwrites before the job's start are no conflict: a program may save one DataFrame twice. */

@@ -13,13 +13,10 @@ import java.util.function.Consumer;
 record DirectoryDestination(
     HadoopDirectory files,
     DirectoryCommit job,
+    SegmentKeeper keeper,
     DirectoryLayout layout,
     Consumer<SegmentJob.Built<ShippedSegment>> publication)
     implements SegmentJob.Destination<ShippedSegment> {
-  @Override
-  public SegmentJob.Keeper<ShippedSegment> keeper() {
-    return new SegmentKeeper(files, job.folder());
-  }
 
   @Override
   public SegmentSizes sizes() {

@@ -21,6 +21,7 @@ import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.client.internal.NodeEmbedding;
 import io.vicinal.core.bulk.SegmentLayout;
 import io.vicinal.core.directory.ShippedSegment;
+import io.vicinal.core.index.IndexRevision;
 import io.vicinal.protocol.json.TypeNames;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.SparkTypes;
@@ -77,7 +78,9 @@ public final class DirectoryLoad {
     JobParts parts = JobParts.of(collection);
     List<ShippedSegment> segments = directory.manifest().segments();
     try {
-      Stage stage = new Stage(parts, settings.keepFor());
+      IndexRevision revision =
+          IndexRevision.forUpload(collection.schema(), () -> collection.open().usesIvfCells());
+      Stage stage = new Stage(parts, settings.keepFor(), revision);
       if (fitsShards(directory.manifest().spec(), collection.spec())
           && !directory.manifest().hasRemovals()
           && !needsEmbedding
@@ -234,7 +237,8 @@ public final class DirectoryLoad {
     }
   }
 
-  private record Stage(JobParts parts, Duration keepFor) implements SegmentJob.Keeper<UUID> {
+  private record Stage(JobParts parts, Duration keepFor, IndexRevision revision)
+      implements SegmentJob.Keeper<UUID> {
     private static final long serialVersionUID = 1L;
 
     @Override

@@ -49,6 +49,7 @@ public final class DirectoryWrite {
   private final HadoopDirectory files;
   private final CollectionSpec spec;
   private final DirectoryCommit commit;
+  private final SegmentKeeper keeper;
   private final DirectoryLayout layout;
 
   private DirectoryWrite(
@@ -60,6 +61,7 @@ public final class DirectoryWrite {
     this.files = files;
     this.spec = spec;
     this.commit = commit;
+    this.keeper = commit.keeper(before);
     this.layout =
         DirectoryLayout.of(
             sizes,
@@ -82,10 +84,7 @@ public final class DirectoryWrite {
     HadoopDirectory files = HadoopDirectory.at(path, options.asCaseSensitiveMap());
     DirectoryCommit commit =
         new DirectoryCommit(
-            files,
-            mode,
-            DirectoryCommit.keepHoursIn(options),
-            DirectoryTable.readBy(rows.queryExecution().analyzed(), files));
+            files, mode, options, DirectoryTable.readBy(rows.queryExecution().analyzed(), files));
     if (mode == SaveMode.Append) {
       refuseOtherTable(files, "append");
     }
@@ -121,7 +120,7 @@ public final class DirectoryWrite {
         spec,
         settings,
         new DirectoryDestination(
-            files, commit, layout, built -> commit.run(spec, built.segments())));
+            files, commit, keeper, layout, built -> commit.run(spec, built.segments())));
   }
 
   private static void checkOptions(CaseInsensitiveStringMap options, String path) {

@@ -73,7 +73,8 @@ record Rewriter(SegmentSource source, SegmentKeeper keeper, SegmentLayout layout
     CollectionSchema schema = source.spec().read().schema();
     try (TemporaryFolder home = TemporaryFolder.create()) {
       Path segment =
-          new StreamedSegments(schema, layout, bulk.threadsOfThisTask(), ROW_GROUPS)
+          new StreamedSegments(
+                  schema, layout, keeper.revision(), bulk.threadsOfThisTask(), ROW_GROUPS)
               .ofLive(rows, dropped, home.path());
       return keeper.keep(segment, schema);
     }

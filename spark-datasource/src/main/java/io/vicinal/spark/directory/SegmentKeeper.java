@@ -4,6 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.bulk.SegmentBuilder;
 import io.vicinal.core.directory.ShippedSegment;
+import io.vicinal.core.index.IndexRevision;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.StorageDirectory;
@@ -13,7 +14,7 @@ import io.vicinal.spark.write.job.SegmentJob;
 import java.nio.file.Path;
 
 /** Uploads segments to the folder of a job, each under a name of its own. */
-record SegmentKeeper(HadoopDirectory files, String jobFolder)
+record SegmentKeeper(HadoopDirectory files, String jobFolder, IndexRevision revision)
     implements SegmentJob.Keeper<ShippedSegment> {
   private static final long serialVersionUID = 1L;
 

@@ -8,15 +8,18 @@ import io.vicinal.core.bulk.SegmentBuilder;
 import io.vicinal.core.bulk.TemporaryFolder;
 import io.vicinal.core.directory.DeletionVector;
 import io.vicinal.core.directory.ShippedSegment;
+import io.vicinal.core.index.IndexRevision;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.segment.SegmentCopies;
 import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.segment.SegmentFiles;
 import io.vicinal.spark.connection.SerialSpec;
 import java.io.FileNotFoundException;
 import java.io.Serializable;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -64,7 +67,21 @@ record SegmentSource(HadoopDirectory files, SerialSpec spec) implements Serializ
 
   /** The folders of the segments that can be read by range. Runs a job. */
   Set<String> ranged(List<ShippedSegment> segments) {
-    List<Boolean> found = Tasks.spread(segments, this::readsAsRanged);
+    return folders(segments, Tasks.spread(segments, this::readsAsRanged));
+  }
+
+  /** The folders of the segments that have an inverted file of another revision. Runs a job. */
+  Set<String> notOf(IndexRevision revision, List<ShippedSegment> segments) {
+    return folders(segments, Tasks.spread(segments, segment -> isNotOf(revision, segment)));
+  }
+
+  private boolean isNotOf(IndexRevision revision, ShippedSegment segment) {
+    StorageDirectory folder = remote(segment).directory();
+    return Arrays.stream(IndexRevision.values())
+        .anyMatch(other -> other != revision && SegmentCopies.hasInvertedFile(folder, other));
+  }
+
+  private static Set<String> folders(List<ShippedSegment> segments, List<Boolean> found) {
     return IntStream.range(0, segments.size())
         .filter(found::get)
         .mapToObj(i -> segments.get(i).folder())

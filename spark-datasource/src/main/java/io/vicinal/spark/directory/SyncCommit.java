@@ -107,6 +107,7 @@ public final class SyncCommit {
     return new DirectoryDestination(
         files,
         commit,
+        commit.keeper(base()),
         DirectoryLayout.of(
             wanted,
             spec.schema(),

@@ -46,7 +46,11 @@ public record SyncOptions(CaseInsensitiveStringMap given, WriteSettings write, b
           TableOption.WRITE_KEEP);
 
   private static final List<TableOption> OF_DIRECTORIES =
-      List.of(TableOption.LARGE_DIRECTORY, TableOption.SEGMENT_SIZE, TableOption.KEEP_VERSIONS);
+      List.of(
+          TableOption.LARGE_DIRECTORY,
+          TableOption.SEGMENT_SIZE,
+          TableOption.IVF_VERSION,
+          TableOption.KEEP_VERSIONS);
 
   /** Reads the options of a call, and refuses unknown ones. */
   public static SyncOptions of(Map<String, String> call, CaseInsensitiveStringMap catalog) {

@@ -3,6 +3,7 @@ package io.vicinal.spark.write;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.core.bulk.ShardRows;
 import io.vicinal.core.bulk.TemporaryFolder;
+import io.vicinal.core.index.IndexRevision;
 import io.vicinal.spark.write.metrics.BuildProgress;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,7 +18,11 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  * @param allocator for the rows of one segment at a time
  */
 record ShardSegments(
-    CollectionSpec spec, BulkSettings settings, BuildProgress progress, BufferAllocator allocator) {
+    CollectionSpec spec,
+    IndexRevision revision,
+    BulkSettings settings,
+    BuildProgress progress,
+    BufferAllocator allocator) {
   /**
    * Builds them, one after the other, on the thread of a task and as many more as it may use.
    *
@@ -30,7 +35,7 @@ record ShardSegments(
   private void buildOne(ShardRows rows, Consumer<Path> taker) {
     try (TemporaryFolder folder = TemporaryFolder.create()) {
       long start = System.nanoTime();
-      Path segment = rows.seal(folder.path(), settings.threadsOfThisTask(), allocator);
+      Path segment = rows.seal(folder.path(), revision, settings.threadsOfThisTask(), allocator);
       long sealed = System.nanoTime();
       taker.accept(segment);
       progress.addSegment(rows.count(), sealed - start, System.nanoTime() - sealed);

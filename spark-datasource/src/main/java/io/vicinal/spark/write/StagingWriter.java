@@ -10,6 +10,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteStaging;
+import io.vicinal.core.index.IndexRevision;
 import io.vicinal.spark.columns.KeyColumn;
 import io.vicinal.spark.write.metrics.BuildProgress;
 import io.vicinal.spark.write.metrics.IdSample;
@@ -204,7 +205,9 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
   }
 
   private void stageSegments() {
-    new ShardSegments(collection.spec(), settings.bulk(), progress, collection.allocator())
+    IndexRevision revision = IndexRevision.forUpload(collection.schema(), collection::usesIvfCells);
+    new ShardSegments(
+            collection.spec(), revision, settings.bulk(), progress, collection.allocator())
         .build(
             rows.batches(),
             segment -> {

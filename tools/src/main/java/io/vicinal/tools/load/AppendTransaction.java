@@ -14,6 +14,7 @@ import io.vicinal.client.SharedWriters;
 import io.vicinal.client.internal.NodeEmbedding;
 import io.vicinal.core.bulk.ShardRows;
 import io.vicinal.core.bulk.TemporaryFolder;
+import io.vicinal.core.index.IndexRevision;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -108,8 +109,9 @@ final class AppendTransaction implements Destination {
   private void buildSegments() {
     buffer.forEach(embedding::fill);
     int threads = Runtime.getRuntime().availableProcessors();
+    IndexRevision revision = IndexRevision.forUpload(collection.schema(), collection::usesIvfCells);
     for (ShardRows rows : ShardRows.of(collection.spec(), buffer)) {
-      segments.add(rows.seal(folder(), threads, collection.allocator()));
+      segments.add(rows.seal(folder(), revision, threads, collection.allocator()));
     }
     clearBuffer();
   }

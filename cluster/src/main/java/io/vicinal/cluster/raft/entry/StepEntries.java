@@ -7,8 +7,10 @@ import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.peer.Feature;
 import io.vicinal.core.engine.write.EntryBatchFormat;
+import io.vicinal.core.index.IndexRevision;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.StoredJson;
+import io.vicinal.core.segment.SegmentCopies;
 import io.vicinal.core.transaction.DocumentRules;
 import io.vicinal.core.transaction.ForeignRows;
 import io.vicinal.core.transaction.StagedBatchHeader;
@@ -70,7 +72,19 @@ public final class StepEntries {
         : step.time().isPresent();
   }
 
+  /** Whether a step stages the first chunk of an inverted file with cells. */
+  public static boolean stagesCells(Step.Stage stage) {
+    return stage
+        .segmentFile()
+        .filter(
+            file -> SegmentCopies.beginsInvertedFile(file, stage.content(), IndexRevision.CELLS))
+        .isPresent();
+  }
+
   private static Feature feature(Step.Stage stage) {
+    if (stagesCells(stage)) {
+      return Feature.IVF_CELLS;
+    }
     if (ForeignRows.isNamedBy(stage.segmentFile())) {
       return Feature.FOREIGN_ROWS;
     }

@@ -92,12 +92,12 @@ final class DirectorySegments {
 
   private static SegmentFiles files(
       StorageDirectory root, ShippedSegment segment, SchemaHistory schemas) {
+    return SegmentFiles.in(folder(root, segment), SegmentBuilder.ID, segment.descriptor(), schemas);
+  }
+
+  static StorageDirectory folder(StorageDirectory root, ShippedSegment segment) {
     String[] path = segment.folder().split("/", 2);
-    return SegmentFiles.in(
-        root.subdirectory(path[0]).subdirectory(path[1]),
-        SegmentBuilder.ID,
-        segment.descriptor(),
-        schemas);
+    return root.subdirectory(path[0]).subdirectory(path[1]);
   }
 
   private static RoaringBitmap deleted(StorageDirectory root, @Nullable DeletionVector deletes) {

@@ -10,9 +10,11 @@ import io.vicinal.core.engine.search.FilterCache;
 import io.vicinal.core.engine.search.RecallMonitor;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
+import io.vicinal.core.index.IndexRevision;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.segment.SealedSegment;
+import io.vicinal.core.segment.SegmentCopies;
 import io.vicinal.core.vector.SharedWork;
 import java.util.HashMap;
 import java.util.Map;
@@ -67,6 +69,14 @@ public final class DirectoryVersion implements AutoCloseable {
     FilterCache filters = new FilterCache(view.liveRows() * SegmentReader.FILTER_BYTES_PER_ROW);
     return new DirectoryVersion(
         versionId, manifest, view, RecallMonitor.idle(), filters.open(), MemoryBudget.shared());
+  }
+
+  /** Whether the latest version of a directory has an inverted file with cells. */
+  public static boolean hasCells(StorageDirectory root) {
+    return latest(root).stream()
+        .flatMap(versionId -> manifest(root, versionId).segments().stream())
+        .map(segment -> DirectorySegments.folder(root, segment))
+        .anyMatch(folder -> SegmentCopies.hasInvertedFile(folder, IndexRevision.CELLS));
   }
 
   static Optional<VersionId> latest(StorageDirectory root) {

@@ -6,6 +6,7 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.LogicalType;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
+import io.vicinal.core.index.IndexRevision;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.columns.StoredTypes;
@@ -58,6 +59,9 @@ public final class SegmentJob {
   public interface Keeper<T extends Serializable> extends Serializable {
     /** Copies the directory of a segment, which is deleted afterwards, and says where it is. */
     T keep(Path segment, CollectionSchema schema);
+
+    /** The revision of the indexes that it takes. */
+    IndexRevision revision();
 
     /** Returns what fills the missing vectors of one task's batches, before they are indexed. */
     default Consumer<VectorSchemaRoot> embedding() {

@@ -82,7 +82,11 @@ final class TaskSegments<T extends Serializable> implements AutoCloseable {
     SegmentLayout layout = layout();
     StreamedSegments segments =
         new StreamedSegments(
-            spec.schema(), layout, job.settings().bulk().threadsOfThisTask(), allocator);
+            spec.schema(),
+            layout,
+            job.keeper().revision(),
+            job.settings().bulk().threadsOfThisTask(),
+            allocator);
     if (layout.buildsGraph(spec.schema())) {
       waiting.forEach(spill -> build(segments, List.of(spill)));
     } else {
