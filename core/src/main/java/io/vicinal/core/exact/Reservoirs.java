@@ -54,6 +54,11 @@ public final class Reservoirs {
     return (room(kept, batch) + 2L) * Long.BYTES;
   }
 
+  /** How many candidates a reservoir ends with at most. */
+  public int kept() {
+    return kept;
+  }
+
   public void clear() {
     Arrays.fill(sizes, 0);
     Arrays.fill(limits, NO_LIMIT);

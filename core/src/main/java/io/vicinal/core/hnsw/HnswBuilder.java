@@ -126,6 +126,7 @@ public final class HnswBuilder implements VectorIndexBuilder {
     // A row has a list on layer 0, and a few ints for its level, its parent and upper lists.
     long graph = (index.parameters().maxM0() + 4L) * Integer.BYTES * index.size();
     long linking = linkedOn == vectors ? 0 : linkedOn.memoryBytes();
+    linking += bulk.sketchBytes(index.size());
     return memory.vectors() + linking + memory.codes() + Math.max(graph, memory.graph());
   }
 

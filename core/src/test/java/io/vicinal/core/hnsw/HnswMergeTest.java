@@ -332,7 +332,7 @@ class HnswMergeTest {
                 field.with(Quantization.of(Quantization.Scheme.NONE)),
                 VectorField.of("v", 768, Metric.MANHATTAN).with(Storage.MAPPED),
                 VectorField.of("v", 4097, Metric.EUCLIDEAN).with(Storage.MAPPED)))
-        .allMatch(uncoded -> bytesOfARow(uncoded) < 600);
+        .allMatch(uncoded -> bytesOfARow(uncoded) < 700);
   }
 
   private static long bytesOfARow(VectorField field) {

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Links many rows into a graph, which may be empty and may be searched meanwhile.
  *
  * <p>Most of an insertion is the walk that finds its candidates, one cache miss after the other.
- * Here they come from all pairs within the cells of a {@link Partition}, on the tile kernels, as in
- * PiPNN (arXiv 2602.21247); see docs/decisions/0014.
+ * Here they come from all pairs within the cells of a {@link Partition}, on the tile kernels or by
+ * {@link Sketches}, as in PiPNN (arXiv 2602.21247); see docs/decisions/0014.
  *
  * <ol>
  *   <li>Rows with the vector of an earlier one wait until the end, and become copies.
@@ -76,6 +76,20 @@ public final class BulkLinker {
   /** Where cells miss so many times that, walks find more for the same work. */
   private static final double TOLERANCE = 2.5;
 
+  /** Further probes make up for the neighbors that sketches miss. */
+  private static final double MORE_PROBES = 1.4;
+
+  /**
+   * Cells that are compared by vectors even if there are sketches, before rounding up. They hold a
+   * row's duplicates and near duplicates, which sketches cannot put in order.
+   */
+  private static final double NEAR_PROBES = 1.5;
+
+  /**
+   * A narrow search for the neighbors of a row above layer 0 has efConstruction divided by this.
+   */
+  private static final int NARROW_SHARE = 6;
+
   /** Vectors of a panel, with the widest kernels. */
   private static final int MOST_LANES = 32;
 
@@ -86,7 +100,7 @@ public final class BulkLinker {
   private final HnswInserter inserter;
   private final Scratch.Pool scratches;
 
-  private @Nullable Partition partition;
+  private volatile @Nullable Partition partition;
 
   /** Rows whose cells were too full since the partition was trained. */
   private int crowded;
@@ -120,7 +134,7 @@ public final class BulkLinker {
     long slot =
         Reservoirs.bytes(candidates(parameters), MOST_LANES)
             + (long) parameters.m() * Long.BYTES
-            + (2L * Partition.MOST_PROBES + 8) * Integer.BYTES;
+            + (probeInts(parameters, dimension) + 10L) * Integer.BYTES;
     long width = IndexVectors.width(dimension + 1);
     long panel = MOST_LANES * width;
     // The centroids of two iterations: as they are, in whole panels, and the stage of a panel.
@@ -129,8 +143,26 @@ public final class BulkLinker {
     long slab = Math.max(Partition.SLAB_FLOATS, panel);
     floats += threads * (slab + panel + PairScan.ROWS * width + Partition.SLAB_FLOATS);
     long slots = Math.min(rows, Math.min(nodes / 2, round(nodes)));
-    // A node's hash, cell, first equal row, and places in the lists of rows.
-    return slots * slot + floats * Float.BYTES + 40L * nodes;
+    // A node's hash, cell, first equal row, places in the lists of rows, and sketch.
+    long node = 40L + (Partition.maySketch(dimension + 1) ? Sketches.ROW_BYTES : 0);
+    return slots * slot + floats * Float.BYTES + node * nodes;
+  }
+
+  /** The ints of a slot for its probes, and for the candidates that sketches find. */
+  private static int probeInts(HnswParameters parameters, int dimension) {
+    if (!Partition.maySketch(dimension + 1)) {
+      return 2 * Partition.MOST_PROBES;
+    }
+    // The last term covers the near probes and the header of the candidates' array.
+    return Partition.MOST_SKETCHED_PROBES
+        + SketchCalibration.MOST_OVERSAMPLING * candidates(parameters)
+        + 16;
+  }
+
+  /** The heap that the sketches of so many nodes take between two calls. Any thread. */
+  public long sketchBytes(int nodes) {
+    Partition known = partition;
+    return known != null && known.isSketched() ? (long) nodes * Sketches.ROW_BYTES : 0;
   }
 
   /** Whether so many rows are linked faster in bulk, into a graph that ends with so many nodes. */
@@ -245,8 +277,10 @@ public final class BulkLinker {
       int next = Math.min(ground.length, Math.max(0, SEEDS - nodes.length - upper.length));
       int[] walked =
           IntStream.concat(Arrays.stream(upper), Arrays.stream(ground, 0, next)).toArray();
-      // Half of efConstruction: these walks are for the long edges, and the rounds add near ones.
-      insert(walked, Math.max(parameters.m(), parameters.efConstruction() / 2));
+      // These walks are for the long edges, and the rounds add near ones. Only wide walks tie
+      // small clusters together, but a partition of such clusters has no sketches.
+      int ef = parameters.efConstruction() / (cells.isSketched() ? NARROW_SHARE : 2);
+      insert(walked, Math.max(parameters.m(), ef));
       place(walked, cells, rows[0]);
       place(nodes, cells, rows[0]);
       int all = nodes.length + rows.length;
@@ -258,30 +292,38 @@ public final class BulkLinker {
         int count = Math.min(all - left, (left + rounds - 1) / rounds);
         // In a sparser graph the neighbours of a row are farther away.
         double sparseness = StrictMath.cbrt(cells.trainedOn() / 2.0 / (all - left + count / 2.0));
-        int probed = (int) Math.ceil(probes * Math.max(1, sparseness));
-        linkRound(Arrays.copyOfRange(ground, next, next + count), cells, probed, nearest);
+        linkRound(
+            Arrays.copyOfRange(ground, next, next + count),
+            cells,
+            probes,
+            Math.max(1, sparseness),
+            nearest);
         next += count;
       }
     }
 
-    private void linkRound(int[] round, Partition cells, int probes, Reservoirs nearest) {
+    private void linkRound(
+        int[] round, Partition cells, int probes, double sparseness, Reservoirs nearest) {
       Centroids centroids = cells.centroids();
-      int k = Math.min(probes, Math.min(Partition.MOST_PROBES, centroids.count()));
+      double wanted = sparseness * probes * (cells.isSketched() ? MORE_PROBES : 1);
+      int k = Math.min((int) Math.ceil(wanted), cells.mostProbes());
+      int near = cells.isSketched() ? Math.min(k, (int) Math.ceil(sparseness * NEAR_PROBES)) : k;
       int[] probed = centroids.nearest(round, k, work, before);
       long usual = 2L * k * cells.trainedOn() / centroids.count();
       int mostPairs = (int) Math.max(usual, (long) PAIRS_PER_EF * parameters.efConstruction());
-      CandidateScan scan = new CandidateScan(vectors, cells, end, round, probed, mostPairs);
+      CandidateScan scan = new CandidateScan(vectors, cells, end, round, probed, near, mostPairs);
       nearest.clear();
       scan.run(nearest, work, before);
       int[] rows = scan.rows();
-      RoundLinks linked = new RoundLinks(graph, links, scratches, rows, nearest);
+      RoundLinks linked = new RoundLinks(graph, links, scratches, scan, nearest);
       linked.run(work, before);
       IntStream.Builder left = IntStream.builder();
       Arrays.stream(scan.crowded()).forEach(left);
       for (int slot = 0; slot < rows.length; slot++) {
         if (!linked.isAside(slot)) {
-          cells.put(rows[slot], scan.home(slot));
-        } else if (linked.original(slot) == rows[slot]) {
+          continue;
+        }
+        if (linked.original(slot) == rows[slot]) {
           left.add(rows[slot]);
         } else {
           copy(rows[slot], linked.original(slot));

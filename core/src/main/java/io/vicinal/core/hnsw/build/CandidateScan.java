@@ -3,16 +3,20 @@ package io.vicinal.core.hnsw.build;
 import io.vicinal.core.exact.PairScan;
 import io.vicinal.core.exact.Panels;
 import io.vicinal.core.exact.Reservoirs;
+import io.vicinal.core.hnsw.search.Scratch;
 import io.vicinal.core.vector.IndexVectors;
 import io.vicinal.core.vector.IntTable;
 import io.vicinal.core.vector.SharedWork;
 import java.util.Arrays;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
  * Finds candidate neighbors for one round of a {@link BulkLinker}. In each cell, the rows that
- * probe the cell are compared with the rows that lie in the cell.
+ * probe the cell are compared with the rows that lie in the cell. If the partition has {@link
+ * Sketches}, a row compares vectors only in its <em>near</em> cells, and sketches in its
+ * <em>far</em> cells.
  *
  * <p>The rows are put in the order of their cells, and a row's position is its <em>slot</em>. Its
  * candidates are nodes of the graph and rows of earlier slots, as if the rows were inserted in that
@@ -28,8 +32,21 @@ final class CandidateScan {
   private final Buckets probing;
 
   private final int[] rows;
-  private final int[] homes;
   private final int[] crowded;
+
+  /** The cells of all rows of the round, nearest first. */
+  private final int[] probed;
+
+  /** Where the cells of each slot begin there, and how many it probes. */
+  private final int[] firstProbes;
+
+  private final int[] probeCounts;
+
+  /** How many of these are compared by vectors; the others are compared by sketches. */
+  private final int near;
+
+  /** The position of each slot's row among the sketches of its cell. */
+  private final int[] positions;
 
   /**
    * Plans a scan.
@@ -37,6 +54,7 @@ final class CandidateScan {
    * @param end no node has this number or a greater one
    * @param round the rows, of which none has a cell
    * @param probed for each of them equally many cells, nearest first
+   * @param near how many of these cells are compared by vectors
    * @param mostPairs a row probes no more cells than have so many rows together
    */
   CandidateScan(
@@ -45,7 +63,9 @@ final class CandidateScan {
       int end,
       int[] round,
       int[] probed,
+      int near,
       int mostPairs) {
+    this.near = near;
     this.vectors = vectors;
     this.partition = partition;
     int cells = partition.centroids().count();
@@ -63,16 +83,17 @@ final class CandidateScan {
             cells, round.length, i -> used[i] < least ? IntTable.NONE : probed[i * probes], i -> i);
     int[] order = added.numbers();
     this.rows = Arrays.stream(order).map(i -> round[i]).toArray();
-    this.homes = Arrays.stream(order).map(i -> probed[i * probes]).toArray();
+    this.positions = new int[rows.length];
+    this.probed = probed;
+    this.firstProbes = Arrays.stream(order).map(i -> i * probes).toArray();
+    this.probeCounts = Arrays.stream(order).map(i -> used[i]).toArray();
     this.probing =
-        new Buckets(
-            cells,
-            order.length * probes,
-            i -> {
-              int index = order[i / probes];
-              return i % probes < used[index] ? probed[index * probes + i % probes] : IntTable.NONE;
-            },
-            i -> i / probes);
+        new Buckets(cells, order.length * near, i -> cell(i / near, i % near), i -> i / near);
+  }
+
+  /** The cell of a slot's probe; {@link IntTable#NONE} after its last probe. */
+  private int cell(int slot, int probe) {
+    return probe < probeCounts[slot] ? probed[firstProbes[slot] + probe] : IntTable.NONE;
   }
 
   private int affordable(int[] probed, int first, int probes, Buckets round, int mostPairs) {
@@ -95,17 +116,52 @@ final class CandidateScan {
     return rows;
   }
 
-  /** The cell that the row of a slot lies in. */
-  int home(int slot) {
-    return homes[slot];
-  }
-
   /** The rows that have no slot, because their cells are too full to be scanned. */
   int[] crowded() {
     return crowded;
   }
 
-  /** Offers the candidates of each slot to its reservoir. */
+  /** Puts the rows of the slots that will be linked into their cells. */
+  void place(IntPredicate linked, SharedWork work, IntConsumer before) {
+    for (int slot = 0; slot < rows.length; slot++) {
+      if (linked.test(slot)) {
+        int home = cell(slot, 0);
+        positions[slot] = partition.isSketched() ? partition.sketches(home).size() : 0;
+        partition.put(rows[slot], home);
+      }
+    }
+    if (partition.isSketched() && rows.length > 0) {
+      work.eachWith(
+          partition.centroids().count(),
+          () -> {
+            Sketcher sketcher = new Sketcher(vectors, partition.centroids().centre());
+            return cell -> {
+              before.accept(rows[0]);
+              partition.sketches(cell).complete(sketcher);
+            };
+          });
+    }
+  }
+
+  /** The best candidates of a {@linkplain #place placed} slot in its far cells, by sketches. */
+  int[] farCandidates(int slot, int wanted) {
+    if (probeCounts[slot] <= near) {
+      return Scratch.NO_NODES;
+    }
+    int home = cell(slot, 0);
+    SketchScan scan =
+        new SketchScan(
+            partition.sketches(home).sketch(positions[slot]), partition.oversampling() * wanted);
+    for (int i = near; i < probeCounts[slot]; i++) {
+      int cell = cell(slot, i);
+      Sketches list = partition.sketches(cell);
+      // This round's rows are the last of a list, and those of later cells have later slots.
+      scan.compare(list, cell < home ? list.size() : nodes.size(cell));
+    }
+    return scan.rows();
+  }
+
+  /** Offers the candidates in the near cells of each slot to its reservoir. */
   void run(Reservoirs nearest, SharedWork work, IntConsumer before) {
     work.eachWith(
         partition.centroids().count(),

@@ -1,5 +1,6 @@
 package io.vicinal.core.hnsw.build;
 
+import io.vicinal.core.distance.MetricDistance;
 import io.vicinal.core.exact.Centre;
 import io.vicinal.core.exact.PairScan;
 import io.vicinal.core.exact.Panels;
@@ -24,11 +25,13 @@ final class Centroids {
 
   private final IndexVectors vectors;
   private final float[][] centroids;
+  private final float[] centre;
   private final Panels panels;
 
   private Centroids(IndexVectors vectors, float[][] centroids, float[] centre) {
     this.vectors = vectors;
     this.centroids = centroids;
+    this.centre = centre;
     int[] cells = IntStream.range(0, centroids.length).toArray();
     this.panels =
         new Panels(vectors)
@@ -78,7 +81,25 @@ final class Centroids {
         }
       }
     }
+    if (vectors.metric().scales()) {
+      Arrays.stream(means).forEach(this::normalize);
+    }
     return means;
+  }
+
+  /**
+   * Scales a mean to length 1, as in spherical k-means. The mean of a diffuse cell is short, so it
+   * would otherwise be near to all rows, and most rows would probe the same large cells.
+   */
+  private void normalize(float[] mean) {
+    if (MetricDistance.squaredLength(mean, 0, mean.length) > 0) {
+      vectors.metric().prepare(mean, 0, mean.length);
+    }
+  }
+
+  /** The padded centre of all rows; not to be changed. */
+  float[] centre() {
+    return centre;
   }
 
   int count() {

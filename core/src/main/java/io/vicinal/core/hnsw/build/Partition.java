@@ -24,26 +24,43 @@ final class Partition {
 
   static final int MOST_PROBES = 64;
 
+  /** A probe by sketches costs a fraction of one by vectors. */
+  static final int MOST_SKETCHED_PROBES = 160;
+
   /** Rows whose neighbours are looked up exactly, and how many of them. */
   private static final int SAMPLE = 128;
 
   private static final int NEIGHBORS = 10;
+
+  private static final int LEAST_SKETCHED_DIMENSION = 128;
+
+  /** Sketches save nothing if so few probes find that share of the neighbors. */
+  private static final int FEW_PROBES = 8;
+
+  private static final double FOUND_BY_FEW = 0.93;
 
   /** Floats of the vectors that are packed at a time. */
   static final int SLAB_FLOATS = 1 << 18;
 
   private final Centroids centroids;
   private final int trainedOn;
+  private final int oversampling;
 
   /** The share of the sample's neighbours that lie in the nearest cell, the nearest two, … */
   private final double[] recalls;
 
+  /** The nodes of each cell, in the order in which they were put; no lists without sketches. */
+  private final Sketches[] sketches;
+
   private int[] cells = {};
 
-  private Partition(Centroids centroids, int trainedOn, double[] recalls) {
+  private Partition(Centroids centroids, int trainedOn, double[] recalls, int oversampling) {
+    this.oversampling = oversampling;
     this.centroids = centroids;
     this.trainedOn = trainedOn;
     this.recalls = recalls;
+    this.sketches = new Sketches[oversampling > 0 ? centroids.count() : 0];
+    Arrays.setAll(sketches, cell -> new Sketches());
   }
 
   /**
@@ -64,7 +81,7 @@ final class Partition {
     int[] half = Arrays.copyOf(rows, rows.length / 2);
     Arrays.sort(half);
     int[] neighbors = neighbors(vectors, sample, half, centroids.of(0), work, before);
-    int most = Math.min(MOST_PROBES, centroids.count());
+    int most = Math.min(MOST_SKETCHED_PROBES, centroids.count());
     int[] probed = centroids.nearest(sample, most, work, before);
     int[] homes = centroids.nearest(neighbors, 1, work, before);
     double[] recalls = new double[most];
@@ -75,7 +92,18 @@ final class Partition {
         recalls[probe] += found ? 1.0 / homes.length : 0;
       }
     }
-    return new Partition(centroids, rows.length, recalls);
+    int oversampling =
+        maySketch(vectors.dimension()) && recalls[Math.min(FEW_PROBES, most) - 1] < FOUND_BY_FEW
+            ? SketchCalibration.oversampling(
+                vectors, sample, neighbors, half, centroids.centre(), work, before)
+            : 0;
+    int allowed = oversampling > 0 ? most : Math.min(most, MOST_PROBES);
+    return new Partition(centroids, rows.length, Arrays.copyOf(recalls, allowed), oversampling);
+  }
+
+  /** Whether vectors of a dimension take much longer to compare than their sketches. */
+  static boolean maySketch(int dimension) {
+    return dimension >= LEAST_SKETCHED_DIMENSION;
   }
 
   /** As many as make finding a row's cells cost about half as much as scanning them. */
@@ -142,6 +170,10 @@ final class Partition {
     return probes;
   }
 
+  int mostProbes() {
+    return recalls.length;
+  }
+
   /** The share of a row's neighbours that so many probes find. */
   double recall(int probes) {
     return recalls[probes - 1];
@@ -159,5 +191,23 @@ final class Partition {
       Arrays.fill(cells, had, cells.length, IntTable.NONE);
     }
     cells[row] = cell;
+    if (isSketched() && cell != IntTable.NONE) {
+      sketches[cell].add(row);
+    }
+  }
+
+  /** Whether neighbors are spread over many cells, and sketches find them. */
+  boolean isSketched() {
+    return oversampling > 0;
+  }
+
+  /** How many of the nearest rows by sketches are rescored for each candidate that is wanted. */
+  int oversampling() {
+    return oversampling;
+  }
+
+  /** The nodes of a cell, if the partition {@linkplain #isSketched is sketched}. */
+  Sketches sketches(int cell) {
+    return sketches[cell];
   }
 }

@@ -19,8 +19,9 @@ import java.util.stream.IntStream;
  *
  * <ol>
  *   <li>Rows whose candidates cannot be trusted, and copies, are set aside. Nobody links to them.
- *   <li>The others choose their neighbours and write their lists, which name nodes and rows of
- *       earlier slots. Nobody else knows them yet.
+ *   <li>The others get further candidates from their far cells, if there are sketches.
+ *   <li>They choose their neighbours and write their lists, which name nodes and rows of earlier
+ *       slots. Nobody else knows them yet.
  *   <li>Slot by slot they are attached to a parent, and so become visible after all that they name.
  *   <li>They are added to the lists of their neighbours; a list that overflows is pruned once.
  * </ol>
@@ -49,6 +50,7 @@ final class RoundLinks {
   private final HnswGraph graph;
   private final GraphLinks links;
   private final Scratch.Pool scratches;
+  private final CandidateScan scan;
   private final int[] rows;
   private final Reservoirs nearest;
 
@@ -62,11 +64,16 @@ final class RoundLinks {
   private final long[] edges;
 
   RoundLinks(
-      HnswGraph graph, GraphLinks links, Scratch.Pool scratches, int[] rows, Reservoirs nearest) {
+      HnswGraph graph,
+      GraphLinks links,
+      Scratch.Pool scratches,
+      CandidateScan scan,
+      Reservoirs nearest) {
     this.graph = graph;
     this.links = links;
     this.scratches = scratches;
-    this.rows = rows;
+    this.scan = scan;
+    this.rows = scan.rows();
     this.nearest = nearest;
     this.aside = new int[rows.length];
     this.edges = new long[rows.length * graph.parameters().m()];
@@ -74,11 +81,15 @@ final class RoundLinks {
     Arrays.stream(rows).forEach(inRound::set);
   }
 
-  /** Links all rows but those that it sets aside. */
+  /** Links all rows but those that it sets aside, and puts them into their cells. */
   void run(SharedWork work, IntConsumer before) {
     eachSlot(work, before, (slot, scratch) -> aside[slot] = examine(slot, scratch));
     IntStream.range(0, rows.length).filter(this::isAside).forEach(i -> setAside.set(rows[i]));
-    eachSlot(work, before, this::choose);
+    scan.place(slot -> !isAside(slot), work, before);
+    // This is a separate pass, because reading vectors would push the sketches out of the cache.
+    int[][] far = new int[rows.length][];
+    eachSlot(work, before, (slot, scratch) -> far[slot] = farCandidates(slot));
+    eachSlot(work, before, (slot, scratch) -> choose(slot, far[slot], scratch));
     eachSlot(new SharedWork(work.name(), work.executor(), 1), before, this::attach);
     Arrays.sort(edges);
     work.each(0, (edges.length + EDGE_SHARE - 1) / EDGE_SHARE, share -> linkBack(share, before));
@@ -144,7 +155,11 @@ final class RoundLinks {
     return farthest;
   }
 
-  private void choose(int slot, Scratch scratch) {
+  private int[] farCandidates(int slot) {
+    return isAside(slot) ? Scratch.NO_NODES : scan.farCandidates(slot, nearest.kept());
+  }
+
+  private void choose(int slot, int[] far, Scratch scratch) {
     if (isAside(slot)) {
       return;
     }
@@ -153,7 +168,7 @@ final class RoundLinks {
     VectorQuery vector = scratch.vectorQuery.ofRow(row);
     float error = MOST_ERROR * Candidates.rank(farthest(slot));
     CandidatePool found = scratch.pool;
-    found.reset(count);
+    found.reset(nearest.kept());
     for (int i = 0; i < count; i++) {
       int node = nearest.node(slot, i);
       if (!setAside.get(node)) {
@@ -161,6 +176,11 @@ final class RoundLinks {
         float rank = estimate > PRECISE * error ? estimate : vector.rank(node);
         found.offer(Candidates.of(rank / RELAXATION, node));
       }
+    }
+    float[] ranks = new float[far.length];
+    vector.ranks(far, far.length, ranks);
+    for (int i = 0; i < far.length; i++) {
+      found.offer(Candidates.of(ranks[i] / RELAXATION, far[i]));
     }
     graph.allocate(row, 0);
     links.choose(row, 0, found, scratch);

@@ -38,11 +38,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class BulkLinkerTest {
   private static final long SEED = Long.getLong("vicinal.seed", 29L);
   private static final int DIMENSION = 15;
+  private static final int WIDE = 128;
   private static final int ROWS = BulkLinker.LEAST_NODES;
   private static final int K = 10;
   private static final int EF = 32;
@@ -239,6 +241,73 @@ class BulkLinkerTest {
     Partition trained = Partition.train(vectors, all, new int[] {ROWS - 1}, ALONE, row -> {});
 
     assertThat(IntStream.rangeClosed(1, 20)).allMatch(k -> trained.recall(k) == expected.recall(k));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"COSINE, 0.88, 0.85", "DOT, 0.78, 0.65"})
+  void findsTheNearestWhereFarCellsAreComparedBySketches(
+      Metric metric, double least, double leastOfTight) {
+    IntFunction<float[]> diffuse = diffuse();
+    float[][] rows = rows(ROWS + 1500, diffuse);
+    // The second run has duplicates, and near duplicates whose sketches are all alike.
+    System.arraycopy(rows, 0, rows, ROWS, 100);
+    IntFunction<float[]> tight = row -> around(rows[row % 10], 0.1f);
+    System.arraycopy(rows(300, tight), 0, rows, ROWS + 100, 300);
+    HnswBuilder builder = HnswBuilder.create(metric, WIDE, PARAMETERS, SEED, 0);
+    HnswIndex index = builder.index();
+    builder.append(VectorSource.of(rows), rows.length);
+
+    builder.link(ROWS, ALONE, row -> {});
+    builder.link(rows.length, new SharedWork("linking", NEW_THREAD, 2), row -> {});
+
+    HnswFixture.assertSound(index);
+    assertThat(builder.memoryBytes() - index.memory().vectors() - index.memory().graph())
+        .isGreaterThanOrEqualTo((long) rows.length * Sketches.ROW_BYTES);
+    assertThat(IntStream.range(0, 100).filter(row -> index.graph().original(ROWS + row) == row))
+        .hasSizeGreaterThan(95);
+    assertThat(recall(index, rows(200, diffuse))).as("seed %d", SEED).isGreaterThan(least);
+    assertThat(recall(index, rows(50, tight))).as("seed %d", SEED).isGreaterThan(leastOfTight);
+  }
+
+  @Test
+  void isDeterministicWithSketches() {
+    float[][] rows = rows(ROWS, diffuse());
+
+    assertThat(lists(linked(Metric.COSINE, rows))).isEqualTo(lists(linked(Metric.COSINE, rows)));
+  }
+
+  @Test
+  void usesSketchesOnlyWhereTheyAreNeededAndFindTheNeighbors() {
+    IntFunction<float[]> diffuse = diffuse();
+    float[][] centres = rows(20, diffuse);
+
+    assertThat(isSketched(diffuse)).isTrue();
+    assertThat(isSketched(row -> around(centres[row % 20], 0.1f))).isFalse();
+    assertThat(isSketched(row -> around(new float[4 * WIDE], 1))).isFalse();
+  }
+
+  private static boolean isSketched(IntFunction<float[]> row) {
+    float[][] rows = rows(ROWS, row);
+    HeapVectors vectors =
+        HeapVectors.of(
+            MetricDistance.of(Metric.COSINE), rows[0].length, ROWS, VectorSource.of(rows));
+    int[] all = IntStream.range(0, ROWS).toArray();
+    return Partition.train(vectors, all, all, ALONE, each -> {}).isSketched();
+  }
+
+  /** Wide vectors without clusters, in a random subspace of 16 dimensions. */
+  private IntFunction<float[]> diffuse() {
+    float[][] axes = rows(16, axis -> around(new float[WIDE], 1));
+    return row -> {
+      float[] vector = new float[WIDE];
+      for (float[] axis : axes) {
+        float weight = (float) random.nextGaussian();
+        for (int i = 0; i < WIDE; i++) {
+          vector[i] += weight * axis[i];
+        }
+      }
+      return vector;
+    };
   }
 
   @Test
