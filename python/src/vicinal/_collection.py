@@ -113,8 +113,7 @@ class Collection:
         """A handle whose writes name the model that has made their vectors, by vector column.
 
         A column with a source then stores these vectors in place of embedding the texts, and a
-        column of another model refuses them unless its source is lenient. It does not apply to
-        `update`.
+        column of another model refuses them. It does not apply to `update`.
         """
         if not isinstance(models, Mapping) or not all(
             isinstance(each, str) for pair in models.items() for each in pair

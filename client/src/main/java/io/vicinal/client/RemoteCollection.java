@@ -206,8 +206,8 @@ public final class RemoteCollection implements VectorCollection {
   /**
    * A handle whose writes say which model has made their vectors of their texts. A field with a
    * {@linkplain io.vicinal.api.EmbeddingSource source} then stores them in place of embedding the
-   * texts, and a field of another model refuses them unless its source is lenient. It needs nodes
-   * of release 0.4.0, and does not apply to {@link #patchWhere}.
+   * texts, and a field of another model refuses them. It needs nodes of release 0.4.0, and does not
+   * apply to {@link #patchWhere}.
    *
    * @param models the name of the model, by vector field
    */

@@ -66,14 +66,11 @@ public record TextInput(
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} or {@link ErrorCode#UNKNOWN_FIELD}
    *     if the collection cannot take them; {@link ErrorCode#INVALID_CONFIGURATION} if a field
-   *     names another model or source, unless its source is lenient
+   *     names another model or source
    */
   public CollectionSchema schema(CollectionSchema collection) {
     SourceProperties.checkOption(collection, embed);
-    // The writers of a lenient source continue when its model is changed.
-    Map<String, String> binding = new TreeMap<>(models);
-    SourceProperties.lenient(collection).forEach(source -> binding.remove(source.field()));
-    VectorModels.check(binding, collection);
+    VectorModels.check(models, collection);
     CollectionSchema stored = documents ? chunking(collection).documents(collection) : collection;
     if (embed.isEmpty()) {
       return stored;

@@ -383,8 +383,8 @@ public final class TextIntake {
         return chunking.vector().equals(source.field());
       }
     }
-    String named = input.models().get(source.field());
-    return input.embed().containsKey(source.field()) || (named != null && source.hasModel(named));
+
+    return input.embed().containsKey(source.field()) || input.models().containsKey(source.field());
   }
 
   private Mutation stored(Mutation change) {

@@ -180,9 +180,8 @@ class ChangeModelCommandTest {
           .as(attempt)
           .isEmpty();
     }
-    assertThat(upsert(films.withModels(Map.of("v", second)), "Ran", own))
-        .as("with another model's name")
-        .contains(vectorOf("Ran"));
+    assertThatThrownBy(() -> upsert(films.withModels(Map.of("v", second)), "Ran", own))
+        .hasMessageContaining(second);
     assertThat(upsert(films.withModels(Map.of("v", first)), "Own", own)).contains(own);
 
     setProperty("resent", "embedding.v.model", Optional.of("absent"));

@@ -43,6 +43,8 @@ public record SourceVectors(FolderModel model, Map<String, String> sentModels, L
     EmbeddingSource.allIn(schema).stream()
         .filter(source -> !isNamed(source))
         .forEach(source -> models.remove(source.field()));
+    // A change of model can make any field a standby field while the job runs.
+    models.putAll(sentModels);
     return collection.withModels(models);
   }
 

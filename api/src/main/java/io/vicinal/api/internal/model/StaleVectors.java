@@ -76,7 +76,8 @@ public record StaleVectors(VectorCollection collection, EmbeddingSource source) 
 
   /**
    * Whether a changed record loses its sent vector if its text gets none. The retry of a stale
-   * write is unproven, so such a vector stays only where no backfill could replace it.
+   * write is unproven, so such a vector stays only if the model or the text is missing, or the
+   * field needs a vector.
    */
   public boolean discards(VectorRecord written, Verdict verdict, boolean hasModel) {
     return verdict == Verdict.STALE
