@@ -140,7 +140,7 @@ public final class HnswSearch {
       int accepted) {
     SearchPlan plan =
         allowsTwoHops(effort) ? plan(ef, filter, accepted) : planForRecall(ef, filter, accepted);
-    if (plan != SearchPlan.TWO_HOP_WALK || !effort.isDefault()) {
+    if (plan != SearchPlan.TWO_HOP_WALK || !effort.isDefault() || index.linked() == 0) {
       return by(plan, query, k, ties, ef, filter, accepted);
     }
     Scratch scratch = scratchFor(query);
