@@ -52,7 +52,7 @@ def measure(settings: argparse.Namespace, node: processes.Node) -> tuple[str, li
     for peer in peers:
         peer.start()
     with engines.resident(WORK):
-        defaults = [line for engine in ours for line in trials.defaults(engine, corpus)]
+        defaults = trials.defaults(ours, corpus)
         changes = [trials.changes(engine, corpus) for engine in ours]
         equal = trials.at_equal_recall(systems, corpus)
     names = [peer.name for peer in peers]
@@ -80,6 +80,10 @@ def main() -> None:
         environment.install(distribution)
     flags = os.environ.get("VICINAL_JAVA_OPTS", processes.JAVA_OPTIONS)
     os.environ["VICINAL_JAVA_OPTS"] = f"{flags} -Xmx{settings.heap}m"
+    from scale.data import shared
+
+    # A missing data set is refused before minutes of embedding.
+    shared("text")
     # Before the node starts, because this may build its jars.
     wordnet.make()
     try:

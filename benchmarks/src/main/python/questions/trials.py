@@ -13,18 +13,28 @@ EFS = (10, 16, 24, 32, 48, 64, 96, 128, 192, 256, 384, 512, 768, 1024, 2048, 409
 PROBES = (10, 20, 30, 45, 70, 100, 150, 225, 350, 500, 1000, 2000)
 
 
-def defaults(engine: Vicinal, corpus: Corpus) -> list[list[str]]:
-    """The recall and the CPU of searches that set nothing. The hardest kind comes first."""
+def _forget_queries(engine: Vicinal) -> None:
+    """Restarts the node without what it has learned from earlier queries."""
+    engine.stop()
+    for file in engine.folder.rglob("recall.json"):
+        file.unlink()
+    engine.start()
+
+
+def defaults(engines: list[Vicinal], corpus: Corpus) -> list[list[str]]:
+    """The recall and the CPU of searches that set nothing, in collections of one node."""
     lines = []
-    for kind, queries in reversed(corpus.queries.items()):
+    for kind, queries in corpus.queries.items():
         truth = corpus.truth[kind]
-        first, _ = trials.run(engine, queries[:FIRST], {}, truth[:FIRST])
-        later, _ = trials.run(engine, queries[FIRST:], {}, truth[FIRST:])
-        lines.append([f"`{engine.index}`", kind, f"{first:.3f}", f"{later:.3f}"])
-    engine.await_idle()
-    rounds = [trials.searches(engine, corpus.queries[line[1]], {}) for line in lines]
-    timed = zip(lines, trials.alternate(rounds), strict=True)
-    return [[*line, f"{millis:.1f}"] for line, (millis, _) in timed]
+        _forget_queries(engines[0])
+        for engine in engines:
+            first, _ = trials.run(engine, queries[:FIRST], {}, truth[:FIRST])
+            later, _ = trials.run(engine, queries[FIRST:], {}, truth[FIRST:])
+            engine.await_idle()
+            ((millis, _),) = trials.alternate([trials.searches(engine, queries, {})])
+            figures = [f"{first:.3f}", f"{later:.3f}", f"{millis:.1f}"]
+            lines.append([f"`{engine.index}`", kind, *figures])
+    return sorted(lines)
 
 
 def changes(engine: Vicinal, corpus: Corpus) -> list[str]:
