@@ -75,8 +75,8 @@ record DirectoryLayout(SegmentSizes sizes, SegmentSizes bySize) {
       logger.warn(
           "Directory {} is large, but keeps segments that readers fetch whole. To have it read by"
               + " range, which releases before 0.3.0 refuse, compact it once with the option"
-              + " 'large-directory-megabytes' = 0. To keep it without this warning, set that option"
-              + " above its size",
+              + " 'large-directory-megabytes' = 0, and with 'ivf-version' = 1 for readers of 0.3.0."
+              + " To keep it without this warning, set the first option above its size",
           files);
     }
   }
