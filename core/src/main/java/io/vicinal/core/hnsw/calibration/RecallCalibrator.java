@@ -49,6 +49,9 @@ public final class RecallCalibrator {
   /** About twice the widest ef of the trials of one neighbor. */
   private static final int UNTRIED_EF = 400;
 
+  /** With a lower recall in the widest of those trials, that ef would miss the default target. */
+  private static final double ALMOST_ENOUGH = 0.92;
+
   private final IndexView index;
   private final HnswSearch search;
   private final IndexVectors vectors;
@@ -160,7 +163,9 @@ public final class RecallCalibrator {
     double missed = metric == Metric.DOT ? DOT_MISSED : MISSED;
     double recall = 1 - missed * (1 - target.recall());
     OptionalInt ofRows = known.ef(k, recall);
-    if (ofRows.isEmpty() && effort.isDefault()) {
+    if (ofRows.isEmpty()
+        && effort.isDefault()
+        && (k > 1 || known.recall(1, UNTRIED_EF).orElse(0) >= ALMOST_ENOUGH)) {
       // The trials of one neighbor end at a small ef. The ef of more neighbors spares a scan.
       int least = k == 1 ? UNTRIED_EF : 0;
       ofRows =

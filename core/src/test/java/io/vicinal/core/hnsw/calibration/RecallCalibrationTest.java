@@ -149,6 +149,10 @@ class RecallCalibrationTest {
     HnswFixture.readCalibration(index, new RecallCalibration(100, RankProfile.UNKNOWN, curves));
     IndexEffort effort = new IndexEffort(RecallTarget.DEFAULT, 1, 64, false);
     assertThat(index.ef(effort, 3)).hasValue(385);
+    assertThat(index.ef(effort, 1)).hasValue(400);
+
+    List<RecallCurve> poor = List.of(curve(1, point(195, 0.8, 0)), curves.get(1));
+    HnswFixture.readCalibration(index, new RecallCalibration(100, RankProfile.UNKNOWN, poor));
     assertThat(index.ef(effort, 1)).isEmpty();
   }
 
