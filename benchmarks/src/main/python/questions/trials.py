@@ -10,7 +10,7 @@ MEASURED = 400
 # A node has so many queries to notice that their kind has changed.
 LEAD = 200
 EFS = (10, 16, 24, 32, 48, 64, 96, 128, 192, 256, 384, 512, 768, 1024, 2048, 4096)
-PROBES = (10, 20, 30, 45, 70, 100, 150, 225, 350, 500, 1000, 2000)
+PROBES = (3, 5, 7, 10, 14, 20, 30, 45, 70, 100, 150, 225, 350, 500, 1000, 2000)
 
 
 def _forget_queries(engine: Vicinal) -> None:
