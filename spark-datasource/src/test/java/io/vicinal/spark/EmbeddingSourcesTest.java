@@ -225,18 +225,18 @@ final class EmbeddingSourcesTest {
   @Test
   void theScannedColumnsHinderNeitherSchemaEvolutionNorJoins() {
     Dialect.assume("4.2");
-    create("evolving", "lenient");
-    spark.sql("INSERT INTO vec.evolving VALUES (1, 'Own', array_repeat(1F, 384))");
+    create("widening", "lenient");
+    spark.sql("INSERT INTO vec.widening VALUES (1, 'Own', array_repeat(1F, 384))");
 
     spark.sql(
         """
-        MERGE WITH SCHEMA EVOLUTION INTO vec.evolving t USING (SELECT 1L AS id, 5 AS stars) s
+        MERGE WITH SCHEMA EVOLUTION INTO vec.widening t USING (SELECT 1L AS id, 5 AS stars) s
         ON t.id = s.id WHEN MATCHED THEN UPDATE SET title = 'A pump', stars = s.stars""");
 
-    assertEmbedded("evolving", Map.of("A pump", 1L));
+    assertEmbedded("widening", Map.of("A pump", 1L));
     String join =
         """
-        SELECT d.stars, d._distance > 0 FROM (SELECT array_repeat(1F, 384) AS q) JOIN vec.evolving d
+        SELECT d.stars, d._distance > 0 FROM (SELECT array_repeat(1F, 384) AS q) JOIN vec.widening d
         APPROX NEAREST 1 BY SIMILARITY vector_cosine_similarity(q, d.v)""";
     assertThat(spark.rows(join)).hasToString("[[5,true]]");
   }
