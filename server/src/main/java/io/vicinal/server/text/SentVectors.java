@@ -123,7 +123,9 @@ final class SentVectors {
     for (int i : changed) {
       VectorRecord record = sent.get(i);
       float[] vector = embedded.vectors().get(rule.textOf(record));
-      if (vector != null || rule.discards(record, verdicts.get(i), embedded.hasModel())) {
+      if (vector != null
+          || verdicts.get(i) == Verdict.STALE
+          || (embedded.hasModel() && rule.discardsUnproven(record))) {
         edits.put(record, withVector(record, vector));
       }
     }

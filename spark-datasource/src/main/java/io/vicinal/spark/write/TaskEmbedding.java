@@ -18,7 +18,6 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -109,8 +108,8 @@ public final class TaskEmbedding {
         };
     for (int row : columns.embedAgain(rows.keySet(), filler)) {
       VectorRecord written = columns.record(schema.idType(), row);
-      Verdict verdict = Objects.requireNonNull(rows.get(row));
-      if (rule.discards(written, verdict, node.hasModel(columns.source().field()))) {
+      boolean hasModel = node.hasModel(columns.source().field());
+      if (rows.get(row) == Verdict.STALE || (hasModel && rule.discardsUnproven(written))) {
         rule.checkUnembedded(written.id());
         if (schema.vectorField(columns.source().field()).nullable()) {
           columns.clearRow(row);

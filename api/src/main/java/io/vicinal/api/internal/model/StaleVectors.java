@@ -31,7 +31,7 @@ public record StaleVectors(VectorCollection collection, EmbeddingSource source) 
   public enum Verdict {
     /** The record has this vector for this text, so the vector stays. */
     UNCHANGED,
-    /** The text is embedded. If it gets no vector, {@link StaleVectors#discards} decides. */
+    /** The text is embedded. If the model fails, {@link StaleVectors#discardsUnproven} decides. */
     UNPROVEN,
     /** The record has this vector for another text. The new text is embedded. */
     STALE
@@ -75,15 +75,12 @@ public record StaleVectors(VectorCollection collection, EmbeddingSource source) 
   }
 
   /**
-   * Whether a changed record loses its sent vector if its text gets none. The retry of a stale
-   * write is unproven, so such a vector stays only if the model or the text is missing, or the
-   * field needs a vector.
+   * Whether a record loses an unproven vector if the model fails on its text. The retry of a stale
+   * write is unproven, so such a vector stays only if the text is blank or the field needs a
+   * vector.
    */
-  public boolean discards(VectorRecord written, Verdict verdict, boolean hasModel) {
-    return verdict == Verdict.STALE
-        || (hasModel
-            && collection.schema().vectorField(source.field()).nullable()
-            && !textOf(written).isBlank());
+  public boolean discardsUnproven(VectorRecord written) {
+    return collection.schema().vectorField(source.field()).nullable() && !textOf(written).isBlank();
   }
 
   /** The text of a record, which is empty if it has none. */
