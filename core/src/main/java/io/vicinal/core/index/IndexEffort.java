@@ -1,9 +1,7 @@
 package io.vicinal.core.index;
 
 import io.vicinal.api.SearchEffort;
-import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VectorField;
-import java.util.OptionalInt;
 
 /**
  * Says how hard an index is searched.
@@ -37,15 +35,6 @@ public record IndexEffort(SearchEffort asked, double widening, int leastEf, bool
   /** Whether neither the request nor the field has set it. */
   public boolean isDefault() {
     return leastEf > 0;
-  }
-
-  /** The ef for real queries, given the calibrated one; empty for an exact search. */
-  public OptionalInt widen(OptionalInt calibrated) {
-    if (widening == 1 || calibrated.isEmpty()) {
-      return calibrated;
-    }
-    double ef = Math.ceil(calibrated.getAsInt() * widening);
-    return ef > SearchRequest.MAX_K ? OptionalInt.empty() : OptionalInt.of((int) ef);
   }
 
   /** The same widening of another effort. */

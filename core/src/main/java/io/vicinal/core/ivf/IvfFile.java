@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class IvfFile {
-  private static final int WITHOUT_CELLS = 1;
-  private static final FormatVersions VERSIONS = new FormatVersions(WITHOUT_CELLS, 2);
+  private static final int WITHOUT_CELLS = IndexRevision.INITIAL.ivfVersion();
+  private static final FormatVersions VERSIONS =
+      new FormatVersions(WITHOUT_CELLS, IndexRevision.CELLS.ivfVersion());
   private static final int ALIGNMENT = 64;
 
   /** Of the lists. It bounds the heap that the centroids of an uploaded file can take. */
@@ -89,8 +90,7 @@ final class IvfFile {
   }
 
   static FileHeader header(UUID owner, IndexRevision revision) {
-    int version = revision == IndexRevision.INITIAL ? WITHOUT_CELLS : VERSIONS.newest();
-    return new FileHeader(FileKind.IVF, version, owner);
+    return new FileHeader(FileKind.IVF, revision.ivfVersion(), owner);
   }
 
   /** Writes all between the header and the codes. */
