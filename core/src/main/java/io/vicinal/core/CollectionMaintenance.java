@@ -47,6 +47,7 @@ final class CollectionMaintenance {
       engine.snapshots().forgetExpired();
       long now = clock.nanoTime();
       engine.maintenance().recoverSpace(now);
+      engine.maintenance().mergeAtRest(now);
       sealWhatIsOld(now);
       cutLog();
       purgeIfDue();

@@ -68,6 +68,7 @@ public final class LogMaintenance {
     try {
       if (log.status().failure().isEmpty()) {
         engine.maintenance().recoverSpace(now);
+        engine.maintenance().mergeAtRest(now);
         idle.run(appliedBytes.getAsLong() - bytesThen, trimmed.equals(engine.durable()), now);
       }
       keepShort(now);

@@ -7,11 +7,13 @@ import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.Lifetime;
 import io.vicinal.core.engine.growing.TailIndexer;
 import io.vicinal.core.engine.merge.Compactor;
+import io.vicinal.core.engine.merge.RestTimer;
 import io.vicinal.core.engine.merge.SpaceReclaimPolicy;
 import io.vicinal.core.engine.search.EngineSearch;
 import io.vicinal.core.engine.snapshot.Checkpoints;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.write.EngineState;
+import io.vicinal.core.index.IndexRevision;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
@@ -34,6 +36,7 @@ public final class Maintenance {
   private final Lifetime lifetime;
   private final SpaceReclaimPolicy policy = new SpaceReclaimPolicy();
   private final OverlayPolicy overlays = new OverlayPolicy();
+  private final RestTimer rest = new RestTimer();
   private final MemoryReclaimer reclaimer;
   private final BackgroundTask sealing;
   private final BackgroundTask merging;
@@ -142,6 +145,22 @@ public final class Maintenance {
   public void compactLater() {
     if (state.damage().first().isEmpty()) {
       merging.start(compactor::run);
+    }
+  }
+
+  /**
+   * Merges inverted files further in the background, once a load has ended. To be called about once
+   * a second, by one thread at a time.
+   *
+   * @param now nanoseconds, as of {@link System#nanoTime}
+   */
+  public void mergeAtRest(long now) {
+    // A large segment in the old layout would keep that layout long after an upgrade.
+    boolean writesCells = options.segmentVersions().indexRevision().get() != IndexRevision.INITIAL;
+    boolean isFree =
+        !sealing.isPending() && !merging.isPending() && state.damage().first().isEmpty();
+    if (writesCells && isFree && rest.fires(checkpoints.manifestVersion(), now)) {
+      merging.start(compactor::runAtRest);
     }
   }
 

@@ -21,35 +21,8 @@ record Compaction(List<SegmentView> sources) {
   /** A segment is rewritten once more than this part of its rows is deleted. */
   static final double MAX_DELETED = 0.25;
 
-  /** Segments of unlike sizes are merged only if the largest grows by this part of its rows. */
-  private static final double LEAST_GROWTH = 0.05;
-
-  /** And only up to so many rows: their caller waits, and another node for ten minutes at most. */
-  private static final int MOST_ACROSS_CLASSES = 500_000;
-
   /** Smaller segments are all in one class. */
   private static final int SMALLEST_CLASS = 4096;
-
-  /**
-   * Says which segments are merged.
-   *
-   * @param fanIn so many segments of a size class are merged; those of a class differ in size by
-   *     less than this factor. A power of two
-   * @param maxRows of a merged segment
-   * @param acrossClasses whether segments of any sizes are merged once no class has enough
-   */
-  record Policy(int fanIn, long maxRows, boolean acrossClasses) {
-    /**
-     * Each graph costs a search much, and a merge reuses the largest. A larger one takes too long.
-     */
-    static final Policy GRAPHS = new Policy(4, 4_000_000, false);
-
-    /** For a caller who asks for a compaction, and so prefers fast searches to few rewrites. */
-    static final Policy FEWEST_GRAPHS = new Policy(GRAPHS.fanIn(), GRAPHS.maxRows(), true);
-
-    /** Lists are built anew, and cost a search little: rows are rewritten less often. */
-    static final Policy LISTS = new Policy(8, 16_000_000, false);
-  }
 
   Compaction {
     sources = List.copyOf(sources);
@@ -59,7 +32,7 @@ record Compaction(List<SegmentView> sources) {
    * The next compaction that pays, or one without sources if there is none. Segments without a row
    * that exists are left to the next checkpoint, which drops them.
    */
-  static Compaction choose(List<SegmentView> candidates, Policy policy) {
+  static Compaction choose(List<SegmentView> candidates, MergePolicy policy) {
     List<SegmentView> segments =
         candidates.stream().filter(segment -> segment.liveRows() > 0).toList();
     for (SegmentView segment : segments) {
@@ -77,29 +50,30 @@ record Compaction(List<SegmentView> sources) {
         return new Compaction(fitting);
       }
     }
-    return new Compaction(policy.acrossClasses() ? smallest(segments) : List.of());
+    return new Compaction(smallest(segments, policy.unlike()));
   }
 
   /** Whether some of the chosen sources pay alone: they may be a large segment and a few rows. */
-  static boolean pays(List<SegmentView> some, Policy policy) {
+  static boolean pays(List<SegmentView> some, MergePolicy policy) {
     return some.stream().mapToInt(each -> sizeClass(each, policy)).distinct().count() == 1
-        || smallest(some).size() == some.size();
+        || smallest(some, policy.unlike()).size() == some.size();
   }
 
   /** As many of the smallest segments as fit together, without large ones that gain too little. */
-  private static List<SegmentView> smallest(List<SegmentView> segments) {
+  private static List<SegmentView> smallest(
+      List<SegmentView> segments, MergePolicy.UnlikeSizes rule) {
     List<SegmentView> ascending =
         segments.stream().sorted(Comparator.comparingInt(SegmentView::liveRows)).toList();
     int chosen = 0;
     long smaller = 0;
     for (int i = 0; i < ascending.size(); i++) {
       int rows = ascending.get(i).liveRows();
-      if (smaller + rows <= MOST_ACROSS_CLASSES && smaller >= LEAST_GROWTH * rows) {
+      if (smaller + rows <= rule.maxRows() && smaller >= rule.leastGrowth() * rows) {
         chosen = i + 1;
       }
       smaller += rows;
     }
-    return ascending.subList(0, chosen);
+    return chosen < rule.leastSources() ? List.of() : ascending.subList(0, chosen);
   }
 
   /** Whether so much of a segment is deleted that it is rewritten by itself. */
@@ -108,7 +82,7 @@ record Compaction(List<SegmentView> sources) {
   }
 
   /** The first segments of a class, without those with which they would be too large together. */
-  static List<SegmentView> oldestThatFit(List<SegmentView> sameSize, Policy policy) {
+  static List<SegmentView> oldestThatFit(List<SegmentView> sameSize, MergePolicy policy) {
     List<SegmentView> fitting = new ArrayList<>();
     long rows = 0;
     for (SegmentView segment : sameSize) {
@@ -165,7 +139,7 @@ record Compaction(List<SegmentView> sources) {
     deleted.add((long) firstRow, (long) firstRow + source.liveRows());
   }
 
-  private static int sizeClass(SegmentView segment, Policy policy) {
+  private static int sizeClass(SegmentView segment, MergePolicy policy) {
     long size = Math.max(1, segment.liveRows() / SMALLEST_CLASS);
     return (63 - Long.numberOfLeadingZeros(size))
         / (31 - Integer.numberOfLeadingZeros(policy.fanIn()));

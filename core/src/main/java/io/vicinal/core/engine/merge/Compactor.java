@@ -7,7 +7,7 @@ import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.Lifetime;
 import io.vicinal.core.engine.RowGroupLimits;
 import io.vicinal.core.engine.memory.IndexChoice;
-import io.vicinal.core.engine.merge.Compaction.Policy;
+import io.vicinal.core.engine.merge.MergePolicy.Occasion;
 import io.vicinal.core.engine.scan.LiveRows;
 import io.vicinal.core.engine.snapshot.Checkpoints;
 import io.vicinal.core.engine.view.CheckpointState;
@@ -93,25 +93,30 @@ public final class Compactor {
    *     of a compaction, which then has had no effect
    */
   public int run() {
-    return run(0);
+    return run(Occasion.CHECKPOINT, 0);
+  }
+
+  /** As {@link #run()}, and merges inverted files of unlike sizes too, which speeds up searches. */
+  public int runAtRest() {
+    // The next merge waits for another rest, since a load may have begun meanwhile.
+    return run(Occasion.REST, 1);
   }
 
   /** As {@link #run()}, and merges graphs of unlike sizes too, which speeds up searches. */
   public int runOnRequest() {
     // Enough to rewrite and merge each present segment. Those of a writer must not keep it going.
-    return run(2 * checkpoints.withSaved(saved -> saved.segments().size()));
+    return run(Occasion.REQUEST, 2 * checkpoints.withSaved(saved -> saved.segments().size()));
   }
 
-  /** The first so many compactions count as requested. */
-  private int run(int requested) {
+  /** The first so many compactions follow the policy of an occasion. */
+  private int run(Occasion occasion, int first) {
     running.acquireUninterruptibly();
     try {
       int done = 0;
-      while (!lifetime.hasEnded()
-          && compactNext(done < requested ? Policy.FEWEST_GRAPHS : Policy.GRAPHS)) {
+      while (!lifetime.hasEnded() && compactNext(done < first ? occasion : Occasion.CHECKPOINT)) {
         done++;
       }
-      if (requested > 0) {
+      if (occasion == Occasion.REQUEST) {
         disk.refusal()
             .ifPresent(
                 refusal -> {
@@ -124,9 +129,9 @@ public final class Compactor {
     }
   }
 
-  private boolean compactNext(Policy ofGraphs) {
+  private boolean compactNext(Occasion occasion) {
     BiFunction<CheckpointState, Reservation, Job> choice =
-        (saved, reservation) -> choose(saved, ofGraphs, reservation);
+        (saved, reservation) -> choose(saved, occasion, reservation);
     boolean hasCompacted = compactOnce(choice);
     if (hasCompacted || disk.refusal().isEmpty()) {
       return hasCompacted;
@@ -214,8 +219,8 @@ public final class Compactor {
     }
   }
 
-  private Job choose(CheckpointState saved, Policy ofGraphs, Reservation reservation) {
-    MergeTarget target = target(saved, ofGraphs);
+  private Job choose(CheckpointState saved, Occasion occasion, Reservation reservation) {
+    MergeTarget target = target(saved, occasion);
     List<SegmentView> outdated = state.indexChoice().outdated(target.version(), saved.segments());
     return new Job(
         memory.choose(settled(saved.segments()), settled(outdated), target, reservation), target);
@@ -234,7 +239,7 @@ public final class Compactor {
 
   /** A segment without a live row is left to the next checkpoint, which drops it. */
   private Job chooseRewrite(long id, CheckpointState saved, Reservation reservation) {
-    MergeTarget target = target(saved, Policy.GRAPHS);
+    MergeTarget target = target(saved, Occasion.CHECKPOINT);
     return new Job(
         saved.segments().stream()
             .filter(each -> each.segment().id() == id && each.liveRows() > 0)
@@ -244,11 +249,11 @@ public final class Compactor {
         target);
   }
 
-  private MergeTarget target(CheckpointState saved, Policy ofGraphs) {
+  private MergeTarget target(CheckpointState saved, Occasion occasion) {
     SchemaVersion schema = state.schemas().version(saved.schemaId());
     IndexChoice indexes = state.indexChoice();
     return new MergeTarget(
-        schema, indexes.formats(schema, saved.segments()), indexes.texts(schema), ofGraphs);
+        schema, indexes.formats(schema, saved.segments()), indexes.texts(schema), occasion);
   }
 
   private boolean compact(Compaction compaction, MergeTarget target, Reservation reservation) {

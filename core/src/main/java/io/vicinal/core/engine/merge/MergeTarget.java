@@ -17,13 +17,13 @@ import java.util.Objects;
  * @param version the schema that it is in
  * @param formats of its dense fields, by name
  * @param texts its text indexes
- * @param ofGraphs which segments are merged if some field has a graph
+ * @param occasion why the shard looks for a merge
  */
 record MergeTarget(
     SchemaVersion version,
     Map<String, VectorIndexFormat> formats,
     List<TextIndexes.Key> texts,
-    Compaction.Policy ofGraphs) {
+    MergePolicy.Occasion occasion) {
   CollectionSchema schema() {
     return version.schema();
   }
@@ -32,10 +32,10 @@ record MergeTarget(
     return Objects.requireNonNull(formats.get(field.name()), field.name());
   }
 
-  Compaction.Policy policy() {
+  MergePolicy policy() {
     return formats.values().stream().allMatch(VectorIndexFormat::staysOnDisk)
-        ? Compaction.Policy.LISTS
-        : ofGraphs;
+        ? MergePolicy.ofLists(occasion)
+        : MergePolicy.ofGraphs(occasion);
   }
 
   /** Whether a field's index is built from nothing, since a source has it in another format. */

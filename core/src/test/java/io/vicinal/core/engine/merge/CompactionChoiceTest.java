@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.attribute.AttributeIndexes;
-import io.vicinal.core.engine.merge.Compaction.Policy;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.rows.RowGroup;
@@ -47,18 +46,46 @@ class CompactionChoiceTest {
   @Test
   void mergesUnlikeSizesOnRequest() {
     assertThat(chosen(43_000, 49_000, 8000)).isEmpty();
-    assertThat(chosen(Policy.FEWEST_GRAPHS, 43_000, 49_000, 8000)).containsExactly(2, 0, 1);
-    assertThat(chosen(Policy.FEWEST_GRAPHS, 300_000, 250_000, 90_000)).containsExactly(2, 1);
-    assertThat(chosen(Policy.FEWEST_GRAPHS, 300_000, 250_000)).isEmpty();
-    assertThat(chosen(Policy.FEWEST_GRAPHS, 100)).isEmpty();
+    assertThat(chosen(MergePolicy.FEWEST_GRAPHS, 43_000, 49_000, 8000)).containsExactly(2, 0, 1);
+    assertThat(chosen(MergePolicy.FEWEST_GRAPHS, 300_000, 250_000, 90_000)).containsExactly(2, 1);
+    assertThat(chosen(MergePolicy.FEWEST_GRAPHS, 300_000, 250_000)).isEmpty();
+    assertThat(chosen(MergePolicy.FEWEST_GRAPHS, 100)).isEmpty();
+  }
+
+  @Test
+  void mergesUnlikeListsAtRestIfTheLargestGrowsByHalf() {
+    assertThat(chosen(MergePolicy.LISTS, 4_000_000, 2_000_000, 500_000, 60_000)).isEmpty();
+    assertThat(chosen(MergePolicy.FEWEST_LISTS, 4_000_000, 2_000_000, 500_000, 60_000))
+        .containsExactly(3, 2, 1, 0);
+    assertThat(chosen(MergePolicy.FEWEST_LISTS, 4_000_000, 500_000, 500_000, 60_000, 100))
+        .containsExactly(4, 3, 1, 2);
+    assertThat(chosen(MergePolicy.FEWEST_LISTS, 4_000_000, 60_000, 60_000, 60_000)).isEmpty();
+    assertThat(chosen(MergePolicy.FEWEST_LISTS, 9_000_000, 9_000_000, 100, 100)).isEmpty();
+  }
+
+  @Test
+  void rewritesARowFewTimesIfTheShardRestsAfterEachSeal() {
+    List<SegmentView> segments = new ArrayList<>();
+    long rewritten = 0;
+    for (int seal = 0; seal < 200; seal++) {
+      segments.add(segment(50_000));
+      List<SegmentView> sources = Compaction.choose(segments, MergePolicy.FEWEST_LISTS).sources();
+      int rows = sources.stream().mapToInt(SegmentView::liveRows).sum();
+      if (segments.removeAll(sources)) {
+        segments.add(segment(rows));
+      }
+      rewritten += rows;
+      assertThat(segments).hasSizeLessThan(8);
+    }
+    assertThat(rewritten / 10_000_000.0).isLessThan(7);
   }
 
   /** A caller may ask after every write. */
   @Test
   void rewritesNoLargeSegmentForAFewRows() {
-    assertThat(chosen(Policy.FEWEST_GRAPHS, 400_000, 100)).isEmpty();
-    assertThat(chosen(Policy.FEWEST_GRAPHS, 400_000, 100, 200)).containsExactly(1, 2);
-    assertThat(chosen(Policy.FEWEST_GRAPHS, 400_000, 100, 30_000)).containsExactly(1, 2, 0);
+    assertThat(chosen(MergePolicy.FEWEST_GRAPHS, 400_000, 100)).isEmpty();
+    assertThat(chosen(MergePolicy.FEWEST_GRAPHS, 400_000, 100, 200)).containsExactly(1, 2);
+    assertThat(chosen(MergePolicy.FEWEST_GRAPHS, 400_000, 100, 30_000)).containsExactly(1, 2, 0);
   }
 
   @Test
@@ -69,15 +96,15 @@ class CompactionChoiceTest {
   }
 
   private static boolean pays(int rows, int otherRows) {
-    return Compaction.pays(List.of(segment(rows), segment(otherRows)), Policy.FEWEST_GRAPHS);
+    return Compaction.pays(List.of(segment(rows), segment(otherRows)), MergePolicy.FEWEST_GRAPHS);
   }
 
   private static List<Integer> chosen(int... rows) {
-    return chosen(Policy.GRAPHS, rows);
+    return chosen(MergePolicy.GRAPHS, rows);
   }
 
   /** Which of segments of so many rows are merged. */
-  private static List<Integer> chosen(Policy policy, int... rows) {
+  private static List<Integer> chosen(MergePolicy policy, int... rows) {
     List<SegmentView> segments = new ArrayList<>();
     for (int count : rows) {
       segments.add(segment(count));

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 /** What happens in the middle of something else: between the writes of a compaction, above all. */
 class EngineSeamsTest {
   private static final CollectionSchema SCHEMA = EngineFixture.plain(IdType.STRING);
-  private static final int SEGMENTS = Compaction.Policy.GRAPHS.fanIn();
+  private static final int SEGMENTS = MergePolicy.GRAPHS.fanIn();
   private static final int ROWS = 6;
 
   private final BufferAllocator allocator = new RootAllocator();
