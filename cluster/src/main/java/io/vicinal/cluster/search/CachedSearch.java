@@ -13,6 +13,7 @@ import io.vicinal.core.engine.search.QueryBatch;
 import io.vicinal.core.engine.search.ShardPlan;
 import io.vicinal.core.engine.search.ShardSearcher;
 import io.vicinal.core.text.TextStatistics;
+import io.vicinal.core.vector.SharedWork;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -47,7 +48,7 @@ final class CachedSearch implements ShardSearcher {
   }
 
   @Override
-  public List<Hits> nearest(QueryBatch batch) {
+  public List<Hits> nearest(QueryBatch batch, SharedWork threads) {
     Selection selection = batch.request().selection();
     // The scores of a text change with the writes to other shards.
     if (batch.isText()
@@ -55,7 +56,7 @@ final class CachedSearch implements ShardSearcher {
         || selection.mmr().isPresent()
         || batch.wanted() != selection.depth()) {
       trace.searched();
-      return search.nearest(batch);
+      return search.nearest(batch, threads);
     }
     Hits[] found = new Hits[batch.size()];
     List<Miss> misses = new ArrayList<>();
@@ -70,13 +71,13 @@ final class CachedSearch implements ShardSearcher {
       } else {
         found[i] =
             request.explained()
-                ? search.nearest(batch.with(List.of(request.query()))).get(0)
+                ? search.nearest(batch.with(List.of(request.query())), threads).get(0)
                 : known.get();
       }
     }
     if (!misses.isEmpty()) {
       trace.searched();
-      Iterator<Hits> searched = search.nearest(batch.slice(queries)).iterator();
+      Iterator<Hits> searched = search.nearest(batch.slice(queries), threads).iterator();
       for (Miss miss : misses) {
         found[miss.place()] = searched.next();
         offer(miss, found[miss.place()]);

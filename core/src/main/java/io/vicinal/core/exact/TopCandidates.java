@@ -50,6 +50,13 @@ public final class TopCandidates implements RankSink {
     buffer[size++] = candidate;
   }
 
+  /** Offers all candidates that another selection keeps. */
+  public void offerAll(TopCandidates other) {
+    for (int i = 0; i < other.size; i++) {
+      offer(other.buffer[i]);
+    }
+  }
+
   private void makeRoom() {
     if (full < 2 * k) {
       full = Math.min(2 * k, 2 * full);

@@ -179,7 +179,7 @@ public final class HnswMerge {
           .map(kept::number)
           .forEach(others::clear);
     }
-    SharedWork alone = new SharedWork("merging indexes", Runnable::run, 1);
+    SharedWork alone = SharedWork.onCaller("merging indexes");
     if (!new BulkLinker(graph, linkedOn, links, inserter, scratches)
         .link(others.stream().toArray(), count, alone, row -> beforeRow.run())) {
       insertOneByOne(kept);

@@ -14,7 +14,7 @@ public record BuildOptions(SharedWork work, BuildMemory memory, Runnable beforeR
   /** Builds on the caller's thread, as fast as it can. */
   public static BuildOptions onCaller(Runnable beforeRow) {
     return new BuildOptions(
-        new SharedWork("building an index", Runnable::run, 1), BuildMemory.COPIES, beforeRow);
+        SharedWork.onCaller("building an index"), BuildMemory.COPIES, beforeRow);
   }
 
   /** These with the free threads of an executor, up to so many with the caller's. */

@@ -8,6 +8,7 @@ import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.IndexVectors;
 import io.vicinal.core.vector.MarkedRows;
 import io.vicinal.core.vector.SearchPlan;
+import io.vicinal.core.vector.SharedWork;
 import io.vicinal.core.vector.VectorSource;
 import java.util.Objects;
 import java.util.function.IntPredicate;
@@ -22,9 +23,6 @@ import org.jspecify.annotations.Nullable;
 final class IvfSearch implements StagedSearch {
   /** The vectors of so few accepted rows are read sooner than their lists. */
   static final int FEW_ACCEPTED = 128;
-
-  /** In the selection, which has room for twice as many, and in its result. */
-  private static final long CANDIDATE_BYTES = 3 * Long.BYTES;
 
   private final RequestMeter meter = RequestMeter.current();
   private final IvfFile file;
@@ -46,6 +44,7 @@ final class IvfSearch implements StagedSearch {
   /** The rank that the last of its k nearest rows probably does not exceed. */
   private float likely = Float.POSITIVE_INFINITY;
 
+  private long expectedCodes;
   private long codes;
   private long bytes;
 
@@ -106,6 +105,7 @@ final class IvfSearch implements StagedSearch {
     }
     int accepted = accept == null ? vectors.size() : estimatedAccepted;
     plan = SearchPlan.LIST_SCAN;
+    expectedCodes = (long) Math.min(accepted, scannedRows(breadth.ofCells(), vectors.size()));
     // A local search has nothing to announce, so it takes its memory only when its turn comes.
     probe = () -> newProbe(breadth, accept, accepted);
     if (file.isRemote()) {
@@ -121,10 +121,7 @@ final class IvfSearch implements StagedSearch {
     int ef = probed.cells().dividesLists() ? breadth.ofCells() : breadth.ofLists();
     int candidates = Math.min(rows, mostRescored(ef, k));
     double share = scannedRows(ef, rows, accepted) / Math.max(1, accepted);
-    bytes =
-        CANDIDATE_BYTES * candidates
-            + ProbeOrder.bytes(probed, share)
-            + (long) CodeRun.MOST_ROWS * file.codeLongs() * Long.BYTES;
+    bytes = ListScan.bytes(file, candidates) + ProbeOrder.bytes(probed, share);
     meter.take(bytes);
     bytes += filter.bytes();
     RankEstimates estimates = new RankEstimates(file, prepared, deviations(breadth.ofCells()));
@@ -142,7 +139,7 @@ final class IvfSearch implements StagedSearch {
 
   /** Goes through all stages by itself. */
   IndexResult run(RowOrder ties) {
-    scan();
+    scan(SharedWork.onCaller("a search"));
     prefetch(limit);
     rescore(limit);
     prefetch(limit);
@@ -150,11 +147,16 @@ final class IvfSearch implements StagedSearch {
   }
 
   @Override
-  public float[] scan() {
+  public long expectedCodes() {
+    return expectedCodes;
+  }
+
+  @Override
+  public float[] scan(SharedWork threads) {
     if (probe == null) {
       return new float[0];
     }
-    ListScan scan = probe.get().run();
+    ListScan scan = probe.get().run(threads);
     probe = null;
     codes = scan.scanned();
     long[] candidates = scan.finish();

@@ -1,7 +1,6 @@
 package io.vicinal.core.ivf;
 
-import io.vicinal.api.internal.request.RequestMeter;
-import java.util.Arrays;
+import io.vicinal.core.vector.SharedWork;
 import java.util.BitSet;
 import java.util.stream.IntStream;
 
@@ -13,15 +12,6 @@ import java.util.stream.IntStream;
  * to the cells that are farther in proportion.
  */
 final class ListProbe {
-
-  /** Cells that are loaded together at most, so that they are still cached for their scan. */
-  private static final int MOST_LOADED = 128;
-
-  /**
-   * The nearest so many cells of a round are scanned first, to find a bound that rules out most
-   * other rows. The others are scanned in the order of the file.
-   */
-  private static final int LEADING = 32;
 
   /** So small a part of the usual rows shows where the neighbors would be without the filter. */
   private static final int SAMPLED_PART = 4;
@@ -44,20 +34,13 @@ final class ListProbe {
   /** How many of the first cells are sampled. */
   private final int sampled;
 
-  /** Those cells. */
-  private final BitSet sampledCells = new BitSet();
-
-  /** The cells that are scanned next. */
-  private int[] chosen = {};
+  private final ScanRound first;
 
   /** How many cells were chosen or passed over. */
   private int passed;
 
   /** About how many accepted rows these cells have. */
   private double expected;
-
-  /** The codes that it would have compared, had nothing been kept for its filter. */
-  private long covered;
 
   /**
    * Chooses the first cells, and announces them.
@@ -81,61 +64,21 @@ final class ListProbe {
     this.usual = IvfSearch.scannedRows(ef, rows);
 
     this.sampled = filter.acceptsAll() ? 0 : cellsOf(usual / SAMPLED_PART);
-    choose(IvfSearch.scannedRows(ef, rows, accepted), Float.POSITIVE_INFINITY);
+    this.first = choose(IvfSearch.scannedRows(ef, rows, accepted), Float.POSITIVE_INFINITY);
   }
 
   /** Scans until the rule above is met, and the scan has enough candidates. */
-  ListScan run() {
-    RequestMeter meter = RequestMeter.current();
-    do {
-      for (int from = 0; from < chosen.length; from += MOST_LOADED) {
-        meter.requireWanted();
-        int to = Math.min(chosen.length, from + MOST_LOADED);
-        if (!file.isRemote()) {
-          load(from, to);
-        }
-        for (int i = from; i < to; i++) {
-          scan(chosen[i]);
-        }
+  ListScan run(SharedWork threads) {
+    long covered = 0;
+    for (ScanRound round = first; !round.isEmpty(); ) {
+      round.run(scan, threads);
+      covered += round.codes();
+      if (scan.hasEnough() && (filter.acceptsAll() || covered >= MOST_WIDENING * usual)) {
+        break;
       }
-    } while (chooseMore());
+      round = choose(expected, scan.hasEnough() ? reach() : Float.POSITIVE_INFINITY);
+    }
     return scan;
-  }
-
-  private void load(int from, int to) {
-    int[] missing = new int[to - from];
-    int count = 0;
-    for (int i = from; i < to; i++) {
-      if (readsFile(chosen[i]) && !file.isLoaded(chosen[i])) {
-        missing[count++] = chosen[i];
-      }
-    }
-    ParallelReads.each(count, i -> file.load(missing[i]));
-    for (int i = from; i < to; i++) {
-      filter.touch(chosen[i]);
-    }
-  }
-
-  private boolean readsFile(int cell) {
-    return sampledCells.get(cell) || filter.readsFile(cell);
-  }
-
-  private void scan(int cell) {
-    if (sampledCells.get(cell)) {
-      covered += file.cells().size(cell);
-      scan.sample(cell);
-    } else {
-      covered += filter.compared(cell);
-      scan.scan(cell);
-    }
-  }
-
-  private boolean chooseMore() {
-
-    if (!scan.hasEnough()) {
-      return choose(expected, Float.POSITIVE_INFINITY);
-    }
-    return !filter.acceptsAll() && covered < MOST_WIDENING * usual && choose(expected, reach());
   }
 
   /** The rank of the farthest cell that is wanted. */
@@ -153,30 +96,21 @@ final class ListProbe {
     return cells;
   }
 
-  /** Chooses the next cells within a rank, for so many accepted rows; says whether there is any. */
-  private boolean choose(double rows, float rank) {
+  /** Chooses the next cells within a rank, for so many accepted rows. */
+  private ScanRound choose(double rows, float rank) {
     double wanted = expected + rows;
-    int[] leading = new int[LEADING];
-    int count = 0;
-    BitSet others = new BitSet();
+    IntStream.Builder chosen = IntStream.builder();
+    BitSet sampledCells = new BitSet();
     while (expected < wanted && passed < order.size() && !(order.rank(passed) > rank)) {
       int cell = order.cell(passed);
       double accepted = filter.expected(cell);
       expected += accepted;
       if (accepted > 0 || (passed < sampled && file.cells().size(cell) > 0)) {
         sampledCells.set(cell, passed < sampled);
-        if (count < LEADING) {
-          leading[count++] = cell;
-        } else {
-          others.set(cell);
-        }
+        chosen.add(cell);
       }
       passed++;
     }
-    chosen = IntStream.concat(Arrays.stream(leading, 0, count), others.stream()).toArray();
-    if (file.isRemote()) {
-      Arrays.stream(chosen).filter(this::readsFile).forEach(file::prefetch);
-    }
-    return count > 0;
+    return new ScanRound(filter, chosen.build().toArray(), sampledCells);
   }
 }

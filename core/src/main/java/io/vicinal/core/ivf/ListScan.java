@@ -12,10 +12,14 @@ final class ListScan {
   /** So far above its estimate lies the rank that a near row probably does not exceed. */
   private static final double LIKELY_DEVIATIONS = 0.75;
 
-  private final CellTable cells;
+  /** In the selection, which has room for twice as many, and in its result. */
+  private static final long CANDIDATE_BYTES = 3 * Long.BYTES;
+
+  private final IvfFile file;
   private final RankEstimates estimates;
   private final ListFilter filter;
   private final int k;
+  private final int most;
   private final CodeRun run;
   private final int[] selected = new int[CodeRun.MOST_ROWS];
 
@@ -46,7 +50,8 @@ final class ListScan {
     this.estimates = estimates;
     this.filter = filter;
     this.k = k;
-    this.cells = file.cells();
+    this.most = most;
+    this.file = file;
     this.run = new CodeRun(file.codeLongs());
     this.given = limit;
     this.limit = limit;
@@ -54,6 +59,37 @@ final class ListScan {
     certain.reset(k);
     likely.reset(k);
     unfiltered.reset(k);
+  }
+
+  /** The most heap of a scan that keeps so many rows. */
+  static long bytes(IvfFile file, int most) {
+    return CANDIDATE_BYTES * most + (long) CodeRun.MOST_ROWS * file.codeLongs() * Long.BYTES;
+  }
+
+  /** The most heap of a {@link #fork}. */
+  long forkBytes() {
+    return bytes(file, most);
+  }
+
+  /** A scan for another thread, which starts from the limit that this scan has reached. */
+  ListScan fork() {
+    return new ListScan(file, new RankEstimates(estimates), filter, k, most, limit);
+  }
+
+  /** Takes over what a fork has found. */
+  void join(ListScan fork) {
+    candidates.offerAll(fork.candidates);
+    certain.offerAll(fork.certain);
+    likely.offerAll(fork.likely);
+    unfiltered.offerAll(fork.unfiltered);
+    kept += fork.kept;
+    scanned += fork.scanned;
+    tighten();
+  }
+
+  private void tighten() {
+    limit = candidates.farthest() < limit ? candidates.farthest() : limit;
+    limit = certain.farthest() < limit ? certain.farthest() : limit;
   }
 
   /** Whether it has found k candidates, or has been told of nearer rows elsewhere. */
@@ -108,7 +144,7 @@ final class ListScan {
 
   /** Returns what compares each run of a cell. */
   private Runnable begin(int cell, boolean isSampled) {
-    estimates.begin(cells.listOf(cell));
+    estimates.begin(file.cells().listOf(cell));
     // The same for the whole cell, so that the result does not depend on where its runs end.
     float rough = limit;
     return () -> {
@@ -145,8 +181,7 @@ final class ListScan {
       if (Float.isFinite(upper)) {
         certain.offer(Candidates.of(upper, ordinal));
       }
-      limit = candidates.farthest() < limit ? candidates.farthest() : limit;
-      limit = certain.farthest() < limit ? certain.farthest() : limit;
+      tighten();
     }
   }
 }

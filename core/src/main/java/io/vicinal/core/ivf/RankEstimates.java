@@ -16,6 +16,7 @@ final class RankEstimates {
   private static final double ROUGH_CAUTION = 1;
 
   private final boolean isDot;
+  private final float[] query;
   private final float[] listRanks;
   private final QueryPlanes planes;
   private final int longs;
@@ -48,7 +49,7 @@ final class RankEstimates {
   RankEstimates(IvfFile file, float[] prepared, double deviations) {
     CodeSpace space = file.space();
     Metric metric = space.metric().metric();
-    float[] query = space.ofQuery(prepared);
+    this.query = space.ofQuery(prepared);
     float[] centre = space.centre();
     this.isDot = metric == Metric.DOT;
     this.listRanks = file.table().ranks(query, metric);
@@ -57,6 +58,18 @@ final class RankEstimates {
     this.deviations = deviations;
     this.origin = -Kernels.best().dot(prepared, 0, centre, 0, centre.length);
     this.weight = isDot ? 0 : metric == Metric.COSINE ? 0.5f : 1;
+  }
+
+  /** A copy for another thread, which shares the ranks of the lists. */
+  RankEstimates(RankEstimates same) {
+    this.isDot = same.isDot;
+    this.query = same.query;
+    this.listRanks = same.listRanks;
+    this.planes = new QueryPlanes(query);
+    this.longs = same.longs;
+    this.deviations = same.deviations;
+    this.origin = same.origin;
+    this.weight = same.weight;
   }
 
   /** The rank that a row at the centroid of a list would have. */

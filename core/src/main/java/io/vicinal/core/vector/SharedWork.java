@@ -29,6 +29,16 @@ public record SharedWork(String name, Executor executor, int threads, BooleanSup
     this(name, executor, threads, () -> false);
   }
 
+  /** Work that only the caller's thread does. */
+  public static SharedWork onCaller(String name) {
+    return new SharedWork(name, Runnable::run, 1);
+  }
+
+  /** The same work on no more than so many threads. */
+  public SharedWork atMost(int most) {
+    return new SharedWork(name, executor, Math.min(threads, most), yields);
+  }
+
   /**
    * Calls {@code each} with the numbers {@code from..to − 1}, and returns when all are done. After
    * a failure, no thread begins another number.

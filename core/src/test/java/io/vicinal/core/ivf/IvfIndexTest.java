@@ -22,6 +22,7 @@ import io.vicinal.core.index.IndexRevision;
 import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.index.RecallCurves;
 import io.vicinal.core.index.ScratchFile;
+import io.vicinal.core.index.StagedSearch;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.index.VerifyOptions;
 import io.vicinal.core.io.ChecksummedInput;
@@ -34,6 +35,7 @@ import io.vicinal.core.quantization.PackedMatrix;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.MarkedRows;
 import io.vicinal.core.vector.SearchPlan;
+import io.vicinal.core.vector.SharedWork;
 import io.vicinal.core.vector.VectorSource;
 import io.vicinal.testkit.FullRunSource;
 import io.vicinal.testkit.Seed;
@@ -46,6 +48,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -164,6 +167,30 @@ class IvfIndexTest {
       }
     }
     return sum / queries.length;
+  }
+
+  @Test
+  void threadsShareALongScanWithoutChangingItsResult() {
+    float[][] rows = gaussian(70_000);
+    float[][] queries = gaussian(8);
+    VectorIndex index = index(Metric.EUCLIDEAN, rows);
+    IndexEffort wide = IndexEffort.of(new SearchEffort.Width(1000));
+    AtomicInteger woken = new AtomicInteger();
+    SharedWork threads =
+        new SharedWork(
+            "a test", task -> new Thread(task, "helper-" + woken.incrementAndGet()).start(), 4);
+    IntPredicate live = row -> row % 10 != 0;
+
+    for (float[] query : queries) {
+      StagedSearch shared = index.begin(query, K, wide, live, 63_000).orElseThrow();
+      shared.scan(threads);
+      IndexResult found = shared.finish(RowOrder.BY_ORDINAL, Float.POSITIVE_INFINITY);
+
+      assertThat(found.ordinals()).isEqualTo(search(index, query, wide, live).ordinals());
+      assertThat(found.distanceComputations() - found.vectorComparisons()).isEqualTo(rows.length);
+    }
+    assertThat(woken).hasValue(queries.length);
+    assertThat(recall(Metric.EUCLIDEAN, rows, queries, index, wide, live)).isGreaterThan(0.95);
   }
 
   @ParameterizedTest

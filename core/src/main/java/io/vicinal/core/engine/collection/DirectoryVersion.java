@@ -58,7 +58,7 @@ public final class DirectoryVersion implements AutoCloseable {
     DirectorySegments segments =
         new DirectorySegments(
             (files, checksum) -> SealedSegment.openMapped(files, checksum, allocator),
-            new SharedWork("opening " + root.location(), Runnable::run, 1));
+            SharedWork.onCaller("opening " + root.location()));
     EngineView view;
     try {
       view = segments.open(root, versionId, manifest, Map.of(), allocator::close);

@@ -19,6 +19,7 @@ import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.text.TextStatistics;
+import io.vicinal.core.vector.SharedWork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -72,17 +73,17 @@ public final class EngineSearch implements ShardSearcher {
   }
 
   @Override
-  public List<Hits> nearest(QueryBatch batch) {
+  public List<Hits> nearest(QueryBatch batch, SharedWork threads) {
     SearchRequest request = batch.request();
     if (request.explained() && batch.together() > 1) {
       return batch.queries().stream()
-          .map(query -> nearest(batch.with(List.of(query))).get(0))
+          .map(query -> nearest(batch.with(List.of(query)), threads).get(0))
           .toList();
     }
     observer.searching().accept(this, request);
     IndexEffort effort = effort(request, schema);
     if (!(effort.asked() instanceof SearchEffort.RecallTarget target) || !isApproximate(batch)) {
-      return nearest(view.segments(), batch, effort, Optional.empty());
+      return nearest(view.segments(), batch, effort, Optional.empty(), threads);
     }
     FieldRecall field = observer.recall().of(schema(), request.vectorField());
     RecallGoal goal =
@@ -97,7 +98,8 @@ public final class EngineSearch implements ShardSearcher {
             view.segments(),
             batch,
             new IndexEffort(target, observed.widening(), effort.leastEf(), observed.hasMargin()),
-            observed.recall());
+            observed.recall(),
+            threads);
     if (view.liveRows() >= RecallMonitor.LEAST_ROWS
         && field.record(
             batch.queries(), i -> found.get(i).leastDistance(), goal, System.nanoTime() - start)) {
@@ -116,13 +118,19 @@ public final class EngineSearch implements ShardSearcher {
     return view.segments();
   }
 
-  /** Searches some of them with an effort, unobserved. The recall is for explanations. */
-  List<Hits> nearest(
+  /** Searches some of them with an effort, unobserved and on the calling thread. */
+  List<Hits> nearest(List<SegmentView> segments, QueryBatch batch, IndexEffort effort) {
+    return nearest(segments, batch, effort, Optional.empty(), SharedWork.onCaller("a search"));
+  }
+
+  /** The recall is for explanations. */
+  private List<Hits> nearest(
       List<SegmentView> segments,
       QueryBatch batch,
       IndexEffort effort,
-      Optional<CheckedRecall> recall) {
-    return new SegmentRounds(searches(segments, batch, recall), batch, effort).run();
+      Optional<CheckedRecall> recall,
+      SharedWork threads) {
+    return new SegmentRounds(searches(segments, batch, recall), batch, effort, threads).run();
   }
 
   private List<SegmentSearch> searches(

@@ -12,7 +12,8 @@ import java.util.concurrent.Executor;
 /**
  * Searches shards in this process. A task is some queries of a batch in one shard. The caller's
  * thread works through the tasks, and free threads of the pool help if there is enough work to wake
- * them for. When a call ends, no thread works for it any more.
+ * them for. A task may share a long scan with the threads that are left. When a call ends, no
+ * thread works for it any more.
  *
  * @param shards by their numbers; the caller closes them
  * @param pool whose threads only compute
@@ -69,12 +70,13 @@ public record LocalSearch(Map<Integer, ShardSearcher> shards, Executor pool, int
     RequestMeter meter = RequestMeter.current();
     int threads = threadsFor(cost);
     if (threads <= 1) {
-      tasks.forEach(task -> run(task, merge, meter));
+      tasks.forEach(task -> run(task, merge, meter, mostThreads));
       return;
     }
     List<Task> slices = slices(tasks, (cost + threads - 1) / threads);
-    new SharedWork("a search", pool, Math.min(threads, slices.size()))
-        .each(0, slices.size(), i -> run(slices.get(i), merge, meter));
+    int used = Math.min(threads, slices.size());
+    new SharedWork("a search", pool, used)
+        .each(0, slices.size(), i -> run(slices.get(i), merge, meter, mostThreads / used));
   }
 
   /** The statistics of each text, summed over these shards. */
@@ -124,9 +126,11 @@ public record LocalSearch(Map<Integer, ShardSearcher> shards, Executor pool, int
   }
 
   /** What a shard finds is charged until it is merged. */
-  private static void run(Task task, ResultMerge<Hits> merge, RequestMeter request) {
+  private void run(Task task, ResultMerge<Hits> merge, RequestMeter request, int threads) {
     try (RequestMeter meter = request.part()) {
-      List<Hits> found = new ArrayList<>(meter.call(() -> task.shard().nearest(task.batch())));
+      SharedWork work = new SharedWork("a search", meter.on(pool), threads);
+      List<Hits> found =
+          new ArrayList<>(meter.call(() -> task.shard().nearest(task.batch(), work)));
       found.replaceAll(hits -> hits.ofShard(task.number()));
 
       merge.add(task.firstQuery(), found);

@@ -3,13 +3,19 @@ package io.vicinal.core.engine.search;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.index.StagedSearch;
 import io.vicinal.core.vector.IndexResult;
+import io.vicinal.core.vector.SharedWork;
 
 /** Adds the time of the stages that read and compare to the explanation of their segment. */
 record MeasuredStages(StagedSearch search, SegmentExplainer explainer) implements StagedSearch {
 
   @Override
-  public float[] scan() {
-    return explainer.measure(search::scan);
+  public long expectedCodes() {
+    return search.expectedCodes();
+  }
+
+  @Override
+  public float[] scan(SharedWork threads) {
+    return explainer.measure(() -> search.scan(threads));
   }
 
   @Override

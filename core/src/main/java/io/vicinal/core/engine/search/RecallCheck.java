@@ -102,7 +102,7 @@ final class RecallCheck {
   private void scan(SegmentView segment, int k) {
     beforeQuery.run();
     QueryBatch batch = QueryBatch.of(request(k).in(SearchMode.EXACT), queries, k, null);
-    List<Hits> found = search.nearest(List.of(segment), batch, width(k), Optional.empty());
+    List<Hits> found = search.nearest(List.of(segment), batch, width(k));
     for (int i = 0; i < queries.size(); i++) {
       exact.get(i).add(found.get(i).nearest());
     }
@@ -134,7 +134,7 @@ final class RecallCheck {
   private Hits nearest(List<SegmentView> segments, SearchQuery query, int k, IndexEffort effort) {
     beforeQuery.run();
     QueryBatch batch = QueryBatch.of(request(k), List.of(query), k, null);
-    return search.nearest(segments, batch, effort, Optional.empty()).get(0);
+    return search.nearest(segments, batch, effort).get(0);
   }
 
   private SearchRequest request(int k) {

@@ -7,6 +7,7 @@ import io.vicinal.core.engine.search.SegmentSearch.Depth;
 import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.StagedSearch;
 import io.vicinal.core.vector.IndexResult;
+import io.vicinal.core.vector.SharedWork;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -58,11 +59,14 @@ final class SegmentRounds {
   private final List<SegmentSearch> segments;
   private final QueryBatch batch;
   private final IndexEffort effort;
+  private final SharedWork threads;
   private final long rows;
   private final int quota;
   private final List<Query> queries = new ArrayList<>();
 
-  SegmentRounds(List<SegmentSearch> segments, QueryBatch batch, IndexEffort effort) {
+  SegmentRounds(
+      List<SegmentSearch> segments, QueryBatch batch, IndexEffort effort, SharedWork threads) {
+    this.threads = threads;
     this.segments = segments;
     this.batch = batch;
     this.effort = effort;
@@ -145,7 +149,7 @@ final class SegmentRounds {
 
   private void stagedRound(List<Part> parts, List<Query> some) {
     List<StagedQuery> staged = some.stream().map(query -> query.begin(parts)).toList();
-    staged.forEach(StagedQuery::scan);
+    staged.forEach(query -> query.scan(threads));
     staged.forEach(StagedQuery::rescore);
     for (int i = 0; i < some.size(); i++) {
       for (Part part : parts) {

@@ -3,6 +3,7 @@ package io.vicinal.core.engine.search;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.text.TextStatistics;
+import io.vicinal.core.vector.SharedWork;
 import java.util.List;
 
 /**
@@ -11,12 +12,17 @@ import java.util.List;
  */
 public interface ShardSearcher extends AutoCloseable {
   /**
-   * The hits of each query, found on the calling thread. They depend on neither other shards nor
-   * threads.
+   * The hits of each query, which depend on neither other shards nor threads.
    *
+   * @param threads that may help with a long scan; they have the meter of the request
    * @throws VicinalException {@link ErrorCode#INVALID_FILTER}
    */
-  List<Hits> nearest(QueryBatch batch);
+  List<Hits> nearest(QueryBatch batch, SharedWork threads);
+
+  /** The hits of each query, found on the calling thread. */
+  default List<Hits> nearest(QueryBatch batch) {
+    return nearest(batch, SharedWork.onCaller("a search"));
+  }
 
   /** Roughly how many distances one query of a batch takes. */
   long cost(QueryBatch batch);

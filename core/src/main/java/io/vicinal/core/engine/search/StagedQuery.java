@@ -2,6 +2,7 @@ package io.vicinal.core.engine.search;
 
 import io.vicinal.api.SearchEffort;
 import io.vicinal.core.index.StagedSearch;
+import io.vicinal.core.vector.SharedWork;
 import java.nio.FloatBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -18,6 +19,10 @@ import java.util.function.Function;
 final class StagedQuery {
   private static final int VECTORS_PER_EF = 8;
   private static final int VECTORS_PER_HIT = 14;
+
+  /** A scan for more hits takes so much memory that the segments take turns. */
+  private static final int MOST_WANTED_IN_PARALLEL = 1000;
+
   static final int UNLIMITED = Integer.MAX_VALUE;
 
   private final int wanted;
@@ -51,18 +56,34 @@ final class StagedQuery {
   }
 
   /** Reads the lists, and announces the vectors that are likely to be needed. */
-  void scan() {
-    float likely = last(wanted, StagedSearch::scan);
+  void scan(SharedWork threads) {
+    float likely = last(wanted, scanAll(threads));
 
     if (budget != UNLIMITED) {
-      affordable = last(budget, StagedSearch::bounds);
+      affordable = last(budget, ofEach(StagedSearch::bounds));
     }
     advance(likely);
   }
 
+  private List<float[]> scanAll(SharedWork threads) {
+    List<StagedSearch> all = List.copyOf(searches.values());
+    long codes = all.stream().mapToLong(StagedSearch::expectedCodes).sum();
+    int useful = (int) Math.min(all.size(), codes / StagedSearch.CODES_OF_THREAD);
+    if (useful < 2 || wanted > MOST_WANTED_IN_PARALLEL) {
+      return ofEach(search -> search.scan(threads));
+    }
+    float[][] ranks = new float[all.size()][];
+    threads.atMost(useful).each(0, ranks.length, i -> ranks[i] = all.get(i).scan(threads));
+    return Arrays.asList(ranks);
+  }
+
+  private List<float[]> ofEach(Function<StagedSearch, float[]> stage) {
+    return searches.values().stream().map(stage).toList();
+  }
+
   /** Reads these vectors, and announces any that are still within reach. */
   void rescore() {
-    advance(last(wanted, search -> search.rescore(bound)));
+    advance(last(wanted, ofEach(search -> search.rescore(bound))));
   }
 
   private void advance(float rank) {
@@ -71,8 +92,7 @@ final class StagedQuery {
   }
 
   /** The last of so many of the least ranks that all searches give; infinite if they are fewer. */
-  private float last(int count, Function<StagedSearch, float[]> stage) {
-    List<float[]> ranks = searches.values().stream().map(stage).toList();
+  private static float last(int count, List<float[]> ranks) {
     FloatBuffer all = FloatBuffer.allocate(ranks.stream().mapToInt(some -> some.length).sum());
     ranks.forEach(all::put);
     Arrays.sort(all.array());

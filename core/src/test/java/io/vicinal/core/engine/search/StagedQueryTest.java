@@ -6,12 +6,15 @@ import io.vicinal.api.SearchEffort;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.index.StagedSearch;
 import io.vicinal.core.vector.IndexResult;
+import io.vicinal.core.vector.SharedWork;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class StagedQueryTest {
   private static final int WANTED = 2;
+  private static final SharedWork THREADS =
+      new SharedWork("a test", task -> new Thread(task).start(), 2);
 
   /** Every candidate's rank lies 10 above its bound. */
   private static final class Segment implements StagedSearch {
@@ -23,7 +26,12 @@ class StagedQueryTest {
     }
 
     @Override
-    public float[] scan() {
+    public long expectedCodes() {
+      return CODES_OF_THREAD;
+    }
+
+    @Override
+    public float[] scan(SharedWork threads) {
       return new float[] {bounds[0] + 10, bounds[1] + 10};
     }
 
@@ -43,7 +51,7 @@ class StagedQueryTest {
 
     @Override
     public float[] rescore(float rank) {
-      return scan();
+      return scan(THREADS);
     }
 
     @Override
@@ -58,7 +66,7 @@ class StagedQueryTest {
     StagedQuery query = new StagedQuery(WANTED, budget);
     query.add(0, one);
     query.add(1, other);
-    query.scan();
+    query.scan(THREADS);
     query.rescore();
     return List.of(one.announced, other.announced);
   }
