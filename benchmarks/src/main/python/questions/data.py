@@ -1,5 +1,6 @@
 """WordNet's definitions as rows, three kinds of query, and their true neighbors."""
 
+import functools
 from collections.abc import Iterator
 from typing import Any
 
@@ -11,6 +12,8 @@ from pyarrow import parquet
 from scale.data import BATCH, blend, nearest, shared, vector_column
 
 QUERIES = wordnet.QUERIES
+# The first so many queries of each kind have true neighbors.
+JUDGED = 400
 # The number of a batch of blends that no collection reaches.
 HELD_OUT_BATCH = 1 << 30
 
@@ -48,13 +51,16 @@ class Corpus:
             "questions": _embedded("questions", _questions()),
             "single words": _embedded("words", [word for word in words if word.isalpha()]),
         }
+
+    @functools.cached_property
+    def truth(self) -> dict[str, Any]:
         file = wordnet.FOLDER / f"neighbors-{self.rows}.npy"
         if not file.exists():
             say("finding the true neighbors")
-            queries = numpy.vstack(list(self.queries.values()))
+            queries = numpy.vstack([each[:JUDGED] for each in self.queries.values()])
             numpy.save(file, nearest(queries, map(self._vectors, self._batches)))
         parts = numpy.split(numpy.load(file), len(self.queries))
-        self.truth = dict(zip(self.queries, parts, strict=True))
+        return {kind: part[:JUDGED] for kind, part in zip(self.queries, parts, strict=True)}
 
     def _vectors(self, batch: int) -> Any:
         if self.is_blended:

@@ -3,10 +3,9 @@
 from scale import trials
 from scale.engines import Engine, Vicinal
 
-from questions.data import Corpus
+from questions.data import JUDGED, Corpus
 
 FIRST = 40
-MEASURED = 400
 # A node has so many queries to notice that their kind has changed.
 LEAD = 200
 EFS = (10, 16, 24, 32, 48, 64, 96, 128, 192, 256, 384, 512, 768, 1024, 2048, 4096)
@@ -29,7 +28,7 @@ def defaults(engines: list[Vicinal], corpus: Corpus) -> list[list[str]]:
         _forget_queries(engines[0])
         for engine in engines:
             first, _ = trials.run(engine, queries[:FIRST], {}, truth[:FIRST])
-            later, _ = trials.run(engine, queries[FIRST:], {}, truth[FIRST:])
+            later, _ = trials.run(engine, queries[FIRST:JUDGED], {}, truth[FIRST:])
             engine.await_idle()
             ((millis, _),) = trials.alternate([trials.searches(engine, queries, {})])
             figures = [f"{first:.3f}", f"{later:.3f}", f"{millis:.1f}"]
@@ -48,7 +47,7 @@ def changes(engine: Vicinal, corpus: Corpus) -> list[str]:
         engine.await_idle()
         for query in words[-LEAD:]:
             engine.search(query, effort)
-        recall, _ = trials.run(engine, words[:MEASURED], effort, truth[:MEASURED])
+        recall, _ = trials.run(engine, words[:JUDGED], effort, truth)
         line.append(f"{recall:.3f}")
     engine.await_idle()
     return line

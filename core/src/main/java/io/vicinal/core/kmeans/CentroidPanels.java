@@ -49,13 +49,15 @@ sealed interface CentroidPanels {
       int width = TILES.sliceWidth();
       float[][] slices = new float[(centre.length + width - 1) / width][room * width];
       return new Block() {
+        private final float[] centred = new float[centre.length];
         private int rows;
 
         @Override
         public void load(List<float[]> vectors) {
           rows = TileKernels.wholeTiles(vectors.size());
           for (int row = 0; row < vectors.size(); row++) {
-            slice(vectors.get(row), slices, row);
+            subtract(vectors.get(row), centre, centred);
+            slice(centred, slices, row);
           }
         }
 
@@ -73,10 +75,8 @@ sealed interface CentroidPanels {
     private void slice(float[] vector, float[][] slices, int row) {
       int width = TILES.sliceWidth();
       for (int first = 0; first < centre.length; first += width) {
-        float[] slice = slices[first / width];
-        for (int i = first; i < Math.min(centre.length, first + width); i++) {
-          slice[row * width + i - first] = vector[i] - centre[i];
-        }
+        int count = Math.min(width, centre.length - first);
+        System.arraycopy(vector, first, slices[first / width], row * width, count);
       }
     }
 
@@ -143,11 +143,12 @@ sealed interface CentroidPanels {
         block.add();
       }
     }
+  }
 
-    private static void subtract(float[] vector, float[] centre, float[] into) {
-      for (int i = 0; i < centre.length; i++) {
-        into[i] = vector[i] - centre[i];
-      }
+  /** The compiler vectorizes this loop, because all three arrays have the same index. */
+  private static void subtract(float[] vector, float[] centre, float[] into) {
+    for (int i = 0; i < centre.length; i++) {
+      into[i] = vector[i] - centre[i];
     }
   }
 }

@@ -45,6 +45,9 @@ public final class Maintenance {
   private final BackgroundTask verifying;
   private final EnginePurge purge;
 
+  /** Whether a search has come since the shard last looked for a merge. */
+  private volatile boolean wasSearched;
+
   Maintenance(
       EngineOptions options,
       EngineState state,
@@ -144,8 +147,23 @@ public final class Maintenance {
   /** Merges segments in the background, as far as it pays. */
   public void compactLater() {
     if (state.damage().first().isEmpty()) {
-      merging.start(compactor::run);
+      merging.start(this::merge);
     }
+  }
+
+  private void merge() {
+    boolean isLoad = !wasSearched && mergesAtRest();
+    wasSearched = false;
+    if (isLoad) {
+      compactor.runDuringLoad();
+    } else {
+      compactor.run();
+    }
+  }
+
+  /** A large segment in the old layout would keep that layout long after an upgrade. */
+  private boolean mergesAtRest() {
+    return options.segmentVersions().indexRevision().get() != IndexRevision.INITIAL;
   }
 
   /**
@@ -155,11 +173,10 @@ public final class Maintenance {
    * @param now nanoseconds, as of {@link System#nanoTime}
    */
   public void mergeAtRest(long now) {
-    // A large segment in the old layout would keep that layout long after an upgrade.
-    boolean writesCells = options.segmentVersions().indexRevision().get() != IndexRevision.INITIAL;
+
     boolean isFree =
         !sealing.isPending() && !merging.isPending() && state.damage().first().isEmpty();
-    if (writesCells && isFree && rest.fires(checkpoints.manifestVersion(), now)) {
+    if (mergesAtRest() && isFree && rest.fires(checkpoints.manifestVersion(), now)) {
       merging.start(compactor::runAtRest);
     }
   }
@@ -255,6 +272,9 @@ public final class Maintenance {
   /** Calibrates the segments that could not say how wide to search; later searches are faster. */
   void searched(EngineSearch search, SearchRequest request) {
     state.indexer().searched();
+    if (!wasSearched) {
+      wasSearched = true;
+    }
     if (search.isCalibrationDue(request)) {
       calibrating.start(() -> calibrate(search.schema(), request.vectorField()));
     }

@@ -96,6 +96,11 @@ public final class Compactor {
     return run(Occasion.CHECKPOINT, 0);
   }
 
+  /** As {@link #run()}, but leaves most merges of inverted files to {@link #runAtRest}. */
+  public int runDuringLoad() {
+    return run(Occasion.LOAD, Integer.MAX_VALUE);
+  }
+
   /** As {@link #run()}, and merges inverted files of unlike sizes too, which speeds up searches. */
   public int runAtRest() {
     // The next merge waits for another rest, since a load may have begun meanwhile.

@@ -23,11 +23,16 @@ record MergePolicy(int fanIn, long maxRows, UnlikeSizes unlike) {
   /** A merge builds the lists anew, so a load rewrites its rows less often. */
   static final MergePolicy LISTS = new MergePolicy(8, 16_000_000, UnlikeSizes.NEVER);
 
+  /** Without searches, merges only have to bound the open files and the lookups of keys. */
+  static final MergePolicy UNSEARCHED_LISTS =
+      new MergePolicy(32, LISTS.maxRows(), UnlikeSizes.NEVER);
+
   /**
    * For a shard at rest. The rows of a cell are more alike in a large segment, so a search scans
    * far fewer rows there than in several small segments.
    */
-  static final MergePolicy FEWEST_LISTS = LISTS.with(new UnlikeSizes(4, 0.5, LISTS.maxRows()));
+  static final MergePolicy FEWEST_LISTS =
+      UNSEARCHED_LISTS.with(new UnlikeSizes(4, 0.5, LISTS.maxRows()));
 
   /**
    * Says when the smallest segments are merged although their sizes differ.
@@ -42,8 +47,13 @@ record MergePolicy(int fanIn, long maxRows, UnlikeSizes unlike) {
 
   /** Why a shard looks for a merge. */
   enum Occasion {
+    /** The segments have changed. */
     CHECKPOINT,
+    /** The segments have changed while nobody searched, and a merge at rest will follow. */
+    LOAD,
+    /** The segments have not changed for a while. */
     REST,
+    /** A caller has asked for a compaction. */
     REQUEST
   }
 
@@ -52,7 +62,11 @@ record MergePolicy(int fanIn, long maxRows, UnlikeSizes unlike) {
   }
 
   static MergePolicy ofLists(Occasion occasion) {
-    return occasion == Occasion.REST ? FEWEST_LISTS : LISTS;
+    return switch (occasion) {
+      case CHECKPOINT, REQUEST -> LISTS;
+      case LOAD -> UNSEARCHED_LISTS;
+      case REST -> FEWEST_LISTS;
+    };
   }
 
   private MergePolicy with(UnlikeSizes other) {
