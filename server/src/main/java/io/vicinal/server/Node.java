@@ -112,6 +112,7 @@ public final class Node implements AutoCloseable {
   Node(NodeConfiguration configuration, UnaryOperator<MemoryBudget> ofRequests) {
     long modelBytes = configuration.engine().models().map(TextModels::estimateMemory).orElse(0L);
     this.budget = MemoryBudget.of(MemoryLimits.ofProcess(modelBytes));
+    budget.blockCache().allowBorrowing();
     this.admission = new Admission(ofRequests.apply(budget));
     this.configuration = configuration;
     this.warmUp = new WarmUp(configuration.engine().warmUp());

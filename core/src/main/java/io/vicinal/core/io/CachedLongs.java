@@ -22,7 +22,8 @@ final class CachedLongs implements LongInput {
   CachedLongs(BlockFile file, BlockCache cache) {
     this.file = file;
     this.blocks =
-        cache.blocks(number(file.length() + BLOCK_BYTES - 1), number -> read(file, number));
+        cache.borrowingBlocks(
+            number(file.length() + BLOCK_BYTES - 1), number -> read(file, number));
   }
 
   private static Block read(BlockFile file, int number) {

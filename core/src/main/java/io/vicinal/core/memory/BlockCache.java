@@ -6,8 +6,9 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps recently read blocks of files on the heap, for all collections of a budget. It takes at
- * most a quarter of the room of sealed segments, and evicts by the CLOCK algorithm.
+ * Keeps recently read blocks of files on the heap, for all collections of a budget. It owns a
+ * quarter of the room of sealed segments, and evicts by the CLOCK algorithm. For some files it may
+ * <em>borrow</em> the rest of that room, until anything else needs the room.
  *
  * <p>Thread safe. A hit takes no lock. A reader keeps its block, even if that is evicted meanwhile.
  */
@@ -21,10 +22,16 @@ public final class BlockCache {
   private final DecryptedRows decryptedRows;
   private final Queue<Entry> clock = new ArrayDeque<>();
   private volatile long bytes;
+  private volatile boolean mayBorrow;
 
   BlockCache(MemoryBudget budget, DecryptedRows decryptedRows) {
     this.budget = budget;
     this.decryptedRows = decryptedRows;
+  }
+
+  /** Lets it borrow. This is for a process in which no other program needs the free heap. */
+  public void allowBorrowing() {
+    mayBorrow = true;
   }
 
   /** The rows of encrypted files that stay in memory, and so need no blocks here. */
@@ -56,7 +63,12 @@ public final class BlockCache {
 
   /** The blocks of one file, none of which is cached at first. */
   public <B extends Block> Blocks<B> blocks(int count, IntFunction<B> loader) {
-    return new Blocks<>(count, loader);
+    return new Blocks<>(count, loader, false);
+  }
+
+  /** As {@link #blocks}, for a file that searches read so widely that it may borrow room. */
+  public <B extends Block> Blocks<B> borrowingBlocks(int count, IntFunction<B> loader) {
+    return new Blocks<>(count, loader, true);
   }
 
   /** The blocks of one file. */
@@ -65,9 +77,11 @@ public final class BlockCache {
     private final @Nullable Block[] cached;
 
     private final IntFunction<B> loader;
+    private final boolean borrows;
     private volatile long held;
 
-    private Blocks(int count, IntFunction<B> loader) {
+    private Blocks(int count, IntFunction<B> loader, boolean borrows) {
+      this.borrows = borrows;
       this.cached = new Block[count];
       this.loader = loader;
     }
@@ -93,8 +107,7 @@ public final class BlockCache {
 
     /** Whether so many more bytes leave most of the cache free, and displace no index. */
     public boolean hasSpareRoom(int more) {
-      return bytes < budget.limit(MemoryPart.SEALED) / SHARE / SPARE_SHARE
-          && budget.residents().hasRoom(more);
+      return bytes < ownRoom() / SPARE_SHARE && budget.residents().hasRoom(more);
     }
 
     /** Whether {@link #get} would load nothing. */
@@ -129,7 +142,32 @@ public final class BlockCache {
       // Another thread was faster.
       return;
     }
-    long room = budget.limit(MemoryPart.SEALED) / SHARE - entry.block().bytes;
+    long room = mayBorrow && entry.file().borrows ? roomWithFree() : Math.max(ownRoom(), bytes);
+    evictDownTo(room - entry.block().bytes);
+    clock.add(entry);
+    entry.file().cached[entry.number()] = entry.block();
+    count(entry.file(), entry.block().bytes);
+  }
+
+  /** The bytes that it holds beyond its own room. Takes no lock. */
+  long borrowedBytes() {
+    return Math.max(0, bytes - ownRoom());
+  }
+
+  /** Gives back the borrowed room that is no longer free. */
+  synchronized void repay() {
+    evictDownTo(roomWithFree());
+  }
+
+  private long ownRoom() {
+    return budget.limit(MemoryPart.SEALED) / SHARE;
+  }
+
+  private long roomWithFree() {
+    return Math.max(ownRoom(), bytes + budget.spareRoom() - budget.used(MemoryPart.SEALED));
+  }
+
+  private void evictDownTo(long room) {
     // Readers may mark blocks again behind the hand, so it spares them for one round only.
     for (int spared = clock.size(); bytes > room && !clock.isEmpty(); ) {
       Entry oldest = clock.remove();
@@ -140,9 +178,6 @@ public final class BlockCache {
         forget(oldest);
       }
     }
-    clock.add(entry);
-    entry.file().cached[entry.number()] = entry.block();
-    count(entry.file(), entry.block().bytes);
   }
 
   private synchronized void evictAll(Blocks<?> file) {

@@ -145,7 +145,7 @@ public final class Residents {
 
   /** Bytes that give way to any other part of the budget. Takes no lock. */
   long spareBytes() {
-    return bytesBelow(Priority.REQUIRED_VECTORS);
+    return budget.blockCache().borrowedBytes() + bytesBelow(Priority.REQUIRED_VECTORS);
   }
 
   private long margin(Resident resident) {
@@ -163,8 +163,13 @@ public final class Residents {
   }
 
   private boolean fits(long bytes, Priority priority, long margin) {
-    long excess = budget.used(MemoryPart.SEALED) + bytes + margin - room(priority);
+    long excess = firmBytes() + bytes + margin - room(priority);
     return excess <= 0 || (priority != Priority.VECTORS && excess <= bytesBelow(priority));
+  }
+
+  /** What sealed segments hold, without the room that the block cache gives back on demand. */
+  private long firmBytes() {
+    return budget.used(MemoryPart.SEALED) - budget.blockCache().borrowedBytes();
   }
 
   private long room(Priority priority) {
@@ -184,8 +189,9 @@ public final class Residents {
   }
 
   private synchronized void evict() {
+    budget.blockCache().repay();
     for (Priority priority : Priority.values()) {
-      while (budget.used(MemoryPart.SEALED) > room(priority)) {
+      while (firmBytes() > room(priority)) {
         Optional<Resident> largest = largest(priority);
         if (largest.isEmpty()) {
           break;

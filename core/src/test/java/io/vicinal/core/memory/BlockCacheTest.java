@@ -48,6 +48,34 @@ class BlockCacheTest {
   }
 
   @Test
+  void borrowsTheFreeRoomOnlyIfAllowedAndUntilItIsNeeded() {
+    BlockCache.Blocks<Numbered> codes =
+        budget.blockCache().borrowingBlocks(10 * capacity, Numbered::new);
+    long sealed = budget.limit(MemoryPart.SEALED);
+    readAll(codes);
+    long forMerges = budget.available(MemoryPart.MERGES);
+    budget.blockCache().allowBorrowing();
+    readAll(file());
+    assertThat(budget.used(MemoryPart.SEALED)).isEqualTo((long) capacity * BLOCK);
+
+    readAll(codes);
+
+    assertThat(budget.used(MemoryPart.SEALED)).isBetween(sealed - BLOCK, sealed);
+    assertThat(budget.available(MemoryPart.MERGES)).isEqualTo(forMerges);
+    assertThat(budget.residents().hasRoom(sealed / 2)).isTrue();
+    try (Reservation index = budget.charge(MemoryPart.SEALED, sealed / 2)) {
+      budget.residents().shrink();
+      assertThat(codes.cachedBytes() + index.bytes()).isBetween(sealed - BLOCK, sealed);
+    }
+  }
+
+  private void readAll(BlockCache.Blocks<Numbered> file) {
+    for (int number = 0; number < 10 * capacity; number++) {
+      assertThat(file.get(number).number).isEqualTo(number);
+    }
+  }
+
+  @Test
   void aFileGivesBackOnlyItsOwnBlocks() {
     BlockCache.Blocks<Numbered> first = file();
     BlockCache.Blocks<Numbered> second = file();
