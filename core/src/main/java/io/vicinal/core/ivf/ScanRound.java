@@ -21,6 +21,8 @@ final class ScanRound {
   /** Cells that are loaded together at most, so that they are still cached for their scan. */
   private static final int MOST_LOADED = 128;
 
+  private static final int MOST_ANNOUNCED_AGAIN = 4 * MOST_LOADED;
+
   private static final int LEAST_LEADING = 32;
 
   /** One of so many cells leads. These have most of the neighbors. */
@@ -57,8 +59,12 @@ final class ScanRound {
             .sum();
     sortFrom(cells, leading);
     if (file.isRemote()) {
-      Arrays.stream(cells).filter(this::readsFile).forEach(file::prefetch);
+      announce(0, cells.length);
     }
+  }
+
+  private void announce(int from, int to) {
+    Arrays.stream(cells, from, to).filter(this::readsFile).forEach(file::prefetch);
   }
 
   /** Sorts distinct numbers through a bit set, which is faster than comparing them. */
@@ -107,7 +113,9 @@ final class ScanRound {
     for (int from = first; from < end; from += MOST_LOADED) {
       meter.requireWanted();
       int to = Math.min(end, from + MOST_LOADED);
-      if (!file.isRemote()) {
+      if (file.isRemote()) {
+        fetch(from, to, end);
+      } else {
         load(from, to);
       }
       for (int i = from; i < to; i++) {
@@ -120,11 +128,30 @@ final class ScanRound {
     }
   }
 
+  /**
+   * Announces the next remote cells again, since the cache ignores announcements beyond its room
+   * for requests. That room is free again once a cell has arrived, because requests are served in
+   * order.
+   */
+  private void fetch(int from, int to, int end) {
+    for (int i = from; i < to; i++) {
+      if (isMissing(cells[i])) {
+        file.load(cells[i]);
+        announce(i, Math.min(end, i + MOST_ANNOUNCED_AGAIN));
+        return;
+      }
+    }
+  }
+
+  private boolean isMissing(int cell) {
+    return readsFile(cell) && !file.isLoaded(cell);
+  }
+
   private void load(int from, int to) {
     int[] missing = new int[to - from];
     int count = 0;
     for (int i = from; i < to; i++) {
-      if (readsFile(cells[i]) && !file.isLoaded(cells[i])) {
+      if (isMissing(cells[i])) {
         missing[count++] = cells[i];
       }
     }

@@ -73,7 +73,16 @@ final class StagedQuery {
       return ofEach(search -> search.scan(threads));
     }
     float[][] ranks = new float[all.size()][];
-    threads.atMost(useful).each(0, ranks.length, i -> ranks[i] = all.get(i).scan(threads));
+    threads
+        .atMost(useful)
+        .each(
+            0,
+            ranks.length,
+            i -> {
+              double share = all.get(i).expectedCodes() / (double) codes;
+              ranks[i] =
+                  all.get(i).scan(threads.atMost((int) Math.ceil(share * threads.threads())));
+            });
     return Arrays.asList(ranks);
   }
 

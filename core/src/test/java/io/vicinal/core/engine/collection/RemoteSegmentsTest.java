@@ -259,6 +259,18 @@ class RemoteSegmentsTest {
   }
 
   @Test
+  void aScanOfMoreCodesThanCanBeAnnouncedStillFetchesThemTogether() {
+    try (RangeCache cache = cache(RangeCache.LEAST_BYTES);
+        Opened remote = remote(cache, RemoteFiles.of(books))) {
+      long rounds = cache.statistics().rounds();
+
+      assertThat(remote.search(nearest(0).withEf(100))).hasSize(10);
+
+      assertThat(cache.statistics().rounds() - rounds).isLessThan(32);
+    }
+  }
+
+  @Test
   void hitsUnderNewNamesAreFetchedTogether() {
     SchemaVersion renamed =
         SchemaVersion.first(SCHEMA)
