@@ -26,6 +26,8 @@ def parser() -> commandline.Parser:
     add("--rows", type=positive, default=116_000, metavar="N", help="default 116000")
     add("--heap", type=positive, default=2048, metavar="MIB", help="of the node; default 2048")
     add("--index", choices=["both", "auto", *INDEXES], default="both", help="default both")
+    add("--model", metavar="NAME", help="another model of Sentence Transformers; installs PyTorch")
+    add("--growth", action="store_true", help="also time a collection with a tenth of the rows")
     add("--no-peers", action="store_true", help="leave LanceDB out")
     options.add_out(add, "the page goes")
     return made
@@ -38,26 +40,32 @@ def measure(settings: argparse.Namespace, node: processes.Node) -> tuple[str, li
 
     from questions import data, trials
 
-    corpus = data.Corpus(settings.rows)
+    corpus = data.Corpus(settings.rows, settings.model)
     indexes = INDEXES if settings.index == "both" else [settings.index]
     ours = [engines.Vicinal(node, index, collection=index) for index in indexes]
     peers = [] if settings.no_peers else [engines.Lance(WORK / "lance")]
     systems: list[engines.Engine] = [*peers, *ours]
+    loaded = [(engine, corpus) for engine in systems]
+    if settings.growth:
+        tenth = data.Corpus(max(1, settings.rows // 10), settings.model)
+        loaded.append((engines.Vicinal(node, indexes[-1], collection="tenth"), tenth))
     loads = []
-    for engine in systems:
-        say(f"{engine.name}: loading {corpus.rows:,} rows")
+    for engine, table in loaded:
+        say(f"{engine.name}: loading {table.rows:,} rows")
         before = engine.cpu_seconds()
-        engine.load(corpus)
+        engine.load(table)
         loads.append(f"{engine.cpu_seconds() - before:.0f}")
     for peer in peers:
         peer.start()
     with engines.resident(WORK):
         defaults = trials.defaults(ours, corpus)
         changes = [trials.changes(engine, corpus) for engine in ours]
-        equal = trials.at_equal_recall(systems, corpus)
+        equal = trials.at_equal_recall(loaded)
     names = [peer.name for peer in peers]
     names += [f"`{engine.index}`, {engine.segments()} segments" for engine in ours]
+    names += [f"`{indexes[-1]}`, a tenth of the rows"] if settings.growth else []
     rows = "blends of definitions" if corpus.is_blended else "definitions"
+    rows += f" with {corpus.queries['questions'].shape[1]} dimensions"
     return f"{corpus.rows:,} {rows}. The node has {settings.heap} MiB of heap.", [
         *tables.table(
             ["nothing set", "queries", f"recall of the first {trials.FIRST}", "later", "CPU, ms"],

@@ -1,15 +1,17 @@
 """WordNet's definitions as rows, three kinds of query, and their true neighbors."""
 
 import functools
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Any
 
 import numpy
 import pyarrow
-from ann import texmex, wordnet
+from ann import wordnet
 from ann.commandline import say
 from pyarrow import parquet
 from scale.data import BATCH, blend, nearest, shared, vector_column
+
+from questions.embeddings import Embeddings
 
 QUERIES = wordnet.QUERIES
 # The first so many queries of each kind have true neighbors.
@@ -26,35 +28,38 @@ def _questions() -> list[str]:
     return [texts[i] for i in numpy.random.default_rng(wordnet.SEED).permutation(len(texts))]
 
 
-def _embedded(kind: str, texts: list[str]) -> Any:
-    file = wordnet.FOLDER / f"{kind}.fvecs"
-    if not file.exists():
-        texmex.write(file, wordnet.embed(list(dict.fromkeys(texts))[:QUERIES]))
-    return texmex.read(file)
+def _first_distinct(texts: Iterable[str]) -> list[str]:
+    return list(dict.fromkeys(texts))[:QUERIES]
 
 
 class Corpus:
     """The definitions themselves, or blends of them if more rows are wanted than there are."""
 
-    def __init__(self, rows: int) -> None:
+    def __init__(self, rows: int, model: str | None = None) -> None:
         wordnet.make()
-        vectors = texmex.read(wordnet.VECTORS)
+        embeddings = Embeddings(model)
+        self._folder = embeddings.folder
         lines = wordnet.TEXTS.read_text(encoding="utf-8").splitlines()
         words, self._texts = zip(*(line.split("\t", 1) for line in lines), strict=True)
-        self._definitions = vectors[:-QUERIES]
         self._batches = range(-(-rows // BATCH))
         self.rows = len(self._batches) * BATCH
-        self.is_blended = self.rows > len(self._definitions)
-        held_out = self._vectors(HELD_OUT_BATCH) if self.is_blended else vectors
+        usable = len(lines) - QUERIES
+        self.is_blended = self.rows > usable
+        self._definitions = embeddings.of_definitions(self._texts, 0, min(usable, self.rows))
+        held_out = (
+            self._vectors(HELD_OUT_BATCH)
+            if self.is_blended
+            else embeddings.of_definitions(self._texts, usable, len(lines))
+        )
         self.queries = {
             "held-out rows": held_out[-QUERIES:],
-            "questions": _embedded("questions", _questions()),
-            "single words": _embedded("words", [word for word in words if word.isalpha()]),
+            "questions": embeddings.of("questions", _first_distinct(_questions())),
+            "single words": embeddings.of("words", _first_distinct(filter(str.isalpha, words))),
         }
 
     @functools.cached_property
     def truth(self) -> dict[str, Any]:
-        file = wordnet.FOLDER / f"neighbors-{self.rows}.npy"
+        file = self._folder / f"neighbors-{self.rows}.npy"
         if not file.exists():
             say("finding the true neighbors")
             queries = numpy.vstack([each[:JUDGED] for each in self.queries.values()])

@@ -8,8 +8,10 @@ from questions.data import JUDGED, Corpus
 FIRST = 40
 # A node has so many queries to notice that their kind has changed.
 LEAD = 200
-EFS = (10, 16, 24, 32, 48, 64, 96, 128, 192, 256, 384, 512, 768, 1024, 2048, 4096)
-PROBES = (3, 5, 7, 10, 14, 20, 30, 45, 70, 100, 150, 225, 350, 500, 1000, 2000)
+# Both ladders grow by a fifth at each step.
+EFS = [round(10 * 1.2**step) for step in range(34)]
+PROBES = [round(4 * 1.2**step) for step in range(36)]
+REFINE_FACTORS = (3, 5, 10)
 
 
 def _forget_queries(engine: Vicinal) -> None:
@@ -53,19 +55,19 @@ def changes(engine: Vicinal, corpus: Corpus) -> list[str]:
     return line
 
 
-def at_equal_recall(engines: list[Engine], corpus: Corpus) -> list[list[str]]:
+def at_equal_recall(loaded: list[tuple[Engine, Corpus]]) -> list[list[str]]:
     """The CPU of questions at the least effort that reaches the recall."""
-    queries, truth = corpus.queries["questions"], corpus.truth["questions"]
     lines, rounds = [], []
-    for engine in engines:
+    for engine, corpus in loaded:
+        queries, truth = corpus.queries["questions"], corpus.truth["questions"]
         engine.ladders = (
             [[{"ef": ef} for ef in EFS]]
             if isinstance(engine, Vicinal)
-            else [[{"nprobes": n, "refine": refine} for n in PROBES] for refine in (5, 15)]
+            else [[{"nprobes": n, "refine": refine} for n in PROBES] for refine in REFINE_FACTORS]
         )
         effort, recall = trials.cheapest(engine, queries[:LEAD], truth[:LEAD])
         settings = ", ".join(f"{name} {value}" for name, value in effort.items())
         lines.append([settings, f"{recall:.3f}"])
-        rounds.append(trials.searches(engine, queries, effort))
+        rounds.append(trials.searches(engine, queries.repeat(trials.ROUNDS, axis=0), effort))
     timed = zip(lines, trials.alternate(rounds), strict=True)
     return [[*line, f"{millis:.1f}", f"{ratio:.2f}"] for line, (millis, ratio) in timed]

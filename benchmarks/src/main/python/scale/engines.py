@@ -20,10 +20,13 @@ from ann.errors import Refused
 from pyarrow import flight
 
 from cluster import processes
-from scale.data import DIMENSION, K
+from scale.data import K
 
 IDLE_SECONDS = 4
 IDLE_SHARE = 0.05
+# A shard merges its inverted files further once they have not changed for 30 seconds.
+REST_SECONDS = 35
+LONGEST_MERGE_SECONDS = 7200
 # Of Linux; Python has no name for it.
 MAP_LOCKED = 0x2000
 
@@ -107,11 +110,13 @@ class Vicinal:
         self.create(data.record_batches())
 
     def create(self, batches: Iterator[Any]) -> None:
-        field = {"dimension": DIMENSION, "metric": "cosine", "index": self.index}
+        first = next(batches)
+        dimension = first.schema.field("v").type.list_size
+        field = {"dimension": dimension, "metric": "cosine", "index": self.index}
         attributes = {"random": "int32", "topic": "int32", "text": "string"}
         definition = {"name": self.collection, "vectors": {"v": field}, "attributes": attributes}
         self.node.ask("/v1/collections", definition)
-        self.upsert(batches)
+        self.upsert(itertools.chain([first], batches))
 
     def upsert(self, batches: Iterator[Any]) -> None:
         """Returns when the rows are sealed and merged."""
@@ -125,7 +130,7 @@ class Vicinal:
                     if acknowledgements.read() is None:
                         break  # Closing the stream raises what ended it.
         self.node.ask(f"{self.path}/flush", b"")
-        self.await_idle()
+        self.await_idle(IDLE_SECONDS if self.index == "hnsw" else REST_SECONDS)
 
     def attach(self, location: str) -> None:
         self.node.ask("/v1/attachments", {"name": self.collection, "location": location})
@@ -138,15 +143,16 @@ class Vicinal:
             if answer.status >= http.HTTPStatus.BAD_REQUEST:
                 raise Refused(f"cannot drop {self.collection}: {answer.read()!r}")
 
-    def await_idle(self) -> None:
-        """Until merges and checks of recall have ended."""
-
-        def is_idle() -> bool:
+    def await_idle(self, seconds: int = IDLE_SECONDS) -> None:
+        """Until no merge and no check of recall has run for so long."""
+        began = busy_at = time.monotonic()
+        while time.monotonic() - busy_at < seconds:
+            if busy_at - began > LONGEST_MERGE_SECONDS:
+                raise Refused(f"waited {LONGEST_MERGE_SECONDS} s for the node to be idle")
             before = self.cpu_seconds()
             time.sleep(IDLE_SECONDS)
-            return self.cpu_seconds() - before < IDLE_SHARE * IDLE_SECONDS
-
-        processes.wait("the node to be idle", is_idle)
+            if self.cpu_seconds() - before >= IDLE_SHARE * IDLE_SECONDS:
+                busy_at = time.monotonic()
 
     def stop(self) -> None:
         self.node.kill()
