@@ -4,15 +4,17 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs work on the caller's thread, helped by the free threads of an executor. Immutable.
@@ -105,21 +107,17 @@ public record SharedWork(String name, Executor executor, int threads, BooleanSup
    * Another thread's part in some work. The work may be done before that thread is free: then the
    * part does not begin any more, and nobody waits for it.
    */
-  private record Help(AtomicBoolean decided, CompletableFuture<Void> end) {
+  private record Help(AtomicReference<@Nullable Runnable> offered, CompletableFuture<Void> end) {
     static Help with(Runnable work, Executor executor) {
-      AtomicBoolean decided = new AtomicBoolean();
-      Runnable part =
-          () -> {
-            if (decided.compareAndSet(false, true)) {
-              work.run();
-            }
-          };
-      return new Help(decided, CompletableFuture.runAsync(part, executor));
+      // A part that stays in the executor's queue must not keep the work's memory.
+      AtomicReference<@Nullable Runnable> offered = new AtomicReference<>(work);
+      Runnable part = () -> Optional.ofNullable(offered.getAndSet(null)).ifPresent(Runnable::run);
+      return new Help(offered, CompletableFuture.runAsync(part, executor));
     }
 
     /** Whether it has begun; if not, it will not. For the one whose work it is, once. */
     boolean hasBegun() {
-      return !decided.compareAndSet(false, true);
+      return offered.getAndSet(null) == null;
     }
   }
 }

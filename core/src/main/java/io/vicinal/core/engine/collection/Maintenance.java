@@ -28,6 +28,9 @@ public final class Maintenance {
   /** The most components without an index; their codes are scanned in a few milliseconds. */
   private static final long MOST_SCANNED = 2 * TailIndexer.FULL_TAIL;
 
+  /** A shard counts as being searched for so many changes of its segments after a search. */
+  private static final int SEARCHED_MANIFESTS = 8;
+
   private final EngineOptions options;
   private final EngineState state;
   private final Checkpoints checkpoints;
@@ -45,8 +48,8 @@ public final class Maintenance {
   private final BackgroundTask verifying;
   private final EnginePurge purge;
 
-  /** Whether a search has come since the shard last looked for a merge. */
-  private volatile boolean wasSearched;
+  /** The last version of the manifest at which the shard counts as being searched. */
+  private volatile long searchedUntil = -1;
 
   Maintenance(
       EngineOptions options,
@@ -147,18 +150,12 @@ public final class Maintenance {
   /** Merges segments in the background, as far as it pays. */
   public void compactLater() {
     if (state.damage().first().isEmpty()) {
-      merging.start(this::merge);
+      merging.start(() -> compactor.run(this::isUnsearchedLoad));
     }
   }
 
-  private void merge() {
-    boolean isLoad = !wasSearched && mergesAtRest();
-    wasSearched = false;
-    if (isLoad) {
-      compactor.runDuringLoad();
-    } else {
-      compactor.run();
-    }
+  private boolean isUnsearchedLoad() {
+    return mergesAtRest() && checkpoints.manifestVersion() > searchedUntil;
   }
 
   /** A large segment in the old layout would keep that layout long after an upgrade. */
@@ -176,8 +173,11 @@ public final class Maintenance {
 
     boolean isFree =
         !sealing.isPending() && !merging.isPending() && state.damage().first().isEmpty();
-    if (mergesAtRest() && isFree && rest.fires(checkpoints.manifestVersion(), now)) {
-      merging.start(compactor::runAtRest);
+    if (mergesAtRest()
+        && isFree
+        && rest.fires(checkpoints.manifestVersion(), state.growingRows(), now)) {
+      long version = checkpoints.manifestVersion();
+      merging.start(() -> compactor.runAtRest(version));
     }
   }
 
@@ -272,8 +272,9 @@ public final class Maintenance {
   /** Calibrates the segments that could not say how wide to search; later searches are faster. */
   void searched(EngineSearch search, SearchRequest request) {
     state.indexer().searched();
-    if (!wasSearched) {
-      wasSearched = true;
+    long until = checkpoints.manifestVersion() + SEARCHED_MANIFESTS;
+    if (searchedUntil != until) {
+      searchedUntil = until;
     }
     if (search.isCalibrationDue(request)) {
       calibrating.start(() -> calibrate(search.schema(), request.vectorField()));

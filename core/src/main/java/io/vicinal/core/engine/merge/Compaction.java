@@ -55,7 +55,9 @@ record Compaction(List<SegmentView> sources) {
 
   /** Whether some of the chosen sources pay alone: they may be a large segment and a few rows. */
   static boolean pays(List<SegmentView> some, MergePolicy policy) {
-    return some.stream().mapToInt(each -> sizeClass(each, policy)).distinct().count() == 1
+    boolean areAlike =
+        some.stream().mapToInt(each -> sizeClass(each, policy)).distinct().count() == 1;
+    return (areAlike && !policy.isOptional())
         || smallest(some, policy.unlike()).size() == some.size();
   }
 

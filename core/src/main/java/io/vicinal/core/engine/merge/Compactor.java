@@ -35,7 +35,10 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
 import org.apache.arrow.memory.BufferAllocator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -89,49 +92,64 @@ public final class Compactor {
   /**
    * Compacts until nothing is left that pays; says how often.
    *
+   * @param isLoad whether most merges of inverted files may be left to {@link #runAtRest}
    * @throws VicinalException {@link ErrorCode#UNAVAILABLE} when the engine was closed in the midst
    *     of a compaction, which then has had no effect
    */
-  public int run() {
-    return run(Occasion.CHECKPOINT, 0);
+  public int run(BooleanSupplier isLoad) {
+    return exclusively(
+        () -> compactAll(done -> isLoad.getAsBoolean() ? Occasion.LOAD : Occasion.CHECKPOINT));
   }
 
-  /** As {@link #run()}, but leaves most merges of inverted files to {@link #runAtRest}. */
-  public int runDuringLoad() {
-    return run(Occasion.LOAD, Integer.MAX_VALUE);
+  /**
+   * As {@link #run}, but first merges inverted files of unlike sizes, which speeds up searches.
+   * That merge is given up as soon as another caller waits for a compaction.
+   *
+   * @param manifestVersion at which the shard was at rest; after a change, that merge is left out
+   */
+  public int runAtRest(long manifestVersion) {
+    return exclusively(
+        () -> {
+          boolean rests = !lifetime.hasEnded() && checkpoints.manifestVersion() == manifestVersion;
+          int first = rests && compactNext(Occasion.REST) ? 1 : 0;
+          return running.hasQueuedThreads()
+              ? first
+              : first + compactAll(done -> Occasion.CHECKPOINT);
+        });
   }
 
-  /** As {@link #run()}, and merges inverted files of unlike sizes too, which speeds up searches. */
-  public int runAtRest() {
-    // The next merge waits for another rest, since a load may have begun meanwhile.
-    return run(Occasion.REST, 1);
-  }
-
-  /** As {@link #run()}, and merges graphs of unlike sizes too, which speeds up searches. */
+  /** As {@link #run}, and merges graphs of unlike sizes too, which speeds up searches. */
   public int runOnRequest() {
     // Enough to rewrite and merge each present segment. Those of a writer must not keep it going.
-    return run(Occasion.REQUEST, 2 * checkpoints.withSaved(saved -> saved.segments().size()));
+    int requested = 2 * checkpoints.withSaved(saved -> saved.segments().size());
+    return exclusively(
+        () -> {
+          int all = compactAll(done -> done < requested ? Occasion.REQUEST : Occasion.CHECKPOINT);
+          disk.refusal()
+              .ifPresent(
+                  refusal -> {
+                    throw refusal;
+                  });
+          return all;
+        });
   }
 
-  /** The first so many compactions follow the policy of an occasion. */
-  private int run(Occasion occasion, int first) {
+  private int exclusively(IntSupplier compactions) {
     running.acquireUninterruptibly();
     try {
-      int done = 0;
-      while (!lifetime.hasEnded() && compactNext(done < first ? occasion : Occasion.CHECKPOINT)) {
-        done++;
-      }
-      if (occasion == Occasion.REQUEST) {
-        disk.refusal()
-            .ifPresent(
-                refusal -> {
-                  throw refusal;
-                });
-      }
-      return done;
+      return compactions.getAsInt();
     } finally {
       running.release();
     }
+  }
+
+  /** The function gives the occasion of a compaction, by the number of those before it. */
+  private int compactAll(IntFunction<Occasion> occasions) {
+    int done = 0;
+    while (!lifetime.hasEnded() && compactNext(occasions.apply(done))) {
+      done++;
+    }
+    return done;
   }
 
   private boolean compactNext(Occasion occasion) {
@@ -306,23 +324,34 @@ public final class Compactor {
           .write(
               state.takeSegmentId(),
               () -> rows,
-              row -> true,
+              row -> {
+                requireNobodyWaiting(target);
+                return true;
+              },
               (column, options, output) -> {
-                requireWanted(watched);
+                requireWanted(target, watched);
                 VectorIndexFormat format = target.format(column.field());
                 BuildOptions granted =
                     new BuildOptions(
                         options.work(),
                         memory.grant(column, format, reservation),
-                        () -> requireWanted(watched));
+                        () -> requireWanted(target, watched));
                 return mergeIndexes(sources, format, column, granted, output);
               },
               new SegmentWriter.Texts(target.texts(), key -> textParts(sources, key)));
     }
   }
 
-  private void requireWanted(List<SegmentView> sources) {
+  private void requireNobodyWaiting(MergeTarget target) {
+    if (running.hasQueuedThreads() && target.policy().isOptional()) {
+      building.set(null);
+      throw new VicinalException(ErrorCode.JOB_CANCELLED, "another compaction is waiting");
+    }
+  }
+
+  private void requireWanted(MergeTarget target, List<SegmentView> sources) {
     lifetime.requireOpen();
+    requireNobodyWaiting(target);
     for (SegmentView source : sources) {
       if (isRewritten(source)) {
         building.set(null);

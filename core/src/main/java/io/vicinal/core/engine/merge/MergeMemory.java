@@ -94,7 +94,8 @@ final class MergeMemory {
               ? fitOptionalRewrite(
                   sources, target, reservation, "keeps the space of its deleted rows")
               : fitMerge(sources, target, reservation);
-      if (!fitting.isEmpty() && Compaction.pays(fitting, target.policy())) {
+      if (!fitting.isEmpty()
+          && (sources.size() == 1 || Compaction.pays(fitting, target.policy()))) {
         return new Compaction(fitting);
       }
       candidates.removeIf(each -> each.segment() == sources.get(0).segment());
@@ -136,7 +137,8 @@ final class MergeMemory {
       List<SegmentView> sources, MergeTarget target, Reservation reservation) {
     quantizes = true;
     for (int count = sources.size(); count >= 2; count--) {
-      if (disk.admits(sources.subList(0, count))
+      if ((!target.policy().isOptional() || disk.isAmpleFor(sources.subList(0, count)))
+          && disk.admits(sources.subList(0, count))
           && reservation.tryResize(bytes(sources.subList(0, count), target, true))) {
         return sources.subList(0, count);
       }
@@ -202,6 +204,7 @@ final class MergeMemory {
         field.storage() != Storage.MAPPED
             && budget.residents().hasRoom(copies)
             && reservation.tryResize(reservation.bytes() + copies);
+    budget.residents().shrink();
     return copy ? BuildMemory.COPIES : BuildMemory.MAPPED;
   }
 

@@ -69,6 +69,11 @@ record MergePolicy(int fanIn, long maxRows, UnlikeSizes unlike) {
     };
   }
 
+  /** Whether its merges only speed up searches, although nobody has asked for them. */
+  boolean isOptional() {
+    return equals(FEWEST_LISTS);
+  }
+
   private MergePolicy with(UnlikeSizes other) {
     return new MergePolicy(fanIn, maxRows, other);
   }

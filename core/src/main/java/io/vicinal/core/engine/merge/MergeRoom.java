@@ -53,6 +53,12 @@ final class MergeRoom {
     return false;
   }
 
+  /** Whether a merge leaves at least half of the free space to the writes that come meanwhile. */
+  boolean isAmpleFor(List<SegmentView> sources) {
+    return directory.totalBytes() == 0
+        || sources.stream().mapToLong(MergeRoom::liveBytes).sum() <= directory.freeBytes() / 2;
+  }
+
   private static long liveBytes(SegmentView segment) {
     return (long) ((double) segment.bytes() * segment.liveRows() / segment.rows().count());
   }

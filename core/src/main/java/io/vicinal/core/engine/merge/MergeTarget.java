@@ -33,6 +33,9 @@ record MergeTarget(
   }
 
   MergePolicy policy() {
+    if (formats.isEmpty()) {
+      return MergePolicy.LISTS;
+    }
     return formats.values().stream().allMatch(VectorIndexFormat::staysOnDisk)
         ? MergePolicy.ofLists(occasion)
         : MergePolicy.ofGraphs(occasion);

@@ -2,28 +2,46 @@ package io.vicinal.core.engine.merge;
 
 import java.time.Duration;
 
-/** Tells when the segments of a shard have stopped changing. For one thread at a time. */
+/**
+ * Tells when a shard is at rest: its segments have not changed for a while, and it has taken few
+ * rows. For one thread at a time.
+ */
 public final class RestTimer {
-  /** A load seals its segments more often than this. */
   static final Duration REST = Duration.ofSeconds(30);
 
+  /** A shard that takes more rows in that time is still being loaded. */
+  static final int FEW_ROWS = 3000;
+
+  private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
+
   private long seenVersion = -1;
-  private long seenAt;
-  private boolean hasFired;
+  private long seenRows;
+  private long pause;
+  private long dueAt;
+  private long quietAt;
 
   /**
-   * Returns true once for a manifest, when it has been the newest for long enough.
+   * Returns true when a rest begins, and ever more rarely while it lasts, because a merge may have
+   * failed or lacked room.
    *
    * @param now nanoseconds, as of {@link System#nanoTime}
    */
-  public boolean fires(long manifestVersion, long now) {
+  public boolean fires(long manifestVersion, long growingRows, long now) {
     if (manifestVersion != seenVersion) {
       seenVersion = manifestVersion;
-      seenAt = now;
-      hasFired = false;
+      seenRows = growingRows;
+      pause = REST.toNanos();
+      dueAt = now + pause;
+      quietAt = dueAt;
+    } else if (growingRows - seenRows > FEW_ROWS) {
+      seenRows = growingRows;
+      quietAt = now + REST.toNanos();
     }
-    boolean isDue = !hasFired && now - seenAt >= REST.toNanos();
-    hasFired |= isDue;
-    return isDue;
+    if (now - dueAt < 0 || now - quietAt < 0) {
+      return false;
+    }
+    pause = Math.min(2 * pause, LONGEST_PAUSE.toNanos());
+    dueAt = now + pause;
+    return true;
   }
 }

@@ -16,7 +16,7 @@ import java.util.concurrent.Executor;
  * thread works for it any more.
  *
  * @param shards by their numbers; the caller closes them
- * @param pool whose threads only compute
+ * @param pool whose threads help; they wait for the network only if the segments are remote
  * @param mostThreads that work at once, with that of the caller
  */
 public record LocalSearch(Map<Integer, ShardSearcher> shards, Executor pool, int mostThreads)

@@ -93,6 +93,10 @@ class CompactionChoiceTest {
     assertThat(pays(900_000, 900_000)).isTrue();
     assertThat(pays(30_000, 400_000)).isTrue();
     assertThat(pays(100, 400_000)).isFalse();
+    assertThat(
+            Compaction.pays(
+                List.of(segment(140_000), segment(3_000_000)), MergePolicy.FEWEST_LISTS))
+        .isFalse();
   }
 
   private static boolean pays(int rows, int otherRows) {

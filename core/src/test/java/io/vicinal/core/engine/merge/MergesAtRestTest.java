@@ -1,6 +1,7 @@
 package io.vicinal.core.engine.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.IdType;
@@ -15,6 +16,7 @@ import io.vicinal.core.engine.collection.EngineFixture;
 import io.vicinal.core.engine.collection.EngineOptions;
 import io.vicinal.core.index.IndexRevision;
 import io.vicinal.core.io.FaultyDirectory;
+import io.vicinal.core.io.FaultyDirectory.Operation;
 import io.vicinal.core.segment.SegmentVersions;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +35,7 @@ class MergesAtRestTest {
   private static final long REST = RestTimer.REST.toNanos();
 
   private final BufferAllocator allocator = new RootAllocator();
+  private final FaultyDirectory disk = FaultyDirectory.create();
   private final SplittableRandom random = new SplittableRandom(7);
   private final List<VectorRecord> records = new ArrayList<>();
 
@@ -83,12 +86,46 @@ class MergesAtRestTest {
     }
   }
 
+  @Test
+  void aMergeAtRestGivesWayToARequestAndIsTriedAgain() throws InterruptedException {
+    try (CollectionEngine engine = open(SegmentVersions.ALL)) {
+      seal(engine, 5);
+      Thread request = new Thread(engine.maintenance()::compact);
+      for (Operation each : Operation.values()) {
+        disk.before(
+            each,
+            () -> {
+              if (request.getState() == Thread.State.NEW) {
+                request.start();
+                await().until(() -> request.getState() == Thread.State.WAITING);
+              }
+            });
+      }
+      engine.maintenance().mergeAtRest(0);
+      engine.maintenance().mergeAtRest(REST);
+      request.join();
+      assertThat(searchedSegments(engine)).isEqualTo(5);
+
+      engine.maintenance().mergeAtRest(3 * REST);
+
+      assertThat(searchedSegments(engine)).isOne();
+    }
+  }
+
+  @Test
+  void aSlowLoadIsNoRestButAFewWritesAre() {
+    RestTimer timer = new RestTimer();
+    long rows = RestTimer.FEW_ROWS + 1;
+
+    assertThat(timer.fires(1, 0, 0)).isFalse();
+    assertThat(timer.fires(1, rows, REST)).isFalse();
+    assertThat(timer.fires(1, rows + 100, 2 * REST)).isTrue();
+    assertThat(timer.fires(1, rows + 200, 3 * REST)).isFalse();
+  }
+
   private CollectionEngine open(SegmentVersions versions) {
     return CollectionEngine.open(
-        FaultyDirectory.create(),
-        SchemaHistory.of(SCHEMA),
-        EngineOptions.singleThreaded().with(versions),
-        allocator);
+        disk, SchemaHistory.of(SCHEMA), EngineOptions.singleThreaded().with(versions), allocator);
   }
 
   private void seal(CollectionEngine engine, int segments) {
