@@ -13,7 +13,6 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.Filter;
-import io.vicinal.api.internal.model.TextVectors;
 import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.server.text.DocumentModel;
@@ -97,18 +96,10 @@ record FormerSource(EmbeddingSource source) {
   }
 
   private Map<String, float[]> embed(EmbeddingCalls calls, List<VectorRecord> records) {
-    List<String> left =
-        new ArrayList<>(
-            records.stream().map(this::textOf).filter(text -> !text.isBlank()).toList());
-    TextVectors all = new TextVectors();
-    // The calls end early at a refused text.
-    while (!left.isEmpty()) {
-      // A call that has a vector to lose waits out an outage, which must not cost the undo.
-      all.addAll(calls.embed(left, /* earlier= */ 1));
-      left.removeAll(all.vectors().keySet());
-      left.removeAll(all.refusals().keySet());
-    }
-    return all.vectors();
+    List<String> texts =
+        records.stream().map(this::textOf).filter(text -> !text.isBlank()).toList();
+    // A call that has a vector to lose waits out an outage, which must not cost the undo.
+    return calls.embedPastRefusals(texts, /* earlier= */ 1).vectors();
   }
 
   private String textOf(VectorRecord record) {

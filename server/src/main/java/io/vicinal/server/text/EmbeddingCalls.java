@@ -69,7 +69,7 @@ public final class EmbeddingCalls {
   }
 
   /** As {@link #embed}, but it goes on after a refused text. */
-  TextVectors embedPastRefusals(Collection<String> texts, int earlier) {
+  public TextVectors embedPastRefusals(Collection<String> texts, int earlier) {
     TextVectors result = new TextVectors();
     groups(texts).forEach(some -> result.addAll(embed(some, earlier + result.vectors().size())));
     return result;
