@@ -1,10 +1,19 @@
 """Embeds the texts of the benchmark with one model, and keeps the vectors in files."""
 
+import json
+import pathlib
+import subprocess
+import sys
+import tempfile
 from collections.abc import Sequence
 from typing import Any
 
+import numpy
 from ann import environment, texmex, wordnet
 from ann.commandline import say
+from ann.errors import Refused
+
+ENCODE = pathlib.Path(__file__).with_name("encode.py")
 
 
 class Embeddings:
@@ -32,6 +41,8 @@ class Embeddings:
         if self._model is None:
             return wordnet.embed(texts)
         environment.install("sentence-transformers")
-        from sentence_transformers import SentenceTransformer
-
-        return SentenceTransformer(self._model).encode(texts, normalize_embeddings=True)
+        with tempfile.NamedTemporaryFile(suffix=".npy") as file:
+            command = [sys.executable, "-I", str(ENCODE), self._model, file.name]
+            if subprocess.run(command, input=json.dumps(texts).encode(), check=False).returncode:
+                raise Refused(f"cannot embed with the model '{self._model}'; the cause is above")
+            return numpy.load(file.name)
