@@ -1,6 +1,7 @@
 package io.vicinal.core;
 
 import io.vicinal.core.distance.Kernels;
+import io.vicinal.core.engine.collection.EngineExecutors;
 import io.vicinal.core.engine.collection.EngineOptions;
 import io.vicinal.core.log.SyncTimer;
 import java.util.List;
@@ -24,25 +25,19 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class DatabaseThreads implements AutoCloseable {
   private final int buildThreads;
-  private final Executor builders;
-  private final Executor sealers;
-  private final Executor mergers;
+  private final EngineExecutors engines;
   private final SyncTimer timer;
   private final Optional<ScheduledExecutorService> maintenance;
   private final List<ExecutorService> owned;
 
   private DatabaseThreads(
       int buildThreads,
-      Executor builders,
-      Executor sealers,
-      Executor mergers,
+      EngineExecutors engines,
       SyncTimer timer,
       Optional<ScheduledExecutorService> maintenance,
       List<ExecutorService> owned) {
     this.buildThreads = buildThreads;
-    this.builders = builders;
-    this.sealers = sealers;
-    this.mergers = mergers;
+    this.engines = engines;
     this.timer = timer;
     this.maintenance = maintenance;
     this.owned = owned;
@@ -54,15 +49,15 @@ final class DatabaseThreads implements AutoCloseable {
     ScheduledExecutorService sealers = Executors.newSingleThreadScheduledExecutor(named("seal"));
     ExecutorService mergers = Executors.newSingleThreadExecutor(named("merge"));
     mergers.execute(Kernels::warmUp);
+    ExecutorService checkers =
+        Executors.newFixedThreadPool(EngineExecutors.checkThreads(buildThreads), named("recall"));
     ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(named("sync"));
     return new DatabaseThreads(
         buildThreads,
-        builders,
-        sealers,
-        mergers,
+        new EngineExecutors(builders, sealers, mergers, checkers),
         SyncTimer.on(timer),
         Optional.of(sealers),
-        List.of(timer, sealers, mergers, builders));
+        List.of(timer, sealers, mergers, checkers, builders));
   }
 
   /** None: the caller does everything, in an order that repeats. Nothing is periodic. */
@@ -74,12 +69,16 @@ final class DatabaseThreads implements AutoCloseable {
   static DatabaseThreads none(Executor builders) {
     Executor caller = Runnable::run;
     return new DatabaseThreads(
-        1, builders, caller, caller, SyncTimer.byCaller(), Optional.empty(), List.of());
+        1,
+        new EngineExecutors(builders, caller, caller, builders),
+        SyncTimer.byCaller(),
+        Optional.empty(),
+        List.of());
   }
 
   /** For all collections of a database: what they share is in here. */
   EngineOptions engineOptions(DatabaseOptions options) {
-    return EngineOptions.of(options.storage(), buildThreads, builders, sealers, mergers);
+    return EngineOptions.of(options.storage(), buildThreads, engines);
   }
 
   SyncTimer timer() {

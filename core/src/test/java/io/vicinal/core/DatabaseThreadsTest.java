@@ -14,10 +14,10 @@ class DatabaseThreadsTest {
       EngineOptions options = threads.engineOptions(DatabaseOptions.DEFAULT);
       CompletableFuture<Void> sealed = new CompletableFuture<>();
       CompletableFuture<Void> merged =
-          CompletableFuture.runAsync(sealed::join, options.mergeExecutor())
+          CompletableFuture.runAsync(sealed::join, options.executors().merge())
               .orTimeout(1, TimeUnit.MINUTES);
 
-      options.sealExecutor().execute(() -> sealed.complete(null));
+      options.executors().seal().execute(() -> sealed.complete(null));
 
       assertThat(merged.join()).isNull();
     }

@@ -1,6 +1,7 @@
 package io.vicinal.cluster.node;
 
 import io.vicinal.core.distance.Kernels;
+import io.vicinal.core.engine.collection.EngineExecutors;
 import io.vicinal.core.engine.collection.EngineOptions;
 import java.util.List;
 import java.util.Optional;
@@ -32,25 +33,19 @@ public final class DatabaseThreads implements AutoCloseable {
   /** Tasks that are repeated: one that seals for minutes does not hold up the others. */
   private static final int REPEATED = 3;
 
-  private final Executor builders;
-  private final Executor sealers;
-  private final Executor mergers;
+  private final EngineExecutors engines;
   private final Executor searchers;
   private final Executor openers;
   private final Optional<ScheduledExecutorService> maintenance;
   private final List<ExecutorService> owned;
 
   private DatabaseThreads(
-      Executor builders,
-      Executor sealers,
-      Executor mergers,
+      EngineExecutors engines,
       Executor searchers,
       Executor openers,
       Optional<ScheduledExecutorService> maintenance,
       List<ExecutorService> owned) {
-    this.builders = builders;
-    this.sealers = sealers;
-    this.mergers = mergers;
+    this.engines = engines;
     this.searchers = searchers;
     this.openers = openers;
     this.maintenance = maintenance;
@@ -63,29 +58,35 @@ public final class DatabaseThreads implements AutoCloseable {
     ExecutorService sealers = Executors.newSingleThreadExecutor(named("seal"));
     ExecutorService mergers = Executors.newSingleThreadExecutor(named("merge"));
     mergers.execute(Kernels::warmUp);
+    ExecutorService checkers =
+        Executors.newFixedThreadPool(
+            EngineExecutors.checkThreads(options.buildThreads()), named("recall"));
     ExecutorService searchers = searchers(options.searchThreads());
     ExecutorService openers = elastic();
     ScheduledExecutorService maintenance =
         Executors.newScheduledThreadPool(REPEATED, named("upkeep"));
     return new DatabaseThreads(
-        builders,
-        sealers,
-        mergers,
+        new EngineExecutors(builders, sealers, mergers, checkers),
         searchers,
         openers,
         Optional.of(maintenance),
-        List.of(maintenance, openers, searchers, sealers, mergers, builders));
+        List.of(maintenance, openers, searchers, sealers, mergers, checkers, builders));
   }
 
   /** None: the caller does everything, in an order that repeats. Nothing is repeated. */
   public static DatabaseThreads none() {
     Executor caller = Runnable::run;
-    return new DatabaseThreads(caller, caller, caller, caller, caller, Optional.empty(), List.of());
+    return new DatabaseThreads(
+        new EngineExecutors(caller, caller, caller, caller),
+        caller,
+        caller,
+        Optional.empty(),
+        List.of());
   }
 
   /** For all shards of a database: what they share is in here. */
   public EngineOptions engineOptions(ShardedOptions options) {
-    return EngineOptions.of(options.storage(), options.buildThreads(), builders, sealers, mergers);
+    return EngineOptions.of(options.storage(), options.buildThreads(), engines);
   }
 
   public Executor searchers() {

@@ -167,7 +167,8 @@ public final class CollectionEngine implements AutoCloseable {
     BufferAllocator memory =
         allocator.newChildAllocator("collection " + directory.location(), 0, Long.MAX_VALUE);
     try {
-      IndexBuilders builders = new IndexBuilders(options.buildExecutor(), options.buildThreads());
+      IndexBuilders builders =
+          new IndexBuilders(options.executors().build(), options.buildThreads());
       CheckpointState saved =
           Checkpoints.open(directory, manifests, schemas, memory, builders, options.budget());
       Lifetime lifetime = new Lifetime();

@@ -20,10 +20,7 @@ import java.util.concurrent.Executor;
  *
  * @param storage limits of each engine
  * @param buildThreads threads that build a graph together, 1..256
- * @param buildExecutor where graphs are built, behind the writes; best with that many threads
- * @param sealExecutor where growing segments are sealed; writes wait while it is late
- * @param mergeExecutor where segments are merged and searches tried, which can take minutes:
- *     nothing else may wait for its threads
+ * @param executors where the work in the background runs
  * @param mergePace how fast merged segments are written
  * @param snapshotCache opened snapshots
  * @param filterCache rows that passed recent filters
@@ -34,9 +31,7 @@ import java.util.concurrent.Executor;
 public record EngineOptions(
     StorageOptions storage,
     int buildThreads,
-    Executor buildExecutor,
-    Executor sealExecutor,
-    Executor mergeExecutor,
+    EngineExecutors executors,
     WritePace mergePace,
     SnapshotCache snapshotCache,
     FilterCache filterCache,
@@ -55,7 +50,7 @@ public record EngineOptions(
    * Options for the engines of one database.
    *
    * @param buildThreads threads that build a graph together
-   * @param buildExecutor has them
+   * @param buildExecutor has them, and also checks recall
    * @param sealExecutor seals growing segments
    * @param mergeExecutor merges segments
    */
@@ -65,12 +60,19 @@ public record EngineOptions(
       Executor buildExecutor,
       Executor sealExecutor,
       Executor mergeExecutor) {
+    return of(
+        storage,
+        buildThreads,
+        new EngineExecutors(buildExecutor, sealExecutor, mergeExecutor, buildExecutor));
+  }
+
+  /** As above, with an executor for each kind of work. */
+  public static EngineOptions of(
+      StorageOptions storage, int buildThreads, EngineExecutors executors) {
     return new EngineOptions(
         storage,
         buildThreads,
-        buildExecutor,
-        sealExecutor,
-        mergeExecutor,
+        executors,
         WritePace.of(storage.mergeBytesPerSecond()),
         SnapshotCache.of(storage.snapshotBytes()),
         new FilterCache(storage.filterBytes(), storage.budget()),
@@ -105,9 +107,7 @@ public record EngineOptions(
     return new EngineOptions(
         storage.withClock(other),
         buildThreads,
-        buildExecutor,
-        sealExecutor,
-        mergeExecutor,
+        executors,
         mergePace,
         snapshotCache,
         filterCache,
@@ -124,9 +124,7 @@ public record EngineOptions(
     return new EngineOptions(
         storage,
         buildThreads,
-        buildExecutor,
-        sealExecutor,
-        mergeExecutor,
+        executors,
         mergePace,
         snapshotCache,
         filterCache,
@@ -140,9 +138,7 @@ public record EngineOptions(
     return new EngineOptions(
         storage,
         buildThreads,
-        buildExecutor,
-        sealExecutor,
-        mergeExecutor,
+        executors,
         mergePace,
         snapshotCache,
         filterCache,
@@ -165,9 +161,7 @@ public record EngineOptions(
     return new EngineOptions(
         limits,
         buildThreads,
-        buildExecutor,
-        sealExecutor,
-        mergeExecutor,
+        executors,
         pace,
         snapshots,
         filterCache,

@@ -64,13 +64,13 @@ public final class Maintenance {
     this.snapshots = snapshots;
     this.compactor = compactor;
     this.lifetime = lifetime;
-    this.sealing = task(options.sealExecutor(), "sealing a segment");
-    this.merging = task(options.mergeExecutor(), "merging segments");
-    this.restoring = task(options.mergeExecutor(), "reading indexes");
-    this.calibrating = task(options.mergeExecutor(), "calibrating indexes");
-    this.verifying = task(options.mergeExecutor(), "verifying files");
+    this.sealing = task(options.executors().seal(), "sealing a segment");
+    this.merging = task(options.executors().merge(), "merging segments");
+    this.restoring = task(options.executors().merge(), "reading indexes");
+    this.calibrating = task(options.executors().merge(), "calibrating indexes");
+    this.verifying = task(options.executors().merge(), "verifying files");
     this.reclaimer = new MemoryReclaimer(this, state, lifetime, checkpoints.location());
-    BackgroundTask purging = task(options.mergeExecutor(), "the purge");
+    BackgroundTask purging = task(options.executors().merge(), "the purge");
     this.purge =
         new EnginePurge(state, checkpoints, compactor, this, purging, options.storage().clock());
   }
@@ -129,7 +129,7 @@ public final class Maintenance {
 
   /** Makes a checkpoint in the background, also if one is under way. */
   void checkpointLater() {
-    task(options.sealExecutor(), "a checkpoint").start(this::checkpoint);
+    task(options.executors().seal(), "a checkpoint").start(this::checkpoint);
   }
 
   /** Seals the growing segment in the background, unless that is under way. */
@@ -212,7 +212,7 @@ public final class Maintenance {
       case NOTHING -> {}
       case REWRITE -> sealLater();
       case DELETE_SUPERSEDED ->
-          task(options.sealExecutor(), "deleting superseded segments")
+          task(options.executors().seal(), "deleting superseded segments")
               .start(checkpoints::deleteSuperseded);
     }
   }
@@ -224,7 +224,7 @@ public final class Maintenance {
    */
   public void deleteOrphans() {
     // A segment may be sealed since the replay, which has the same lock.
-    task(options.sealExecutor(), "deleting what a crash left").start(checkpoints::deleteOrphans);
+    task(options.executors().seal(), "deleting what a crash left").start(checkpoints::deleteOrphans);
   }
 
   /**
@@ -245,7 +245,7 @@ public final class Maintenance {
 
   /** Moves the indexes to where a new schema wants them, in the background. */
   void followStorageLater() {
-    task(options.mergeExecutor(), "moving indexes")
+    task(options.executors().merge(), "moving indexes")
         .start(
             () -> {
               state.followStorage();
@@ -254,13 +254,11 @@ public final class Maintenance {
   }
 
   /**
-   * Runs checks of recall in the background, one at a time; it drops one while another runs. They
-   * use a builder's thread, since merges can hold theirs for as long as a load lasts.
-   */
+   * Runs checks of recall in the background, one at a time; it drops one while another runs. */
   static Executor recallChecks(
       EngineOptions options, EngineState state, Lifetime lifetime, String location) {
     return new BackgroundTask(
-            options.buildExecutor(), "checking the recall of " + location, lifetime, state.damage())
+            options.executors().check(), "checking the recall of " + location, lifetime, state.damage())
         ::start;
   }
 

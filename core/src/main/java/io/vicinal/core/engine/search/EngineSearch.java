@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.IntToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Searches one view of an engine. Thread safe. */
@@ -85,13 +86,12 @@ public final class EngineSearch implements ShardSearcher {
     if (!(effort.asked() instanceof SearchEffort.RecallTarget target) || !isApproximate(batch)) {
       return nearest(view.segments(), batch, effort, Optional.empty(), threads);
     }
-    FieldRecall field = observer.recall().of(schema(), request.vectorField());
     RecallGoal goal =
         new RecallGoal(
             target,
             batch.share().shardQuota(batch.wanted()),
             batch.share().effort(effort).leastEf());
-    ObservedRecall observed = field.observed(goal);
+    ObservedRecall observed = observer.recall().observed(schema(), request.vectorField(), goal);
     long start = System.nanoTime();
     List<Hits> found =
         nearest(
@@ -100,10 +100,19 @@ public final class EngineSearch implements ShardSearcher {
             new IndexEffort(target, observed.widening(), effort.leastEf(), observed.hasMargin()),
             observed.recall(),
             threads);
-    if (view.liveRows() >= RecallMonitor.LEAST_ROWS
-        && field.record(
-            batch.queries(), i -> found.get(i).leastDistance(), goal, System.nanoTime() - start)) {
-      observer.recall().checkLater(schema(), request.vectorField());
+    if (view.liveRows() >= RecallMonitor.LEAST_ROWS) {
+      // The distance of a filtered hit depends on the filter more than on the kind of query.
+      IntToDoubleFunction nearest =
+          i -> request.filter().isPresent() ? Double.NaN : found.get(i).leastDistance();
+      observer
+          .recall()
+          .record(
+              this,
+              request.vectorField(),
+              batch.queries(),
+              nearest,
+              goal,
+              System.nanoTime() - start);
     }
     return found;
   }

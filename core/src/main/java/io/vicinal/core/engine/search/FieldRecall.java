@@ -31,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>A full sample is checked as a routine. It is checked at once where a widening rests on a
  *       smaller sample.
  * </ul>
+ *
+ * <p>A change of the queries always restores the margins, also during a check and without a budget.
+ * So the recall after a change does not wait for a check, which in a large shard takes many
+ * seconds.
  */
 final class FieldRecall {
   static final int WINDOW = 32;
@@ -120,15 +124,21 @@ final class FieldRecall {
   /**
    * Notes a batch of dense queries that took so long. Returns whether a sample waits for its check.
    *
-   * @param nearest gives the distance of the nearest hit of each query; infinite without a hit
+   * @param nearest gives the distance of the nearest hit of each query; infinite without a hit, and
+   *     NaN if it says nothing about the query
+   * @param checksDownload whether a check would read from object storage
    */
   synchronized boolean record(
-      List<? extends SearchQuery> batch, IntToDoubleFunction nearest, RecallGoal goal, long nanos) {
-    budget.searched(nanos);
+      List<? extends SearchQuery> batch,
+      IntToDoubleFunction nearest,
+      RecallGoal goal,
+      long nanos,
+      boolean checksDownload) {
+    budget.searched(batch.size(), nanos, checksDownload);
     int count = goal.k() > MOST_K ? 0 : Math.min(batch.size(), QUERIES);
-    for (int i = 0; i < count && due == null; i++) {
+    for (int i = 0; i < count; i++) {
       float distance = (float) nearest.applyAsDouble(i);
-      if (Float.isFinite(distance)) {
+      if (!Float.isInfinite(distance)) {
         add((DenseVector) batch.get(i), distance, goal);
       }
     }
@@ -141,8 +151,10 @@ final class FieldRecall {
     }
     window.put(query, distance);
     if (window.size() == WINDOW) {
-      if (budget.allowsUrgentCheck()) {
-        judgeWindow();
+      if (lastChecked != null && lastChecked.differsFrom(window)) {
+        outdateChecks();
+      } else if (due == null && budget.allowsUrgentCheck(sampled.size() + WINDOW)) {
+        sampleWindow();
       }
       window.clear();
       if (sampled.isEmpty()) {
@@ -151,17 +163,18 @@ final class FieldRecall {
     }
   }
 
-  private void judgeWindow() {
-    if (lastChecked != null && lastChecked.differsFrom(window)) {
-      Map<RecallGoal, ObservedRecall> withMargins = new HashMap<>(observed);
-      withMargins.replaceAll((goal, old) -> new ObservedRecall(old.widening(), old.recall()));
-      observed = Map.copyOf(withMargins);
-      hasDrifted = true;
-      lastChecked = null;
-      upToDate.clear();
-      sampled.clear();
-      return;
-    }
+  private void outdateChecks() {
+    Map<RecallGoal, ObservedRecall> withMargins = new HashMap<>(observed);
+    withMargins.replaceAll((goal, old) -> new ObservedRecall(old.widening(), old.recall()));
+    observed = Map.copyOf(withMargins);
+    // The precaution would last if no check could end it.
+    hasDrifted = budget.allowsUrgentCheck(WINDOW);
+    lastChecked = null;
+    upToDate.clear();
+    sampled.clear();
+  }
+
+  private void sampleWindow() {
     boolean isUrgent = upToDate.size() < MOST_GOALS && !upToDate.containsAll(goals);
     if (isUrgent || needsFullSample || budget.allowsRoutineCheck()) {
       sampled.putAll(window);
@@ -202,8 +215,13 @@ final class FieldRecall {
     upToDate.retainAll(all.keySet());
     needsFullSample =
         !sample.isFull() && found.values().stream().anyMatch(each -> each.widening() > 1);
-    budget.checked(nanos);
-    hasDrifted = false;
+    budget.checked(sample.queries().size(), nanos);
     due = null;
+    if (lastChecked == null) {
+      // The queries have changed since the sample was taken.
+      outdateChecks();
+    } else {
+      hasDrifted = false;
+    }
   }
 }

@@ -20,6 +20,10 @@ final class QueryDistribution {
   /** The same for the squared distance of the centroids, whose distribution has a longer tail. */
   private static final double CENTROID_ERRORS = 8;
 
+  /** Fewer distances give no reliable standard error. */
+  private static final int LEAST_DISTANCES = 16;
+
+  private final int count;
   private final SampleMean distances;
   private final float[] centroid;
 
@@ -29,8 +33,9 @@ final class QueryDistribution {
   /** The Frobenius norm of that matrix, estimated from the products of neighbors in the sample. */
   private final double covarianceNorm;
 
-  /** Summarizes two or more queries, each with the distance of its nearest hit. */
+  /** Summarizes two or more queries, each with the distance of its nearest hit or with NaN. */
   QueryDistribution(Map<DenseVector, Float> sample) {
+    this.count = sample.size();
     this.distances = distances(sample);
     this.centroid = centroid(sample);
     List<DenseVector> queries = List.copyOf(sample.keySet());
@@ -49,11 +54,12 @@ final class QueryDistribution {
   boolean differsFrom(Map<DenseVector, Float> sample) {
     SampleMean others = distances(sample);
     double error = Math.hypot(distances.standardError(), others.standardError());
-    if (Math.abs(distances.mean() - others.mean()) > DISTANCE_ERRORS * error) {
+    if (Math.min(distances.count(), others.count()) >= LEAST_DISTANCES
+        && Math.abs(distances.mean() - others.mean()) > DISTANCE_ERRORS * error) {
       return true;
     }
     DenseVector other = DenseVector.of(centroid(sample));
-    double scale = 1.0 / distances.count() + 1.0 / others.count();
+    double scale = 1.0 / count + 1.0 / sample.size();
     return centeredProduct(other, other)
         > scale * (variance + CENTROID_ERRORS * Math.sqrt(2) * covarianceNorm);
   }
@@ -68,7 +74,7 @@ final class QueryDistribution {
 
   private static SampleMean distances(Map<DenseVector, Float> sample) {
     SampleMean mean = new SampleMean();
-    sample.values().forEach(mean::add);
+    sample.values().stream().filter(Float::isFinite).forEach(mean::add);
     return mean;
   }
 

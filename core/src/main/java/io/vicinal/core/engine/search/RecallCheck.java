@@ -8,6 +8,7 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.SampleMean;
+import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.vector.SearchPlan;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,10 +24,12 @@ import java.util.stream.Collectors;
  * Finds the true neighbors of a sample of real queries, and then searches the whole shard ever
  * wider until each goal is met. The filters of the queries are left out. For one thread.
  *
- * <p>A local graph is scanned for the true neighbors. A scan of an inverted file would read all its
- * vectors from disk, so its widest search stands in, which reads the codes and few vectors. That
- * would still download all codes of a remote segment, which is therefore searched {@value
- * #REMOTE_WIDENING} times as wide as the goals search it now.
+ * <p>A graph is scanned for the true neighbors. A scan of an inverted file would read all its
+ * vectors from disk, so its widest search stands in, which reads the codes and few vectors.
+ *
+ * <p>Both would download a remote segment, and in a large shard they would evict the pages that
+ * searches need. There, a segment whose vectors are not on the heap is searched {@value
+ * #REFERENCE_WIDENING} times as wide as the goals search it now.
  */
 final class RecallCheck {
   private static final double STEP = 1.5;
@@ -40,7 +43,10 @@ final class RecallCheck {
   /** The factor by which a small sample may raise a widening. One hard query can fail it. */
   private static final int MOST_RAISE = 8;
 
-  private static final int REMOTE_WIDENING = 8;
+  static final int REFERENCE_WIDENING = 8;
+
+  /** A shard is large if more components are outside the heap: 1 GiB of vectors. */
+  private static final long MOST_READ_COMPONENTS = 1L << 28;
 
   private final EngineSearch search;
   private final String field;
@@ -71,32 +77,58 @@ final class RecallCheck {
     return sample.goals().stream().collect(Collectors.toMap(goal -> goal, goal -> meet(goal, now)));
   }
 
+  /** Whether a check of these segments would read from object storage. */
+  static boolean downloads(List<SegmentView> segments, String field) {
+    for (SegmentView segment : segments) {
+      if (segment.rows().isRemote() && segment.segment().index(field).isMapped()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private void findTrueNeighbors(int k) {
     queries.forEach(query -> exact.add(new TopHits(k)));
+    boolean readsAll = mayReadAll();
+    IndexEffort reference = readsAll ? width(SearchRequest.MAX_K) : widenedReference();
     List<SegmentView> searched = new ArrayList<>();
     for (SegmentView segment : search.segments()) {
-      if (isScanned(segment)) {
+      // A search without an ef would scan once for each query.
+      if (!index(segment).isMapped()
+          || index(segment).ef(reference, k).isEmpty()
+          || (readsAll && !hasLists(segment))) {
         scan(segment, k);
       } else {
         searched.add(segment);
       }
     }
     if (!searched.isEmpty()) {
-      IndexEffort reference = reference(searched);
       for (int i = 0; i < queries.size(); i++) {
         exact.get(i).add(nearest(searched, queries.get(i), k, reference).nearest());
       }
     }
   }
 
-  private boolean isScanned(SegmentView segment) {
-    return !segment.rows().isRemote()
-        && !segment
-            .segment()
-            .index(field)
-            .forecast(width(1), 1, OptionalInt.empty())
-            .costs()
-            .containsKey(SearchPlan.LIST_SCAN);
+  private boolean mayReadAll() {
+    long mapped =
+        search.segments().stream()
+            .map(this::index)
+            .filter(VectorIndex::isMapped)
+            .mapToLong(VectorIndex::size)
+            .sum();
+    return mapped * queries.get(0).dimension() <= MOST_READ_COMPONENTS
+        && !downloads(search.segments(), field);
+  }
+
+  private boolean hasLists(SegmentView segment) {
+    return index(segment)
+        .forecast(width(1), 1, OptionalInt.empty())
+        .costs()
+        .containsKey(SearchPlan.LIST_SCAN);
+  }
+
+  private VectorIndex index(SegmentView segment) {
+    return segment.segment().index(field);
   }
 
   private void scan(SegmentView segment, int k) {
@@ -109,17 +141,16 @@ final class RecallCheck {
   }
 
   /** The effort whose hits count as the true neighbors. */
-  private IndexEffort reference(List<SegmentView> segments) {
-    if (segments.stream().noneMatch(segment -> segment.rows().isRemote())) {
-      return width(SearchRequest.MAX_K);
-    }
+  private IndexEffort widenedReference() {
     SearchEffort highest =
         sample.goals().stream()
             .map(RecallGoal::target)
             .max(Comparator.comparingDouble(SearchEffort.RecallTarget::recall))
             .orElseThrow();
     double widest = sample.goals().stream().mapToDouble(this::present).max().orElseThrow();
-    return new IndexEffort(highest, REMOTE_WIDENING * widest);
+    int leastEf = sample.goals().stream().mapToInt(RecallGoal::leastEf).max().orElseThrow();
+    return new IndexEffort(
+        highest, REFERENCE_WIDENING * widest, REFERENCE_WIDENING * leastEf, true);
   }
 
   private static IndexEffort width(int ef) {

@@ -1,6 +1,7 @@
 package io.vicinal.core.engine.search;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.SearchQuery;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.schema.SchemaVersion;
@@ -14,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.IntToDoubleFunction;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,7 +82,30 @@ public final class RecallMonitor {
         InstantSource.fixed(Instant.EPOCH));
   }
 
-  FieldRecall of(SchemaVersion schema, String field) {
+  /** How to search a field for a goal now. */
+  ObservedRecall observed(SchemaVersion schema, String field, RecallGoal goal) {
+    return of(schema, field).observed(goal);
+  }
+
+  /**
+   * Notes a batch of dense queries that took so long, and starts a check if one is due.
+   *
+   * @param nearest gives the distance of the nearest hit of each query; NaN under a filter
+   */
+  void record(
+      EngineSearch shard,
+      String field,
+      List<? extends SearchQuery> batch,
+      IntToDoubleFunction nearest,
+      RecallGoal goal,
+      long nanos) {
+    boolean downloads = RecallCheck.downloads(shard.segments(), field);
+    if (of(shard.schema(), field).record(batch, nearest, goal, nanos, downloads)) {
+      checkLater(shard.schema(), field);
+    }
+  }
+
+  private FieldRecall of(SchemaVersion schema, String field) {
     return fields.computeIfAbsent(
         columnId(schema, field), id -> new FieldRecall(System::nanoTime, Map.of()));
   }
@@ -101,7 +126,7 @@ public final class RecallMonitor {
     return schema.ids().of(List.of(field));
   }
 
-  void checkLater(SchemaVersion schema, String field) {
+  private void checkLater(SchemaVersion schema, String field) {
     FieldRecall recall = of(schema, field);
     checks.execute(
         () -> {

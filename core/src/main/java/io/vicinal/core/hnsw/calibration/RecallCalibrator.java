@@ -11,6 +11,7 @@ import io.vicinal.core.hnsw.search.Scratch;
 import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.vector.IndexVectors;
+import io.vicinal.core.vector.SearchPlan;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
@@ -133,9 +134,12 @@ public final class RecallCalibrator {
   }
 
   private OptionalInt uncalibratedEf(IndexEffort effort, int k) {
-    return effort.isDefault()
-        ? forQueries(quick.ef(k), index.linked(), learnt, effort, k)
-        : OptionalInt.empty();
+    if (!effort.isDefault()) {
+      return OptionalInt.empty();
+    }
+    // A graph that is scanned at the least ef is scanned whatever a calibration would find.
+    boolean isScanned = search.plan(effort.leastEf(), null, 0) == SearchPlan.EXACT_SCAN;
+    return forQueries(isScanned ? 1 : quick.ef(k), index.linked(), learnt, effort, k);
   }
 
   /** The recall of searches that try so hard; 1 where they compare all rows. */

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FieldRecallTest {
   private static final RecallGoal GOAL = new RecallGoal(new SearchEffort.RecallTarget(0.9), 10, 0);
   private static final long CHECK_NANOS = 100;
+  private static final int MOST_QUERIES = 20 * FieldRecall.WINDOW;
 
   private final Random random = new Random(3);
   private final AtomicLong now = new AtomicLong();
@@ -29,6 +30,7 @@ class FieldRecallTest {
   private float center;
 
   private float distance = 10;
+  private boolean downloads;
 
   @Test
   void checksTheFirstWindowAndThenOnlyWhatSearchesOrTimeHavePaidFor() {
@@ -36,7 +38,7 @@ class FieldRecallTest {
     check(1);
     assertThat(queriesUntilCheck(GOAL)).isEmpty();
 
-    field.record(List.of(), i -> 0, GOAL, CHECK_NANOS * CheckBudget.SEARCH_TIME_PER_CHECK);
+    field.record(List.of(), i -> 0, GOAL, CHECK_NANOS * CheckBudget.SEARCH_TIME_PER_CHECK, false);
     assertThat(queriesUntilCheck(GOAL)).hasValue(FieldRecall.QUERIES);
     check(1);
     assertThat(queriesUntilCheck(GOAL)).isEmpty();
@@ -109,14 +111,70 @@ class FieldRecallTest {
     assertThat(queriesUntilCheck(GOAL)).hasValue(FieldRecall.WINDOW);
   }
 
+  @Test
+  void comparesFilteredQueriesByTheirCentroidAlone() {
+    queriesUntilCheck(GOAL);
+    check(1);
+
+    distance = Float.NaN;
+    assertThat(queriesUntilCheck(GOAL)).isEmpty();
+    center++;
+    assertThat(queriesUntilCheck(GOAL)).hasValue(2 * FieldRecall.WINDOW);
+  }
+
+  @Test
+  void noticesAChangeDuringACheck() {
+    queriesUntilCheck(GOAL);
+    center++;
+
+    field.check(
+        sample -> {
+          for (int i = 0; i < FieldRecall.WINDOW; i++) {
+            queriesUntilCheck(GOAL);
+          }
+          assertThat(field.observed(GOAL).widening()).isEqualTo(FieldRecall.PRECAUTION);
+          return Map.of(GOAL, new ObservedRecall(1, Optional.empty(), false));
+        });
+
+    assertThat(field.observed(GOAL))
+        .isEqualTo(new ObservedRecall(FieldRecall.PRECAUTION, Optional.empty()));
+    assertThat(queriesUntilCheck(GOAL)).hasValue(FieldRecall.WINDOW);
+  }
+
+  @Test
+  void restoresTheMarginWhenLongChecksHaveSpentTheBudget() {
+    queriesUntilCheck(GOAL);
+    field.check(
+        sample -> {
+          now.addAndGet(CheckBudget.MOST_UNPAID_TIME.toNanos());
+          return Map.of(GOAL, new ObservedRecall(1, Optional.empty(), false));
+        });
+
+    center++;
+    assertThat(queriesUntilCheck(GOAL)).isEmpty();
+    assertThat(field.observed(GOAL)).isEqualTo(ObservedRecall.NONE);
+  }
+
+  @Test
+  void downloadsOnlyWhatSearchesHavePaidFor() {
+    downloads = true;
+    int paying = FieldRecall.WINDOW * CheckBudget.QUERIES_PER_DOWNLOAD;
+    for (int change = 0; change < 2; change++) {
+      assertThat(queriesUntilCheck(GOAL)).isEmpty();
+      assertThat(queriesUntilCheck(GOAL)).hasValue(paying - MOST_QUERIES);
+      check(1);
+      center++;
+    }
+  }
+
   private OptionalInt queriesUntilCheck(RecallGoal goal) {
-    for (int count = 1; count <= 20 * FieldRecall.WINDOW; count++) {
+    for (int count = 1; count <= MOST_QUERIES; count++) {
       float[] query = new float[64];
       for (int i = 0; i < query.length; i++) {
         query[i] = center + (float) random.nextGaussian();
       }
       float nearest = distance + (float) random.nextGaussian();
-      if (field.record(List.of(DenseVector.of(query)), i -> nearest, goal, 0)) {
+      if (field.record(List.of(DenseVector.of(query)), i -> nearest, goal, 0, downloads)) {
         return OptionalInt.of(count);
       }
     }

@@ -17,9 +17,11 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.filter.FilterParser;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.engine.collection.CollectionEngine;
+import io.vicinal.core.engine.collection.EngineExecutors;
 import io.vicinal.core.engine.collection.EngineFixture;
 import io.vicinal.core.engine.collection.EngineOptions;
 import io.vicinal.core.io.FaultyDirectory;
@@ -32,6 +34,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 import org.junit.jupiter.api.Test;
@@ -46,7 +49,10 @@ class RecallMonitorTest {
   private final SplittableRandom random = Seed.ofRun().random();
   private final Queue<Runnable> background = new ArrayDeque<>();
   private final EngineOptions options =
-      EngineOptions.of(StorageOptions.DEFAULT, 1, background::add, Runnable::run, Runnable::run);
+      EngineOptions.of(
+          StorageOptions.DEFAULT,
+          1,
+          new EngineExecutors(Runnable::run, Runnable::run, Runnable::run, background::add));
 
   /** Near one of 150 centres; a foreign query is near none. */
   private DenseVector row(int number) {
@@ -91,9 +97,6 @@ class RecallMonitorTest {
             .toList();
     EngineFixture.apply(engine, 1, rows, allocator);
     engine.checkpoint();
-    while (!background.isEmpty()) {
-      background.remove().run(); // The linking of rows, which the seal has done.
-    }
   }
 
   @Test
@@ -108,6 +111,26 @@ class RecallMonitorTest {
       background.remove().run();
       assertThat(plan(engine).width().orElseThrow().observedRecall())
           .hasValueCloseTo(recall(engine, 100), within(0.1));
+    }
+  }
+
+  @Test
+  void takesNoFilterForAChangeOfTheQueries() {
+    SchemaHistory schemas = SchemaHistory.of(schema(IndexType.HNSW));
+    try (BufferAllocator allocator = new RootAllocator();
+        CollectionEngine engine =
+            CollectionEngine.open(FaultyDirectory.create(), schemas, options, allocator)) {
+      load(engine, allocator);
+      List<SearchRequest> requests =
+          Stream.generate(this::foreign).limit(FieldRecall.WINDOW).toList();
+      engine.reader().searchAll(requests);
+      background.remove().run();
+
+      for (int window = 0; window < 2; window++) {
+        requests.forEach(each -> engine.reader().search(each.where(FilterParser.parse("id = 7"))));
+      }
+
+      assertThat(background).isEmpty();
     }
   }
 

@@ -1,0 +1,19 @@
+package io.vicinal.core.engine.collection;
+
+import java.util.concurrent.Executor;
+
+/**
+ * Holds the executors that the engines of a database share.
+ *
+ * @param build builds graphs, behind the writes
+ * @param seal seals growing segments; writes wait while it is late
+ * @param merge merges and calibrates segments, which can take minutes: nothing else may wait for
+ *     its threads
+ * @param check checks the recall of real queries, which can take seconds
+ */
+public record EngineExecutors(Executor build, Executor seal, Executor merge, Executor check) {
+  /** How many checks of recall a database runs at once, so that searches keep most processors. */
+  public static int checkThreads(int buildThreads) {
+    return Math.max(1, buildThreads / 4);
+  }
+}
