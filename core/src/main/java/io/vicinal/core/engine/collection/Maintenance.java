@@ -191,8 +191,8 @@ public final class Maintenance {
   }
 
   /**
-   * Takes back the space of dead rows, overlays and superseded files in the background, when that
-   * is due. To be called about once a second, by one thread at a time.
+   * Takes back the space of dead rows, idle growing segments, overlays and superseded files in the
+   * background, when that is due. To be called about once a second, by one thread at a time.
    *
    * @param now nanoseconds, as of {@link System#nanoTime}
    */
@@ -206,7 +206,7 @@ public final class Maintenance {
     }
     SpaceReclaimPolicy.Step step;
     try (EngineView view = state.acquire()) {
-      step = policy.next(view, checkpoints.manifestVersion(), now);
+      step = policy.next(view, checkpoints.manifestVersion(), state.growingBytes(), now);
     }
     switch (step) {
       case NOTHING -> {}
@@ -224,7 +224,8 @@ public final class Maintenance {
    */
   public void deleteOrphans() {
     // A segment may be sealed since the replay, which has the same lock.
-    task(options.executors().seal(), "deleting what a crash left").start(checkpoints::deleteOrphans);
+    task(options.executors().seal(), "deleting what a crash left")
+        .start(checkpoints::deleteOrphans);
   }
 
   /**
@@ -253,12 +254,14 @@ public final class Maintenance {
             });
   }
 
-  /**
-   * Runs checks of recall in the background, one at a time; it drops one while another runs. */
+  /** Runs checks of recall in the background, one at a time; it drops one while another runs. */
   static Executor recallChecks(
       EngineOptions options, EngineState state, Lifetime lifetime, String location) {
     return new BackgroundTask(
-            options.executors().check(), "checking the recall of " + location, lifetime, state.damage())
+            options.executors().check(),
+            "checking the recall of " + location,
+            lifetime,
+            state.damage())
         ::start;
   }
 

@@ -9,11 +9,14 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when to reclaim the space of deleted rows and superseded files.
+ * Decides when to reclaim the space of deleted rows, superseded files and idle growing segments.
  *
  * <p>Compaction sees only what a checkpoint has brought to disk, and neither deletes nor updates of
  * a few records ever fill a segment. So dead rows themselves make a checkpoint due: under writes
  * when they outnumber the live ones, and without writes as soon as a segment is worth rewriting.
+ *
+ * <p>A growing segment has each vector twice, in its rows and in its index. So a large one is also
+ * sealed once its writes have ended.
  *
  * <p>For one thread at a time.
  */
@@ -27,6 +30,12 @@ public final class SpaceReclaimPolicy {
   /** Less than this is not worth the files of a segment. */
   private static final long LEAST_BYTES = 256 << 10;
 
+  /** A large growing segment is sealed after so long without a write. */
+  static final Duration LOAD_ENDED = Duration.ofSeconds(10);
+
+  /** Sealing smaller ones would give a writer of periodic batches many more merges. */
+  static final long LARGE_GROWING_BYTES = 128 << 20;
+
   /** What is due. */
   public enum Step {
     NOTHING,
@@ -37,7 +46,7 @@ public final class SpaceReclaimPolicy {
   }
 
   private @Nullable LogPosition seen;
-  private long idleAt;
+  private long writtenAt;
   private long rewriteAt;
   private long retryAt;
   private @Nullable LogPosition rewritten;
@@ -47,18 +56,21 @@ public final class SpaceReclaimPolicy {
    * What is due now; the caller does it.
    *
    * @param manifestVersion that of the newest manifest
+   * @param growingBytes the memory of the growing segment
    * @param now nanoseconds, as of {@link System#nanoTime}
    */
-  public Step next(EngineView view, long manifestVersion, long now) {
+  public Step next(EngineView view, long manifestVersion, long growingBytes, long now) {
     if (!view.position().equals(seen)) {
-      idleAt = now + IDLE.toNanos();
-      rewriteAt = seen == null ? idleAt : rewriteAt;
+      writtenAt = now;
+      rewriteAt = seen == null ? now + IDLE.toNanos() : rewriteAt;
       seen = view.position();
     }
-    boolean idle = now - idleAt >= 0;
+    boolean idle = now - writtenAt >= IDLE.toNanos();
+    boolean hasLoaded =
+        growingBytes >= LARGE_GROWING_BYTES && now - writtenAt >= LOAD_ENDED.toNanos();
     if (now - (view.position().equals(rewritten) ? retryAt : rewriteAt) >= 0
         && (idle || view.deletedRows() > view.liveRows())
-        && recoverableBytes(view) >= LEAST_BYTES) {
+        && (hasLoaded || recoverableBytes(view) >= LEAST_BYTES)) {
       rewritten = seen;
       rewriteAt = now + IDLE.toNanos();
       retryAt = now + RETRY.toNanos();
