@@ -10,8 +10,10 @@ import io.vicinal.core.hnsw.search.CandidatePool;
 import io.vicinal.core.hnsw.search.GraphSearcher;
 import io.vicinal.core.hnsw.search.IndexView;
 import io.vicinal.core.hnsw.search.Scratch;
+import io.vicinal.core.index.SampleMean;
 import io.vicinal.core.quantization.CoderTraining;
 import io.vicinal.core.quantization.CoderTraining.AxisCodes;
+import io.vicinal.core.quantization.QuantizedQuery;
 import io.vicinal.core.quantization.QuantizedVectors;
 import io.vicinal.core.quantization.VectorCoder;
 import io.vicinal.core.vector.Candidates;
@@ -64,6 +66,17 @@ public final class QuantizationChoice {
 
   /** What a search on codes must find of what one on vectors finds. */
   private static final double LEAST_KEPT = 0.985;
+
+  /** So many rows, each with so many neighbors, are quantized before all others. */
+  private static final int SCREENED = 48;
+
+  private static final int NEIGHBORHOOD = 4 * EF;
+
+  /** Screening pays only in an index with several times as many rows as it quantizes. */
+  static final int LEAST_SCREENED_ROWS = 4 * SCREENED * NEIGHBORHOOD;
+
+  /** Codes that keep less of those neighbors have no chance to reach {@link #LEAST_KEPT}. */
+  private static final double LEAST_PROMISING = 0.95;
 
   private final String field;
   private final Quantization wanted;
@@ -174,6 +187,9 @@ public final class QuantizationChoice {
   private @Nullable QuantizedVectors tried() {
     for (AxisCodes wantedCodes : training.axisCodes()) {
       QuantizedVectors codes = on(wantedCodes);
+      if (codes == null) {
+        continue;
+      }
       double kept = kept(codes, EF);
       logger.debug("field '{}': {} keep {}", field, wantedCodes, kept);
       if (kept >= LEAST_KEPT) {
@@ -196,11 +212,48 @@ public final class QuantizationChoice {
     return null;
   }
 
-  private QuantizedVectors on(AxisCodes wantedCodes) {
+  /** The codes of all rows; null if a sample already rules them out. */
+  private @Nullable QuantizedVectors on(AxisCodes wantedCodes) {
     QuantizedVectors built = builtOn;
-    return built != null && wantedCodes.describes(built.coder().shape())
-        ? built
-        : encoded(training.of(wantedCodes));
+    if (built != null && wantedCodes.describes(built.coder().shape())) {
+      return built;
+    }
+    QuantizedVectors codes = storage(training.of(wantedCodes));
+    if (vectors.size() >= LEAST_SCREENED_ROWS && keptNearby(codes) < LEAST_PROMISING) {
+      return null;
+    }
+    codes.setAll(vectors, vectors.size(), beforeRow);
+    return codes;
+  }
+
+  /**
+   * Quantizes only the surroundings of a few rows. Returns the share of their nearest neighbors
+   * that the codes rank high enough there to be rescored.
+   */
+  private double keptNearby(QuantizedVectors codes) {
+    Scratch scratch = scratches.borrow();
+    QuantizedQuery query = scratch.codedQuery(codes);
+    SampleMean kept = new SampleMean();
+    for (int trial = 0; trial < SCREENED; trial++) {
+      beforeRow.run();
+      int row = vectors.spread(trial, SCREENED);
+      walk.search(scratch.vectorQuery.ofRow(row), NEIGHBORHOOD, scratch);
+      int[] near = IntStream.range(0, scratch.pool.size()).map(scratch.pool::node).toArray();
+      Arrays.stream(near).forEach(each -> query.store(vectors, each));
+      float[] estimates = new float[near.length];
+      query.ofVector(vectors, row).ranks(near, near.length, estimates);
+      float[] ofNearest = Arrays.copyOf(estimates, Math.min(K, near.length));
+      Arrays.sort(estimates);
+      for (float estimate : ofNearest) {
+        kept.add(estimate > estimates[Math.min(EF, near.length) - 1] ? 0 : 1);
+      }
+    }
+    scratches.giveBack(scratch);
+    return kept.mean();
+  }
+
+  private QuantizedVectors storage(VectorCoder coder) {
+    return QuantizedVectors.of(coder, vectors, vectors.size(), wanted.oversampling());
   }
 
   private QuantizedVectors ofAllComponents() {
@@ -211,8 +264,7 @@ public final class QuantizationChoice {
   }
 
   private QuantizedVectors encoded(VectorCoder coder) {
-    QuantizedVectors codes =
-        QuantizedVectors.of(coder, vectors, vectors.size(), wanted.oversampling());
+    QuantizedVectors codes = storage(coder);
     codes.setAll(vectors, vectors.size(), beforeRow);
     return codes;
   }

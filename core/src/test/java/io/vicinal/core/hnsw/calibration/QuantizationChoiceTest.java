@@ -11,6 +11,9 @@ import io.vicinal.core.hnsw.HnswIndex;
 import io.vicinal.core.hnsw.search.GraphSearcher;
 import io.vicinal.core.hnsw.search.Scratch;
 import io.vicinal.core.vector.ClusteredVectors;
+import io.vicinal.core.vector.VectorSource;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +33,25 @@ class QuantizationChoiceTest {
   void codesVectorsInMemoryFromTheSizeWhereItPays(int dimension, int rows, boolean due) {
     assertThat(QuantizationChoice.isDue(VectorField.of("v", dimension, Metric.COSINE), rows))
         .isEqualTo(due);
+  }
+
+  @Test
+  void rulesOutShortCodesWithoutQuantizingAllRows() {
+    int rows = QuantizationChoice.LEAST_SCREENED_ROWS;
+    VectorField field = new VectorField("v", 256, Metric.EUCLIDEAN, HnswParameters.of(8, 16, 20));
+    ClusteredVectors source = ClusteredVectors.of(31, field.dimension(), 100);
+    HnswBuilder builder = HnswBuilder.create(field, 1, 0);
+    builder.addAll(
+        VectorSource.of(Stream.generate(source::next).limit(rows).toArray(float[][]::new)),
+        rows,
+        Runnable::run,
+        1);
+    AtomicInteger steps = new AtomicInteger();
+
+    builder.index().quantize(field, steps::incrementAndGet);
+
+    assertThat(builder.index().memory().codes()).isGreaterThan(256L * rows);
+    assertThat(steps).hasValueBetween(rows, 3 * rows);
   }
 
   /** Refused codes stayed on the heap as long as the index, in the scratches of its searches. */
