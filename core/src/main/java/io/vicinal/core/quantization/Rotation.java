@@ -78,13 +78,7 @@ public final class Rotation implements Projection {
     for (int round = 0; round < ROUNDS; round++) {
       int first = round % 2 == 0 ? 0 : dimension - block;
       flip(into, round * dimension);
-      int half = 1;
-      for (; 4 * half <= block; half *= 4) {
-        twoButterflies(into, first, half);
-      }
-      if (half < block) {
-        butterflies(into, first, half);
-      }
+      Hadamard.transform(into, first, block);
       for (int i = first; i < first + block; i++) {
         into[i] *= scale;
       }
@@ -100,34 +94,6 @@ public final class Rotation implements Projection {
   private void flip(float[] vector, int from) {
     for (int i = 0; i < dimension; i++) {
       vector[i] *= signs[from + i];
-    }
-  }
-
-  /** The {@link #butterflies} of {@code half} and then of twice that, in one pass. */
-  private void twoButterflies(float[] vector, int first, int half) {
-    // One flat loop, since an inner loop of a few steps takes longer to begin than to run.
-    for (int quad = 0; quad < block / 4; quad++) {
-      int i = first + quad + 3 * (quad & -half);
-      float lowSum = vector[i] + vector[i + half];
-      float lowDifference = vector[i] - vector[i + half];
-      float highSum = vector[i + 2 * half] + vector[i + 3 * half];
-      float highDifference = vector[i + 2 * half] - vector[i + 3 * half];
-      vector[i] = lowSum + highSum;
-      vector[i + half] = lowDifference + highDifference;
-      vector[i + 2 * half] = lowSum - highSum;
-      vector[i + 3 * half] = lowDifference - highDifference;
-    }
-  }
-
-  /** Sums and differences of numbers that are {@code half} apart. */
-  private void butterflies(float[] vector, int first, int half) {
-    for (int group = first; group < first + block; group += 2 * half) {
-      for (int i = group; i < group + half; i++) {
-        float a = vector[i];
-        float b = vector[i + half];
-        vector[i] = a + b;
-        vector[i + half] = a - b;
-      }
     }
   }
 }

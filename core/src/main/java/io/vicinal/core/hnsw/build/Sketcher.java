@@ -1,5 +1,6 @@
 package io.vicinal.core.hnsw.build;
 
+import io.vicinal.core.quantization.Hadamard;
 import io.vicinal.core.vector.IndexVectors;
 import io.vicinal.core.vector.RowPlace;
 import java.util.Arrays;
@@ -14,7 +15,7 @@ import java.util.SplittableRandom;
  */
 final class Sketcher {
   private static final int BITS = Sketches.BITS;
-  private static final int EIGHTH = BITS / 8;
+
   private static final long SEED = 1;
 
   private final IndexVectors vectors;
@@ -22,7 +23,7 @@ final class Sketcher {
   private final float[] centred;
   private final float[] signs;
   private final float[] spread = new float[BITS];
-  private final float[] rotated = new float[BITS];
+
   private final RowPlace place = new RowPlace();
 
   /** Prepares for rows around a padded centre. Only sketches of one centre can be compared. */
@@ -48,32 +49,7 @@ final class Sketcher {
     for (int i = 0; i < centred.length; i++) {
       spread[i & (BITS - 1)] += signs[i] * centred[i];
     }
-    butterflies(spread, rotated);
-    butterflies(rotated, spread);
-    butterflies(spread, rotated);
-    return rotated;
-  }
-
-  /** Does one radix-8 pass of the transform. Three passes transform 8³ numbers. */
-  private static void butterflies(float[] from, float[] into) {
-    for (int i = 0; i < EIGHTH; i++) {
-      int at = 8 * i;
-      float a = from[at] + from[at + 1];
-      float b = from[at] - from[at + 1];
-      float c = from[at + 2] + from[at + 3];
-      float d = from[at + 2] - from[at + 3];
-      float e = from[at + 4] + from[at + 5];
-      float f = from[at + 4] - from[at + 5];
-      float g = from[at + 6] + from[at + 7];
-      float h = from[at + 6] - from[at + 7];
-      into[i] = (a + c) + (e + g);
-      into[i + EIGHTH] = (b + d) + (f + h);
-      into[i + 2 * EIGHTH] = (a - c) + (e - g);
-      into[i + 3 * EIGHTH] = (b - d) + (f - h);
-      into[i + 4 * EIGHTH] = (a + c) - (e + g);
-      into[i + 5 * EIGHTH] = (b + d) - (f + h);
-      into[i + 6 * EIGHTH] = (a - c) - (e - g);
-      into[i + 7 * EIGHTH] = (b - d) - (f - h);
-    }
+    Hadamard.transform(spread, 0, BITS);
+    return spread;
   }
 }
