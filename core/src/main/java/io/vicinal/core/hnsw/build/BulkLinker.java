@@ -3,6 +3,7 @@ package io.vicinal.core.hnsw.build;
 import io.vicinal.api.HnswParameters;
 import io.vicinal.core.exact.PairScan;
 import io.vicinal.core.exact.Reservoirs;
+import io.vicinal.core.hnsw.build.HnswInserter.Breadth;
 import io.vicinal.core.hnsw.graph.HnswGraph;
 import io.vicinal.core.hnsw.search.Scratch;
 import io.vicinal.core.vector.IndexVectors;
@@ -88,7 +89,10 @@ public final class BulkLinker {
   /**
    * A narrow search for the neighbors of a row above layer 0 has efConstruction divided by this.
    */
-  private static final int NARROW_SHARE = 6;
+  private static final int NARROW_SHARE = 8;
+
+  /** The same on layer 1, where no round adds edges. */
+  private static final int NARROW_SHARE_ABOVE = 3;
 
   /** Vectors of a panel, with the widest kernels. */
   private static final int MOST_LANES = 32;
@@ -208,7 +212,7 @@ public final class BulkLinker {
     shuffle(distinct, random);
     Run run = new Run(end, work, before);
     if (nodes.length + distinct.length < LEAST_NODES / 2) {
-      run.insert(distinct, parameters.efConstruction());
+      run.insert(distinct, Breadth.of(parameters.efConstruction()));
     } else {
       Partition cells = partition(nodes, distinct, random, run);
       double missed = Math.min(MOST_MISSED, MISSED / parameters.efConstruction());
@@ -279,8 +283,8 @@ public final class BulkLinker {
           IntStream.concat(Arrays.stream(upper), Arrays.stream(ground, 0, next)).toArray();
       // These walks are for the long edges, and the rounds add near ones. Only wide walks tie
       // small clusters together, but a partition of such clusters has no sketches.
-      int ef = parameters.efConstruction() / (cells.isSketched() ? NARROW_SHARE : 2);
-      insert(walked, Math.max(parameters.m(), ef));
+      insert(
+          walked, cells.isSketched() ? narrowed(NARROW_SHARE, NARROW_SHARE_ABOVE) : narrowed(2, 1));
       place(walked, cells, rows[0]);
       place(nodes, cells, rows[0]);
       int all = nodes.length + rows.length;
@@ -300,6 +304,12 @@ public final class BulkLinker {
             nearest);
         next += count;
       }
+    }
+
+    private Breadth narrowed(int layer0Share, int layer1Share) {
+      int ef = parameters.efConstruction();
+      return new Breadth(
+          Math.max(parameters.m(), ef / layer0Share), Math.max(parameters.m(), ef / layer1Share));
     }
 
     private void linkRound(
@@ -331,7 +341,7 @@ public final class BulkLinker {
       }
       int[] walked = left.build().toArray();
       shuffle(walked, new SplittableRandom(graph.seed()));
-      insert(walked, parameters.efConstruction());
+      insert(walked, Breadth.of(parameters.efConstruction()));
       place(walked, cells, round[0]);
       crowded += scan.crowded().length;
     }
@@ -348,14 +358,14 @@ public final class BulkLinker {
       }
     }
 
-    void insert(int[] rows, int ef) {
+    void insert(int[] rows, Breadth breadth) {
       work.each(
           0,
           rows.length,
           i -> {
             before.accept(rows[i]);
             Scratch scratch = scratches.borrow();
-            inserter.insert(rows[i], ef, null, scratch);
+            inserter.insert(rows[i], breadth, null, scratch);
             scratches.giveBack(scratch);
           });
     }

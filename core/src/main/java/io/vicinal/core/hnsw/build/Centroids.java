@@ -69,6 +69,7 @@ final class Centroids {
   private float[][] means(int[] rows, int[] cells) {
     float[][] means = new float[count()][];
     int[] sizes = new int[count()];
+    double[] radii = new double[count()];
     Arrays.setAll(means, cell -> centroids[cell].clone());
     RowPlace place = new RowPlace();
     for (int i = 0; i < rows.length; i++) {
@@ -76,13 +77,18 @@ final class Centroids {
         vectors.locate(rows[i], place);
         float[] mean = means[cells[i]];
         float share = 1f / ++sizes[cells[i]];
+        radii[cells[i]] += share * (radius(place.array(), place.offset()) - radii[cells[i]]);
         for (int j = 0; j < mean.length; j++) {
           mean[j] += share * (place.array()[place.offset() + j] - mean[j]);
         }
       }
     }
-    if (vectors.metric().scales()) {
-      Arrays.stream(means).forEach(this::normalize);
+    for (int cell = 0; cell < count(); cell++) {
+      if (vectors.metric().scales()) {
+        normalize(means[cell]);
+      } else if (sizes[cell] > 0) {
+        moveOut(means[cell], radii[cell]);
+      }
     }
     return means;
   }
@@ -95,6 +101,21 @@ final class Centroids {
     if (MetricDistance.squaredLength(mean, 0, mean.length) > 0) {
       vectors.metric().prepare(mean, 0, mean.length);
     }
+  }
+
+  /** Does the same for rows of any length: puts a mean as far from the centre as its rows are. */
+  private void moveOut(float[] mean, double radius) {
+    float factor = (float) (radius / radius(mean, 0));
+    if (Float.isFinite(factor) && factor > 1) {
+      for (int j = 0; j < mean.length; j++) {
+        mean[j] = centre[j] + factor * (mean[j] - centre[j]);
+      }
+    }
+  }
+
+  private double radius(float[] vector, int offset) {
+    MetricDistance metric = vectors.metric();
+    return metric.toDistance(metric.rank(vector, offset, centre, 0, vectors.width()));
   }
 
   /** The padded centre of all rows; not to be changed. */

@@ -48,6 +48,13 @@ public final class HnswInserter {
   private final GraphLinks links;
   private final Object promotion = new Object();
 
+  /** The ef of an insertion on each of the two lowest layers. */
+  record Breadth(int layer0, int layer1) {
+    static Breadth of(int ef) {
+      return new Breadth(ef, ef);
+    }
+  }
+
   /** Creates an inserter that chooses neighbors by these vectors. */
   public HnswInserter(HnswGraph graph, IndexVectors vectors, GraphLinks links) {
     this.graph = graph;
@@ -64,17 +71,17 @@ public final class HnswInserter {
    * @param codes to walk on, which that vector has, too; null to walk on vectors
    */
   public void insert(int node, @Nullable QuantizedVectors codes, Scratch scratch) {
-    insert(node, parameters.efConstruction(), codes, scratch);
+    insert(node, Breadth.of(parameters.efConstruction()), codes, scratch);
   }
 
-  /** Inserts a node, and searches layer 0 for its neighbors with that ef. */
-  void insert(int node, int ef, @Nullable QuantizedVectors codes, Scratch scratch) {
+  /** Inserts a node, and searches the lowest layers for its neighbors with that breadth. */
+  void insert(int node, Breadth breadth, @Nullable QuantizedVectors codes, Scratch scratch) {
     int level = graph.drawLevel(node);
     graph.allocate(node, level);
     if (level > HnswGraph.entryLevel(graph.entry())) {
-      insertAndPromote(node, level, ef, codes, scratch);
+      insertAndPromote(node, level, breadth, codes, scratch);
     } else {
-      connect(node, level, ef, graph.entry(), codes, scratch);
+      connect(node, level, breadth, graph.entry(), codes, scratch);
     }
     graph.countInserted();
   }
@@ -109,11 +116,11 @@ public final class HnswInserter {
   }
 
   private void insertAndPromote(
-      int node, int level, int ef, @Nullable QuantizedVectors codes, Scratch scratch) {
+      int node, int level, Breadth breadth, @Nullable QuantizedVectors codes, Scratch scratch) {
     synchronized (promotion) {
       long entry = graph.entry();
       boolean original =
-          entry == HnswGraph.NO_ENTRY || connect(node, level, ef, entry, codes, scratch);
+          entry == HnswGraph.NO_ENTRY || connect(node, level, breadth, entry, codes, scratch);
       if (original && level > HnswGraph.entryLevel(entry)) {
         graph.enter(node, level);
       }
@@ -127,7 +134,7 @@ public final class HnswInserter {
   private boolean connect(
       int node,
       int level,
-      int layer0Ef,
+      Breadth breadth,
       long entry,
       @Nullable QuantizedVectors codes,
       Scratch scratch) {
@@ -135,7 +142,12 @@ public final class HnswInserter {
     int top = Math.min(level, HnswGraph.entryLevel(entry));
     int nearest = walk.descend(query, entry, top, scratch);
     for (int layer = top; layer >= 0; layer--) {
-      int ef = layer == 0 ? layer0Ef : parameters.efConstruction();
+      int ef =
+          switch (layer) {
+            case 0 -> breadth.layer0();
+            case 1 -> breadth.layer1();
+            default -> parameters.efConstruction();
+          };
       walk.walkForNeighbors(query, nearest, layer, ef, scratch);
       if (!choose(node, layer, codes, scratch)) {
         return false;

@@ -286,6 +286,24 @@ class BulkLinkerTest {
     assertThat(isSketched(row -> around(new float[4 * WIDE], 1))).isFalse();
   }
 
+  /** The mean of several clusters is near the centre, and its cell would attract all others. */
+  @Test
+  void spreadsManyClustersEvenlyOverFewerCells() {
+    float[][] centres = rows(200, row -> around(new float[WIDE], 1));
+    float[][] rows = rows(ROWS, row -> around(centres[row % centres.length], 0.05f));
+    HeapVectors vectors =
+        HeapVectors.of(MetricDistance.of(Metric.EUCLIDEAN), WIDE, ROWS, VectorSource.of(rows));
+    int[] all = IntStream.range(0, ROWS).toArray();
+
+    Partition partition = Partition.train(vectors, all, all, ALONE, row -> {});
+
+    assertThat(partition.probes(0.95)).isEqualTo(3);
+    int[] probing = new int[partition.centroids().count()];
+    Arrays.stream(partition.centroids().nearest(all, 3, ALONE, row -> {}))
+        .forEach(cell -> probing[cell]++);
+    assertThat(Arrays.stream(probing).max().orElseThrow()).as("seed %d", SEED).isLessThan(ROWS / 5);
+  }
+
   private static boolean isSketched(IntFunction<float[]> row) {
     float[][] rows = rows(ROWS, row);
     HeapVectors vectors =
