@@ -175,6 +175,11 @@ public final class Node implements AutoCloseable {
     return budget;
   }
 
+  /** Whether a client's search or write runs, or has ended within some time. */
+  public boolean hasRequests(Duration within) {
+    return metrics.isSearched(within) || metrics.isWritten(within);
+  }
+
   /** Whether it was told to stop. */
   public boolean isStopping() {
     return stopping.get();

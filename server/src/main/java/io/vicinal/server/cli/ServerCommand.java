@@ -7,6 +7,7 @@ import io.vicinal.server.cli.convention.VersionProvider;
 import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.NodeVersion;
 import io.vicinal.server.logging.NodeLogging;
+import io.vicinal.server.memory.IdleMemory;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -66,6 +67,7 @@ final class ServerCommand implements Callable<Integer> {
     try {
       node.open();
       announce(node, configuration);
+      IdleMemory.watch(node.budget(), node::hasRequests);
     } catch (RuntimeException | Error e) {
       if (wasNotTold(node, hook)) {
         throw e;

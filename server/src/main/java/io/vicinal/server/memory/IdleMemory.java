@@ -1,0 +1,105 @@
+package io.vicinal.server.memory;
+
+import io.vicinal.core.memory.MemoryBudget;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when a node gives memory back: once after each time of work, when it is idle again. A JVM
+ * would keep the heap of its busiest moment, since an idle one collects no garbage. For one thread.
+ */
+public final class IdleMemory {
+  private static final Logger LOG = LoggerFactory.getLogger(IdleMemory.class);
+
+  static final Duration PERIOD = Duration.ofSeconds(5);
+
+  /** A process that takes more processor time in a period is busy, if only as a replica. */
+  static final Duration BUSY = PERIOD.dividedBy(10);
+
+  /** So much more unused heap is given back even if it took no work to free it, as after a drop. */
+  static final long LEAST_BYTES = 32 << 20;
+
+  private final Host host;
+  private final Predicate<Duration> hasRequests;
+  private Duration cpuTime = Duration.ZERO;
+  private long spareAfterShrinking;
+  private boolean hasWorked;
+  private boolean isShrinking;
+
+  /** The process whose memory is given back. */
+  interface Host {
+    Duration cpuTime();
+
+    /** The committed heap, less the memory of the node's data. Only its changes count. */
+    long spareBytes();
+
+    /** Has the heap shrink, which may take a few seconds. */
+    void startShrinking();
+
+    /** Lets the heap grow as usual again. */
+    void stopShrinking();
+
+    /** Returns what the C library's allocator keeps of freed memory. */
+    void trimNativeHeap();
+  }
+
+  IdleMemory(Host host, Predicate<Duration> hasRequests) {
+    this.host = host;
+    this.hasRequests = hasRequests;
+  }
+
+  /**
+   * Watches this process until it ends.
+   *
+   * @param hasRequests whether a search or a write runs, or has ended within some time
+   */
+  public static void watch(MemoryBudget budget, Predicate<Duration> hasRequests) {
+    IdleMemory memory = new IdleMemory(new HotSpotMemory(budget), hasRequests);
+    Future<?> unused =
+        Executors.newSingleThreadScheduledExecutor(IdleMemory::daemon)
+            .scheduleWithFixedDelay(
+                memory::stepOrGiveUp, PERIOD.toMillis(), PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private static Thread daemon(Runnable task) {
+    Thread thread = new Thread(task, "idle-memory");
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  private void stepOrGiveUp() {
+    try {
+      step();
+    } catch (RuntimeException | Error e) {
+      LOG.warn("the node will keep its unused memory while it is idle", e);
+      throw e;
+    }
+  }
+
+  /** Does what is due at the end of a period. */
+  void step() {
+    boolean isBusy = host.cpuTime().minus(cpuTime).compareTo(BUSY) > 0;
+    boolean isAsked = hasRequests.test(PERIOD);
+    if (isShrinking) {
+      // The processor time of this period is the collector's.
+      isShrinking = false;
+      host.stopShrinking();
+      hasWorked = isAsked && isBusy;
+      if (!hasWorked) {
+        host.trimNativeHeap();
+      }
+      spareAfterShrinking = host.spareBytes();
+    } else if (isBusy) {
+      hasWorked = true;
+    } else if (!isAsked && (hasWorked || host.spareBytes() - spareAfterShrinking >= LEAST_BYTES)) {
+      isShrinking = true;
+      host.startShrinking();
+    }
+    cpuTime = host.cpuTime();
+  }
+}
