@@ -18,7 +18,7 @@ import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.core.catalog.UnopenedCollection;
 import io.vicinal.core.engine.memory.MemoryUse;
-import io.vicinal.core.engine.search.CheckedRecall;
+import io.vicinal.core.engine.recall.CheckedRecall;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.vicinal.core.catalog.AttachmentEntry;
 import io.vicinal.core.catalog.ExternalEntry;
 import io.vicinal.core.engine.CloseReason;
 import io.vicinal.core.engine.collection.DirectoryVersion;
-import io.vicinal.core.engine.search.CheckedRecall;
+import io.vicinal.core.engine.recall.CheckedRecall;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.remote.RangeCache;
 import io.vicinal.server.config.NodeConfiguration;

@@ -25,7 +25,7 @@ import io.vicinal.cluster.transaction.StagedUse;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.engine.memory.MemoryUse;
-import io.vicinal.core.engine.search.CheckedRecall;
+import io.vicinal.core.engine.recall.CheckedRecall;
 import io.vicinal.core.remote.RangeCache;
 import io.vicinal.server.backup.ConfiguredStore;
 import io.vicinal.server.health.Readiness;

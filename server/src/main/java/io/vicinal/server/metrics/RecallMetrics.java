@@ -5,7 +5,7 @@ import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-import io.vicinal.core.engine.search.CheckedRecall;
+import io.vicinal.core.engine.recall.CheckedRecall;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;

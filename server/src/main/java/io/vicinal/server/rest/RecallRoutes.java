@@ -3,7 +3,7 @@ package io.vicinal.server.rest;
 import static io.vicinal.server.rest.CollectionRoutes.COLLECTION;
 
 import io.vicinal.api.VectorDatabase;
-import io.vicinal.core.engine.search.CheckedRecall;
+import io.vicinal.core.engine.recall.CheckedRecall;
 import io.vicinal.protocol.collection.RecallDocument;
 import io.vicinal.server.access.Caller;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.vicinal.core.engine.collection;
 
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.engine.recall.RecallMonitor;
 import io.vicinal.core.engine.search.FilterCache;
-import io.vicinal.core.engine.search.RecallMonitor;
 import io.vicinal.core.engine.search.SearchObserver;
 import io.vicinal.core.engine.snapshot.Checkpoints;
 import io.vicinal.core.engine.snapshot.FileVerifier;

@@ -12,6 +12,11 @@ import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.api.internal.search.ValuePath;
+import io.vicinal.core.engine.recall.CheckedRecall;
+import io.vicinal.core.engine.recall.CheckedShard;
+import io.vicinal.core.engine.recall.ObservedRecall;
+import io.vicinal.core.engine.recall.RecallGoal;
+import io.vicinal.core.engine.recall.RecallMonitor;
 import io.vicinal.core.engine.scan.RecordReader;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
@@ -29,7 +34,7 @@ import java.util.function.IntToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Searches one view of an engine. Thread safe. */
-public final class EngineSearch implements ShardSearcher {
+public final class EngineSearch implements ShardSearcher, CheckedShard {
   /** About how many distances a graph search computes for each unit of ef, and before it. */
   private static final int DISTANCES_PER_EF = 16;
 
@@ -122,14 +127,22 @@ public final class EngineSearch implements ShardSearcher {
         && batch.queries().get(0) instanceof DenseVector;
   }
 
-  /** Those that it searches. */
-  List<SegmentView> segments() {
+  @Override
+  public List<SegmentView> segments() {
     return view.segments();
   }
 
-  /** Searches some of them with an effort, unobserved and on the calling thread. */
-  List<Hits> nearest(List<SegmentView> segments, QueryBatch batch, IndexEffort effort) {
-    return nearest(segments, batch, effort, Optional.empty(), SharedWork.onCaller("a search"));
+  @Override
+  public List<double[]> distances(
+      List<SegmentView> segments,
+      SearchRequest request,
+      List<DenseVector> queries,
+      IndexEffort effort) {
+    QueryBatch batch = QueryBatch.of(request, queries, request.k(), null);
+    return nearest(segments, batch, effort, Optional.empty(), SharedWork.onCaller("a check"))
+        .stream()
+        .map(hits -> hits.nearest().stream().mapToDouble(Hit::distance).toArray())
+        .toList();
   }
 
   /** The recall is for explanations. */
@@ -220,7 +233,7 @@ public final class EngineSearch implements ShardSearcher {
     return cost;
   }
 
-  /** The version of the schema in which its requests name their fields. */
+  @Override
   public SchemaVersion schema() {
     return view.schema();
   }

@@ -1,6 +1,7 @@
 package io.vicinal.core.engine.search;
 
 import io.vicinal.api.SearchRequest;
+import io.vicinal.core.engine.recall.RecallMonitor;
 import java.util.function.BiConsumer;
 
 /**

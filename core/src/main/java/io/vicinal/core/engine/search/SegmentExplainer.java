@@ -8,6 +8,7 @@ import io.vicinal.api.SearchExplanation.Source;
 import io.vicinal.api.SearchExplanation.Way;
 import io.vicinal.api.SearchExplanation.Width;
 import io.vicinal.api.SearchExplanation.Work;
+import io.vicinal.core.engine.recall.CheckedRecall;
 import io.vicinal.core.index.SearchForecast;
 import io.vicinal.core.vector.SearchPlan;
 import java.time.Duration;

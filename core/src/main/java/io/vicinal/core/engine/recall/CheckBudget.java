@@ -1,4 +1,4 @@
-package io.vicinal.core.engine.search;
+package io.vicinal.core.engine.recall;
 
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,4 +1,4 @@
-package io.vicinal.core.engine.search;
+package io.vicinal.core.engine.recall;
 
 import io.vicinal.api.SearchEffort;
 import io.vicinal.core.index.IndexEffort;
@@ -8,7 +8,7 @@ import io.vicinal.core.index.IndexEffort;
  *
  * @param leastEf the shard's share of {@link IndexEffort#leastEf}
  */
-record RecallGoal(SearchEffort.RecallTarget target, int k, int leastEf) {
+public record RecallGoal(SearchEffort.RecallTarget target, int k, int leastEf) {
   IndexEffort effort(double widening, boolean hasMargin) {
     return new IndexEffort(target, widening, leastEf, hasMargin);
   }

@@ -1,4 +1,4 @@
-package io.vicinal.core.engine.search;
+package io.vicinal.core.engine.recall;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;

@@ -1,9 +1,8 @@
-package io.vicinal.core.engine.search;
+package io.vicinal.core.engine.recall;
 
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.SearchEffort;
 import io.vicinal.api.SearchMode;
-import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.index.IndexEffort;
@@ -12,6 +11,7 @@ import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.vector.SearchPlan;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 
 /**
  * Finds the true neighbors of a sample of real queries, and then searches the whole shard ever
@@ -48,17 +49,19 @@ final class RecallCheck {
   /** A shard is large if more components are outside the heap: 1 GiB of vectors. */
   private static final long MOST_READ_COMPONENTS = 1L << 28;
 
-  private final EngineSearch search;
+  private final CheckedShard search;
   private final String field;
   private final FieldRecall.Sample sample;
   private final List<DenseVector> queries;
   private final Map<RecallGoal, ObservedRecall> earlier;
   private final Runnable beforeQuery;
-  private final List<TopHits> exact = new ArrayList<>();
+
+  /** The distances of each query's true neighbors, ascending. */
+  private final List<double[]> exact = new ArrayList<>();
 
   /** Prepares a check that follows earlier ones. What {@code beforeQuery} throws ends it. */
   RecallCheck(
-      EngineSearch search,
+      CheckedShard search,
       String field,
       FieldRecall.Sample sample,
       Map<RecallGoal, ObservedRecall> earlier,
@@ -88,7 +91,7 @@ final class RecallCheck {
   }
 
   private void findTrueNeighbors(int k) {
-    queries.forEach(query -> exact.add(new TopHits(k)));
+    queries.forEach(query -> exact.add(new double[0]));
     boolean readsAll = mayReadAll();
     IndexEffort reference = readsAll ? width(SearchRequest.MAX_K) : widenedReference();
     List<SegmentView> searched = new ArrayList<>();
@@ -104,7 +107,7 @@ final class RecallCheck {
     }
     if (!searched.isEmpty()) {
       for (int i = 0; i < queries.size(); i++) {
-        exact.get(i).add(nearest(searched, queries.get(i), k, reference).nearest());
+        addTrueNeighbors(i, nearest(searched, queries.get(i), k, reference), k);
       }
     }
   }
@@ -133,11 +136,17 @@ final class RecallCheck {
 
   private void scan(SegmentView segment, int k) {
     beforeQuery.run();
-    QueryBatch batch = QueryBatch.of(request(k).in(SearchMode.EXACT), queries, k, null);
-    List<Hits> found = search.nearest(List.of(segment), batch, width(k));
+    List<double[]> found =
+        search.distances(List.of(segment), request(k).in(SearchMode.EXACT), queries, width(k));
     for (int i = 0; i < queries.size(); i++) {
-      exact.get(i).add(found.get(i).nearest());
+      addTrueNeighbors(i, found.get(i), k);
     }
+  }
+
+  private void addTrueNeighbors(int query, double[] distances, int k) {
+    DoubleStream all =
+        DoubleStream.concat(Arrays.stream(exact.get(query)), Arrays.stream(distances));
+    exact.set(query, all.sorted().limit(k).toArray());
   }
 
   /** The effort whose hits count as the true neighbors. */
@@ -162,10 +171,10 @@ final class RecallCheck {
   }
 
   /** Alone, since a batch might be scanned. */
-  private Hits nearest(List<SegmentView> segments, SearchQuery query, int k, IndexEffort effort) {
+  private double[] nearest(
+      List<SegmentView> segments, DenseVector query, int k, IndexEffort effort) {
     beforeQuery.run();
-    QueryBatch batch = QueryBatch.of(request(k), List.of(query), k, null);
-    return search.nearest(segments, batch, effort).get(0);
+    return search.distances(segments, request(k), List.of(query), effort).get(0);
   }
 
   private SearchRequest request(int k) {
@@ -216,13 +225,13 @@ final class RecallCheck {
 
   /** A hit counts by its distance, since rows may tie. */
   private double recall(int query, int k, IndexEffort effort) {
-    List<Hit> truth = exact.get(query).list();
-    int wanted = Math.min(k, truth.size());
+    double[] truth = exact.get(query);
+    int wanted = Math.min(k, truth.length);
     if (wanted == 0) {
       return 1;
     }
-    float last = truth.get(wanted - 1).distance();
-    List<Hit> found = nearest(search.segments(), queries.get(query), k, effort).nearest();
-    return found.stream().filter(hit -> !(hit.distance() > last)).count() / (double) wanted;
+    double last = truth[wanted - 1];
+    double[] found = nearest(search.segments(), queries.get(query), k, effort);
+    return Arrays.stream(found).filter(distance -> !(distance > last)).count() / (double) wanted;
   }
 }

@@ -1,4 +1,4 @@
-package io.vicinal.core.engine.search;
+package io.vicinal.core.engine.recall;
 
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.SearchQuery;

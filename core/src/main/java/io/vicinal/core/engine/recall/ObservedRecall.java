@@ -1,4 +1,4 @@
-package io.vicinal.core.engine.search;
+package io.vicinal.core.engine.recall;
 
 import io.vicinal.core.index.IndexEffort;
 import java.util.Optional;
@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param recall of the checked queries with that widening; empty if this goal was not checked
  * @param hasMargin see {@link IndexEffort#hasMargin}
  */
-record ObservedRecall(double widening, Optional<CheckedRecall> recall, boolean hasMargin) {
+public record ObservedRecall(double widening, Optional<CheckedRecall> recall, boolean hasMargin) {
   static final ObservedRecall NONE = new ObservedRecall(1, Optional.empty());
 
   /** One that keeps the margin. */

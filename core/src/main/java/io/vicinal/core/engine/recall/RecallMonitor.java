@@ -1,4 +1,4 @@
-package io.vicinal.core.engine.search;
+package io.vicinal.core.engine.recall;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SearchQuery;
@@ -29,10 +29,10 @@ public final class RecallMonitor {
   private static final Logger logger = LoggerFactory.getLogger(RecallMonitor.class);
 
   /** A smaller shard is not checked. */
-  static final int LEAST_ROWS = 2000;
+  public static final int LEAST_ROWS = 2000;
 
   private final Executor checks;
-  private final Function<SchemaVersion, EngineSearch> searches;
+  private final Function<SchemaVersion, CheckedShard> searches;
   private final Runnable beforeQuery;
   private final RecallFile file;
   private final InstantSource clock;
@@ -50,7 +50,7 @@ public final class RecallMonitor {
    */
   public RecallMonitor(
       Executor checks,
-      Function<SchemaVersion, EngineSearch> searches,
+      Function<SchemaVersion, CheckedShard> searches,
       Runnable beforeQuery,
       InstantSource clock) {
     this(checks, searches, beforeQuery, clock, RecallFile.none());
@@ -59,7 +59,7 @@ public final class RecallMonitor {
   /** As above, for one that goes on from what a file has, and keeps it up to date. */
   public RecallMonitor(
       Executor checks,
-      Function<SchemaVersion, EngineSearch> searches,
+      Function<SchemaVersion, CheckedShard> searches,
       Runnable beforeQuery,
       InstantSource clock,
       RecallFile file) {
@@ -83,7 +83,7 @@ public final class RecallMonitor {
   }
 
   /** How to search a field for a goal now. */
-  ObservedRecall observed(SchemaVersion schema, String field, RecallGoal goal) {
+  public ObservedRecall observed(SchemaVersion schema, String field, RecallGoal goal) {
     return of(schema, field).observed(goal);
   }
 
@@ -92,8 +92,8 @@ public final class RecallMonitor {
    *
    * @param nearest gives the distance of the nearest hit of each query; NaN under a filter
    */
-  void record(
-      EngineSearch shard,
+  public void record(
+      CheckedShard shard,
       String field,
       List<? extends SearchQuery> batch,
       IntToDoubleFunction nearest,
@@ -150,7 +150,7 @@ public final class RecallMonitor {
   private Map<RecallGoal, ObservedRecall> check(
       SchemaVersion schema, String field, FieldRecall.Sample sample) {
 
-    try (EngineSearch search = searches.apply(schema)) {
+    try (CheckedShard search = searches.apply(schema)) {
       return new RecallCheck(search, field, sample, of(schema, field).observed(), beforeQuery)
           .run(clock.instant().truncatedTo(ChronoUnit.MILLIS));
     } catch (VicinalException e) {
