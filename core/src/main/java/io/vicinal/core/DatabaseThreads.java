@@ -49,15 +49,16 @@ final class DatabaseThreads implements AutoCloseable {
     ScheduledExecutorService sealers = Executors.newSingleThreadScheduledExecutor(named("seal"));
     ExecutorService mergers = Executors.newSingleThreadExecutor(named("merge"));
     mergers.execute(Kernels::warmUp);
+    ExecutorService atRest = Executors.newSingleThreadExecutor(named("merge-at-rest"));
     ExecutorService checkers =
         Executors.newFixedThreadPool(EngineExecutors.checkThreads(buildThreads), named("recall"));
     ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(named("sync"));
     return new DatabaseThreads(
         buildThreads,
-        new EngineExecutors(builders, sealers, mergers, checkers),
+        new EngineExecutors(builders, sealers, mergers, atRest, checkers),
         SyncTimer.on(timer),
         Optional.of(sealers),
-        List.of(timer, sealers, mergers, checkers, builders));
+        List.of(timer, sealers, mergers, atRest, checkers, builders));
   }
 
   /** None: the caller does everything, in an order that repeats. Nothing is periodic. */
@@ -70,7 +71,7 @@ final class DatabaseThreads implements AutoCloseable {
     Executor caller = Runnable::run;
     return new DatabaseThreads(
         1,
-        new EngineExecutors(builders, caller, caller, builders),
+        new EngineExecutors(builders, caller, caller, caller, builders),
         SyncTimer.byCaller(),
         Optional.empty(),
         List.of());

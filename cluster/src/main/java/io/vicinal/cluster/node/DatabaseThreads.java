@@ -58,6 +58,7 @@ public final class DatabaseThreads implements AutoCloseable {
     ExecutorService sealers = Executors.newSingleThreadExecutor(named("seal"));
     ExecutorService mergers = Executors.newSingleThreadExecutor(named("merge"));
     mergers.execute(Kernels::warmUp);
+    ExecutorService atRest = Executors.newSingleThreadExecutor(named("merge-at-rest"));
     ExecutorService checkers =
         Executors.newFixedThreadPool(
             EngineExecutors.checkThreads(options.buildThreads()), named("recall"));
@@ -66,18 +67,18 @@ public final class DatabaseThreads implements AutoCloseable {
     ScheduledExecutorService maintenance =
         Executors.newScheduledThreadPool(REPEATED, named("upkeep"));
     return new DatabaseThreads(
-        new EngineExecutors(builders, sealers, mergers, checkers),
+        new EngineExecutors(builders, sealers, mergers, atRest, checkers),
         searchers,
         openers,
         Optional.of(maintenance),
-        List.of(maintenance, openers, searchers, sealers, mergers, checkers, builders));
+        List.of(maintenance, openers, searchers, sealers, mergers, atRest, checkers, builders));
   }
 
   /** None: the caller does everything, in an order that repeats. Nothing is repeated. */
   public static DatabaseThreads none() {
     Executor caller = Runnable::run;
     return new DatabaseThreads(
-        new EngineExecutors(caller, caller, caller, caller),
+        new EngineExecutors(caller, caller, caller, caller, caller),
         caller,
         caller,
         Optional.empty(),

@@ -9,9 +9,11 @@ import java.util.concurrent.Executor;
  * @param seal seals growing segments; writes wait while it is late
  * @param merge merges and calibrates segments, which can take minutes: nothing else may wait for
  *     its threads
+ * @param rest merges the segments of shards at rest, which can take an hour
  * @param check checks the recall of real queries, which can take seconds
  */
-public record EngineExecutors(Executor build, Executor seal, Executor merge, Executor check) {
+public record EngineExecutors(
+    Executor build, Executor seal, Executor merge, Executor rest, Executor check) {
   /** How many checks of recall a database runs at once, so that searches keep most processors. */
   public static int checkThreads(int buildThreads) {
     return Math.max(1, buildThreads / 4);

@@ -63,7 +63,8 @@ public record EngineOptions(
     return of(
         storage,
         buildThreads,
-        new EngineExecutors(buildExecutor, sealExecutor, mergeExecutor, buildExecutor));
+        new EngineExecutors(
+            buildExecutor, sealExecutor, mergeExecutor, mergeExecutor, buildExecutor));
   }
 
   /** As above, with an executor for each kind of work. */

@@ -43,6 +43,7 @@ public final class Maintenance {
   private final MemoryReclaimer reclaimer;
   private final BackgroundTask sealing;
   private final BackgroundTask merging;
+  private final BackgroundTask mergingAtRest;
   private final BackgroundTask restoring;
   private final BackgroundTask calibrating;
   private final BackgroundTask verifying;
@@ -66,6 +67,7 @@ public final class Maintenance {
     this.lifetime = lifetime;
     this.sealing = task(options.executors().seal(), "sealing a segment");
     this.merging = task(options.executors().merge(), "merging segments");
+    this.mergingAtRest = task(options.executors().rest(), "merging segments");
     this.restoring = task(options.executors().merge(), "reading indexes");
     this.calibrating = task(options.executors().merge(), "calibrating indexes");
     this.verifying = task(options.executors().merge(), "verifying files");
@@ -172,12 +174,15 @@ public final class Maintenance {
   public void mergeAtRest(long now) {
 
     boolean isFree =
-        !sealing.isPending() && !merging.isPending() && state.damage().first().isEmpty();
+        !sealing.isPending()
+            && !merging.isPending()
+            && !mergingAtRest.isPending()
+            && state.damage().first().isEmpty();
     if (mergesAtRest()
         && isFree
         && rest.fires(checkpoints.manifestVersion(), state.growingRows(), now)) {
       long version = checkpoints.manifestVersion();
-      merging.start(() -> compactor.runAtRest(version));
+      mergingAtRest.start(() -> compactor.runAtRest(version));
     }
   }
 

@@ -68,6 +68,7 @@ public final class Compactor {
   private final MergeMemory memory;
   private final MergeRoom disk;
   private final Semaphore running = new Semaphore(1);
+  private volatile boolean isRunningAtRest;
 
   /** The compaction whose indexes are being built, until it is given up. */
   private final AtomicReference<@Nullable MergeTarget> building = new AtomicReference<>();
@@ -97,25 +98,37 @@ public final class Compactor {
    *     of a compaction, which then has had no effect
    */
   public int run(BooleanSupplier isLoad) {
+    if (isRunningAtRest) {
+      // That run goes on to these compactions, and waiting for it would cancel it.
+      return 0;
+    }
     return exclusively(
         () -> compactAll(done -> isLoad.getAsBoolean() ? Occasion.LOAD : Occasion.CHECKPOINT));
   }
 
   /**
-   * As {@link #run}, but first merges inverted files of unlike sizes, which speeds up searches.
-   * That merge is given up as soon as another caller waits for a compaction.
+   * As {@link #run}, unless a compaction is under way. It first merges inverted files of unlike
+   * sizes, which speeds up searches. That merge is given up as soon as another caller waits for a
+   * compaction.
    *
    * @param manifestVersion at which the shard was at rest; after a change, that merge is left out
    */
-  public int runAtRest(long manifestVersion) {
-    return exclusively(
-        () -> {
-          boolean rests = !lifetime.hasEnded() && checkpoints.manifestVersion() == manifestVersion;
-          int first = rests && compactNext(Occasion.REST) ? 1 : 0;
-          return running.hasQueuedThreads()
-              ? first
-              : first + compactAll(done -> Occasion.CHECKPOINT);
-        });
+  public void runAtRest(long manifestVersion) {
+    if (!running.tryAcquire()) {
+      return;
+    }
+    isRunningAtRest = true;
+    try {
+      if (!lifetime.hasEnded() && checkpoints.manifestVersion() == manifestVersion) {
+        compactNext(Occasion.REST);
+      }
+      if (!running.hasQueuedThreads()) {
+        compactAll(done -> Occasion.CHECKPOINT);
+      }
+    } finally {
+      isRunningAtRest = false;
+      running.release();
+    }
   }
 
   /** As {@link #run}, and merges graphs of unlike sizes too, which speeds up searches. */

@@ -52,7 +52,8 @@ class RecallMonitorTest {
       EngineOptions.of(
           StorageOptions.DEFAULT,
           1,
-          new EngineExecutors(Runnable::run, Runnable::run, Runnable::run, background::add));
+          new EngineExecutors(
+              Runnable::run, Runnable::run, Runnable::run, Runnable::run, background::add));
 
   /** Near one of 150 centres; a foreign query is near none. */
   private DenseVector row(int number) {
