@@ -18,7 +18,8 @@ LAUNCHER = kernels.ROOT / "bin" / "vicinal"
 # The first compiler only: the second would take the processors from the nodes.
 CLUSTER_LOAD = ["-XX:TieredStopAtLevel=1", "io.vicinal.benchmarks.ClusterLoad"]
 # A compiler thread that ended would take its counter with it.
-JAVA_OPTIONS = "-Xmx1g -XX:-UseDynamicNumberOfCompilerThreads"
+# With the last flag, a node that waits for its turn does not collect garbage in the turn of another.
+JAVA_OPTIONS = "-Xmx1g -XX:-UseDynamicNumberOfCompilerThreads -XX:MaxHeapFreeRatio=70"
 # Without this option a node has no warm-up, whose searches would count as the measured work.
 USUAL_WARM_UP = "--set=search.warm-up=30s"
 REPLICAS = 3

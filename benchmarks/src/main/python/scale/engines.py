@@ -183,14 +183,14 @@ class Vicinal:
     def cpu_seconds(self) -> float:
         return float(processes.cpu_seconds(self.node.process))
 
-    def builder_seconds(self) -> float:
-        """Of the threads that link rows and check the recall. They do not end."""
+    def checker_seconds(self) -> float:
+        """Of the threads that check the recall. They do not end."""
         ticks = 0
         for file in pathlib.Path(f"/proc/{self.pid()}/task").glob("*/stat"):
             # Other threads end meanwhile.
             with contextlib.suppress(FileNotFoundError, ProcessLookupError):
                 name, _, counters = file.read_text(encoding="utf-8").rpartition(")")
-                if "(vicinal-shard-b" in name:
+                if "(vicinal-shard-r" in name:
                     ticks += sum(map(int, counters.split()[11:13]))
         return ticks / os.sysconf("SC_CLK_TCK")
 

@@ -218,14 +218,14 @@ def share_of_checks(beside: Vicinal, blends: Blends, index: str) -> list[str]:
     node = Vicinal(beside.node, index, f"checked_{index}")
     node.create(itertools.islice(blends.record_batches(), CHECKED_ROWS // data.BATCH))
     ends: list[tuple[float, float]] = []
-    checking, was_checking = node.builder_seconds(), False
+    checking, was_checking = node.checker_seconds(), False
     deadline = time.monotonic() + 2 * processes.PATIENCE_SECONDS
     while len(ends) <= CHECKED_CYCLES:
         if time.monotonic() > deadline:
             raise Refused(f"saw only {len(ends)} checks of recall with the index {index}")
         for query in blends.foreign[: data.QUERIES]:
             node.search(query, {"recallTarget": LEAST_RECALL})
-        before, checking = checking, node.builder_seconds()
+        before, checking = checking, node.checker_seconds()
         if was_checking and checking == before:
             ends.append((checking, search_seconds(node)))
         was_checking = checking > before

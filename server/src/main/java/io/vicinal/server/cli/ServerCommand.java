@@ -67,7 +67,11 @@ final class ServerCommand implements Callable<Integer> {
     try {
       node.open();
       announce(node, configuration);
-      IdleMemory.watch(node.budget(), node::hasRequests);
+      boolean isStandalone = configuration.cluster().members().isEmpty();
+      IdleMemory.watch(
+          node.budget(),
+          isStandalone ? IdleMemory.Pauses.ALLOWED : IdleMemory.Pauses.FORBIDDEN,
+          node::hasRequests);
     } catch (RuntimeException | Error e) {
       if (wasNotTold(node, hook)) {
         throw e;

@@ -39,11 +39,13 @@ final class HotSpotMemory implements IdleMemory.Host {
   private static final int SERIAL_STEPS = 4;
 
   private final MemoryBudget budget;
+  private final IdleMemory.Pauses pauses;
 
   /** The former values of the flags that are changed now, the latest first. */
   private final Deque<VMOption> changed = new ArrayDeque<>();
 
-  HotSpotMemory(MemoryBudget budget) {
+  HotSpotMemory(MemoryBudget budget, IdleMemory.Pauses pauses) {
+    this.pauses = pauses;
     this.budget = budget;
   }
 
@@ -73,7 +75,7 @@ final class HotSpotMemory implements IdleMemory.Host {
     }
     set(MIN_FREE, 0);
     set(MAX_FREE, FREE_PERCENT);
-    if (dataBytes() <= MOST_COMPACTED_BYTES) {
+    if (pauses == IdleMemory.Pauses.ALLOWED && dataBytes() <= MOST_COMPACTED_BYTES) {
       for (int step = isSerial ? SERIAL_STEPS : 1; step > 0; step--) {
         ManagementFactory.getMemoryMXBean().gc();
       }

@@ -31,6 +31,13 @@ public final class IdleMemory {
   private boolean hasWorked;
   private boolean isShrinking;
 
+  /** Whether the node may stop for a full garbage collection. */
+  public enum Pauses {
+    ALLOWED,
+    /** For a member of a cluster, whose peers would elect other leaders meanwhile. */
+    FORBIDDEN
+  }
+
   /** The process whose memory is given back. */
   interface Host {
     Duration cpuTime();
@@ -58,8 +65,8 @@ public final class IdleMemory {
    *
    * @param hasRequests whether a search or a write runs, or has ended within some time
    */
-  public static void watch(MemoryBudget budget, Predicate<Duration> hasRequests) {
-    IdleMemory memory = new IdleMemory(new HotSpotMemory(budget), hasRequests);
+  public static void watch(MemoryBudget budget, Pauses pauses, Predicate<Duration> hasRequests) {
+    IdleMemory memory = new IdleMemory(new HotSpotMemory(budget, pauses), hasRequests);
     Future<?> unused =
         Executors.newSingleThreadScheduledExecutor(IdleMemory::daemon)
             .scheduleWithFixedDelay(
@@ -77,6 +84,7 @@ public final class IdleMemory {
       step();
     } catch (RuntimeException | Error e) {
       LOG.warn("the node will keep its unused memory while it is idle", e);
+      host.stopShrinking();
       throw e;
     }
   }

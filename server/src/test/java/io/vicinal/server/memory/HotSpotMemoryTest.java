@@ -47,7 +47,7 @@ class HotSpotMemoryTest {
       for (int i = 1024; i < data.length; i++) {
         data[i] = data[0];
       }
-      HotSpotMemory memory = new HotSpotMemory(MemoryBudget.shared());
+      HotSpotMemory memory = new HotSpotMemory(MemoryBudget.shared(), IdleMemory.Pauses.ALLOWED);
       memory.startShrinking();
       memory.stopShrinking();
       memory.trimNativeHeap();
