@@ -11,7 +11,8 @@ import java.util.function.LongSupplier;
  * <p>A check is paid for when searches have taken {@value #SEARCH_TIME_PER_CHECK} times as long as
  * the check. Where searches are rare, it is paid for after {@value #TIME_PER_CHECK} times as long.
  *
- * <p>Checks that download from object storage get no credit: searches pay for them in advance.
+ * <p>Checks that download from object storage get credit for only two small samples. Searches pay
+ * for all others in advance.
  */
 final class CheckBudget {
   static final int SEARCH_TIME_PER_CHECK = 50;
@@ -39,7 +40,7 @@ final class CheckBudget {
   private final long createdAt;
   private long searchNanos;
   private boolean downloads;
-  private long prepaidQueries;
+  private long prepaidQueries = 2 * FieldRecall.WINDOW * QUERIES_PER_DOWNLOAD;
 
   /** Creates a budget on a clock that gives nanoseconds. */
   CheckBudget(LongSupplier clock) {

@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
  *       query, so the next window is checked in its place. Until then, searches are widened as a
  *       precaution.
  *   <li>A full sample is checked as a routine. It is checked at once where a widening rests on a
- *       smaller sample.
+ *       smaller sample, or has just grown by much.
  * </ul>
  *
- * <p>A change of the queries always restores the margins, also during a check and without a budget.
- * So the recall after a change does not wait for a check, which in a large shard takes many
- * seconds.
+ * <p>A change of the queries always restores the margins and takes the precaution, also during a
+ * check and without a budget. So the recall after a change does not wait for a check, which in a
+ * large shard takes many seconds.
  */
 final class FieldRecall {
   static final int WINDOW = 32;
@@ -167,8 +167,7 @@ final class FieldRecall {
     Map<RecallGoal, ObservedRecall> withMargins = new HashMap<>(observed);
     withMargins.replaceAll((goal, old) -> new ObservedRecall(old.widening(), old.recall()));
     observed = Map.copyOf(withMargins);
-    // The precaution would last if no check could end it.
-    hasDrifted = budget.allowsUrgentCheck(WINDOW);
+    hasDrifted = true;
     lastChecked = null;
     upToDate.clear();
     sampled.clear();
@@ -201,9 +200,28 @@ final class FieldRecall {
     }
   }
 
+  private ObservedRecall last(RecallGoal goal) {
+    return observed.getOrDefault(goal, ObservedRecall.NONE);
+  }
+
+  /**
+   * Whether a widening came so near to that of the reference that the reference may have missed
+   * neighbors.
+   */
+  private boolean isLeap(RecallGoal goal, ObservedRecall found) {
+    return Double.isFinite(found.widening())
+        && found.widening() > RecallCheck.REFERENCE_WIDENING / 3.0 * last(goal).widening();
+  }
+
   private synchronized void publish(
       Sample sample, Map<RecallGoal, ObservedRecall> found, long nanos) {
+    boolean hasLeapt =
+        found.entrySet().stream().anyMatch(each -> isLeap(each.getKey(), each.getValue()));
     Map<RecallGoal, ObservedRecall> all = new HashMap<>(found);
+    if (lastChecked == null) {
+      // What was found for the former queries must not narrow the searches of the new ones.
+      all.replaceAll((goal, own) -> own.widening() < last(goal).widening() ? last(goal) : own);
+    }
     observed.forEach(
         (goal, earlier) -> {
           if (all.size() < MOST_GOALS) {
@@ -214,7 +232,7 @@ final class FieldRecall {
     upToDate.addAll(found.keySet());
     upToDate.retainAll(all.keySet());
     needsFullSample =
-        !sample.isFull() && found.values().stream().anyMatch(each -> each.widening() > 1);
+        sample.isFull() ? hasLeapt : found.values().stream().anyMatch(each -> each.widening() > 1);
     budget.checked(sample.queries().size(), nanos);
     due = null;
     if (lastChecked == null) {

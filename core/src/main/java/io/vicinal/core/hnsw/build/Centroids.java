@@ -1,5 +1,6 @@
 package io.vicinal.core.hnsw.build;
 
+import io.vicinal.api.Metric;
 import io.vicinal.core.distance.MetricDistance;
 import io.vicinal.core.exact.Centre;
 import io.vicinal.core.exact.PairScan;
@@ -86,7 +87,7 @@ final class Centroids {
     for (int cell = 0; cell < count(); cell++) {
       if (vectors.metric().scales()) {
         normalize(means[cell]);
-      } else if (sizes[cell] > 0) {
+      } else if (sizes[cell] > 0 && vectors.metric().metric() == Metric.EUCLIDEAN) {
         moveOut(means[cell], radii[cell]);
       }
     }

@@ -84,7 +84,7 @@ class FieldRecallTest {
       center++;
     }
     assertThat(queriesUntilCheck(GOAL)).isEmpty();
-    assertThat(field.observed(GOAL).widening()).isEqualTo(1);
+    assertThat(field.observed(GOAL).widening()).isEqualTo(FieldRecall.PRECAUTION);
   }
 
   @Test
@@ -142,7 +142,7 @@ class FieldRecallTest {
   }
 
   @Test
-  void restoresTheMarginWhenLongChecksHaveSpentTheBudget() {
+  void takesThePrecautionWhenLongChecksHaveSpentTheBudget() {
     queriesUntilCheck(GOAL);
     field.check(
         sample -> {
@@ -152,19 +152,35 @@ class FieldRecallTest {
 
     center++;
     assertThat(queriesUntilCheck(GOAL)).isEmpty();
-    assertThat(field.observed(GOAL)).isEqualTo(ObservedRecall.NONE);
+    assertThat(field.observed(GOAL))
+        .isEqualTo(new ObservedRecall(FieldRecall.PRECAUTION, Optional.empty()));
   }
 
   @Test
   void downloadsOnlyWhatSearchesHavePaidFor() {
     downloads = true;
     int paying = FieldRecall.WINDOW * CheckBudget.QUERIES_PER_DOWNLOAD;
-    for (int change = 0; change < 2; change++) {
-      assertThat(queriesUntilCheck(GOAL)).isEmpty();
-      assertThat(queriesUntilCheck(GOAL)).hasValue(paying - MOST_QUERIES);
-      check(1);
-      center++;
-    }
+    assertThat(queriesUntilCheck(GOAL)).hasValue(FieldRecall.WINDOW);
+    check(1);
+    center++;
+    assertThat(queriesUntilCheck(GOAL)).hasValue(2 * FieldRecall.WINDOW);
+    check(1);
+    center++;
+
+    assertThat(queriesUntilCheck(GOAL)).isEmpty();
+    assertThat(queriesUntilCheck(GOAL)).hasValue(paying - MOST_QUERIES - 3 * FieldRecall.WINDOW);
+  }
+
+  @Test
+  void confirmsAWideningThatCameNearToItsReference() {
+    queriesUntilCheck(GOAL);
+    check(2);
+    queriesUntilCheck(GOAL);
+    check(12);
+
+    assertThat(queriesUntilCheck(GOAL)).hasValue(FieldRecall.QUERIES);
+    check(18);
+    assertThat(queriesUntilCheck(GOAL)).isEmpty();
   }
 
   private OptionalInt queriesUntilCheck(RecallGoal goal) {
