@@ -7,7 +7,6 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import io.vicinal.core.memory.MemoryBudget;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.lang.ref.Reference;
 import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,10 +39,11 @@ class HotSpotMemoryTest {
 
   /** Keeps 64 MiB of 200, which the default ratios would not shrink. */
   static final class Child {
+    private static final byte[][] data = new byte[3200][64 << 10];
+
     private Child() {}
 
     public static void main(String[] arguments) {
-      byte[][] data = new byte[3200][64 << 10];
       for (int i = 1024; i < data.length; i++) {
         data[i] = data[0];
       }
@@ -57,7 +57,6 @@ class HotSpotMemoryTest {
           (memory.spareBytes() < 150 << 20 ? "shrunk" : "kept")
               + "; ratio "
               + jvm.getVMOption("MaxHeapFreeRatio").getValue());
-      Reference.reachabilityFence(data);
     }
   }
 }
