@@ -24,11 +24,6 @@ final class Partition {
 
   static final int MOST_PROBES = 64;
 
-  /** Fewer are enough if they find almost every neighbor, as in well-separated clusters. */
-  private static final int PROBES_OF_CLUSTERS = 3;
-
-  private static final double ALMOST_ALL = 0.998;
-
   /** A probe by sketches costs a fraction of one by vectors. */
   static final int MOST_SKETCHED_PROBES = 160;
 
@@ -168,8 +163,7 @@ final class Partition {
 
   /** How many probes find a share of a row's neighbours; the most where none do. */
   int probes(double recall) {
-    int few = Math.min(PROBES_OF_CLUSTERS, recalls.length);
-    int probes = recall(few) >= ALMOST_ALL ? few : Math.min(LEAST_PROBES, recalls.length);
+    int probes = Math.min(LEAST_PROBES, recalls.length);
     while (probes < recalls.length && recall(probes) < recall) {
       probes++;
     }

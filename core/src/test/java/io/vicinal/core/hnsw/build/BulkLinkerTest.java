@@ -297,7 +297,6 @@ class BulkLinkerTest {
 
     Partition partition = Partition.train(vectors, all, all, ALONE, row -> {});
 
-    assertThat(partition.probes(0.95)).isEqualTo(3);
     int[] probing = new int[partition.centroids().count()];
     Arrays.stream(partition.centroids().nearest(all, 3, ALONE, row -> {}))
         .forEach(cell -> probing[cell]++);
