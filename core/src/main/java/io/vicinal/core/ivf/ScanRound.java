@@ -129,9 +129,8 @@ final class ScanRound {
   }
 
   /**
-   * Announces the next remote cells again, since the cache ignores announcements beyond its room
-   * for requests. That room is free again once a cell has arrived, because requests are served in
-   * order.
+   * Announces the next remote cells again, since the cache ignores what does not fit into one round
+   * of requests. Loading a missing cell first sends the round that is full.
    */
   private void fetch(int from, int to, int end) {
     for (int i = from; i < to; i++) {

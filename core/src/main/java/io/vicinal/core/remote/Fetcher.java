@@ -39,8 +39,11 @@ final class Fetcher implements AutoCloseable {
   /** So many unwanted pages between two wanted ones cost less than another request. */
   private static final int GAP_PAGES = 8;
 
-  /** Of announced pages, and of those on their way. Further announcements are ignored. */
+  /** Of the announced pages of one round. Further announcements are ignored. */
   private static final int MOST_PAGES = 1 << 14;
+
+  /** The same of pages on their way. The next round can be announced while one is under way. */
+  private static final int MOST_PAGES_IN_FLIGHT = 2 * MOST_PAGES;
 
   private static final int IDLE_SECONDS = 30;
 
@@ -119,7 +122,7 @@ final class Fetcher implements AutoCloseable {
 
   /** Says whether there was room. */
   private synchronized boolean add(PagedFile file, int page) {
-    if (announced.size() + inFlight.size() >= mostPages) {
+    if (announced.size() >= mostPages || inFlight.size() >= MOST_PAGES_IN_FLIGHT) {
       return false;
     }
     if (!inFlight.containsKey(file.key(page))) {
