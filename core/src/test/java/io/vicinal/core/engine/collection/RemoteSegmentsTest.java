@@ -266,7 +266,7 @@ class RemoteSegmentsTest {
 
       assertThat(remote.search(nearest(0).withEf(100))).hasSize(10);
 
-      assertThat(cache.statistics().rounds() - rounds).isLessThan(32);
+      assertThat(cache.statistics().rounds() - rounds).isLessThan(25);
     }
   }
 
