@@ -3,6 +3,7 @@
 import dataclasses
 import json
 import os
+import pathlib
 import statistics
 import sys
 import time
@@ -10,6 +11,8 @@ import time
 import join_builds
 import join_faiss
 import join_frames
+import join_growth
+import join_peers
 import kernels
 import spark_session
 from ann import clusters, commandline, engines, environment, machine, options, page, tables
@@ -40,7 +43,7 @@ def parser():
         "  faiss          IndexFlat, made on the driver and searched in mapInPandas\n"
         "  faiss-flat     IndexFlat alone, without Spark\n"
         "  lsh            approxSimilarityJoin of MLlib",
-        "Writes join.md, and with --data join-files.md.\n\nExample: bin/bench join --rows 20000 --dimension 128 --json")
+        "Writes join.md, with --data join-files.md, and with --growth join-growth.md.\n\nExample: bin/bench join --rows 20000 --dimension 128 --json")
     add = made.add_argument
     add("--rows", type=commandline.numbers, default=[20_000], metavar="N,…", help="of each side; default 20000")
     add("--dimension", type=positive, default=128, metavar="N", help="default 128")
@@ -50,6 +53,9 @@ def parser():
              "so do the other ways, at multiples of it; default 20000000")
     add("--ef", type=positive, default=32, metavar="N", help="ef of the search; default 32")
     add("--json", action="store_true", help="ends with the figures of the last size as one line of JSON")
+    add("--growth", type=pathlib.Path, metavar="FILE",
+        help="instead of the ways: a self-join for each of --rows, in 4 GiB of heap, of blends of the vectors\n"
+             "in a .fvecs or .parquet file; it needs four and a half times the rows' bytes on disk")
     join_frames.add_options(add)
     options.add_out(add, "join.md goes")
     return made
@@ -66,6 +72,11 @@ def parse(arguments):
         raise Refused(f"--against {settings.against}; expected a checkout of Vicinal", 2)
     if settings.against and (not settings.data or settings.peers or settings.kill or settings.json):
         raise Refused("--against needs --data, and goes with none of --peers, --kill and --json", 2)
+    for peer in settings.peers or []:
+        if peer not in join_peers.PEERS:
+            raise Refused(f"--peers has '{peer}'; expected some of {', '.join(join_peers.PEERS)}", 2)
+    if settings.growth and (settings.data or not settings.growth.is_file()):
+        raise Refused(f"--growth {settings.growth}; expected a file of vectors, and no --data", 2)
     if sys.platform != "linux":
         raise Refused(f"this is {sys.platform}; expected Linux, whose counters of processor time are read")
     return settings
@@ -283,6 +294,8 @@ def main():
     if settings.against:
         return join_builds.main(settings, connector)
     command = commandline.command(parser(), settings, [*options.PLACES, "json"])
+    if settings.growth:
+        return join_growth.main(settings, connector, command)
     if settings.data:
         return join_frames.main(settings, connector, command)
     engines.Vicinal().prepare()

@@ -1,9 +1,10 @@
 """The data sets of bin/bench join --data, and the recall of a join of them."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
+import spark_session
 from ann.errors import Refused
 
 K = 10
@@ -12,6 +13,7 @@ SEED = 1
 CHECKED = 1000
 # With so many independent components, IVF must probe at least as many lists as on real SIFT.
 LATENT_DIMENSION = 14
+BATCH = 20_000
 
 
 def vectors(name: str, rows: int, dimension: int) -> Any:
@@ -57,6 +59,16 @@ class Sides:
         unit = numpy.allclose(numpy.linalg.norm(checked, axis=1), 1, atol=1e-4)
         self.metric = "cosine" if unit else "euclidean"
         self.radii = self._radii(checked)
+        self.rows = len(self.queries)
+
+    def write(self, folder: Path) -> tuple[Path, Path]:
+        """The Parquet files of the queries and the targets; a self-join has one."""
+        queries, targets = folder / "queries.parquet", folder / "targets.parquet"
+        spark_session.write_vectors(queries, self.queries)
+        if self.queries is self.targets:
+            return queries, queries
+        spark_session.write_vectors(targets, self.targets)
+        return queries, targets
 
     def _radii(self, checked: Any) -> Any:
         import faiss
@@ -71,3 +83,43 @@ class Sides:
         found = (squares <= self.radii[queries] * (1 + 1e-5)).sum() / len(self.radii)
         free = int(self.queries is self.targets)
         return float((found - free) / (K - free))
+
+
+class Blends:
+    """A self-join of any size. Each row is a weighted sum of three embeddings, at length 1.
+
+    The rows are made and compared with the checked ones a batch at a time, and are never held.
+    """
+
+    name, metric = "blends", "cosine"
+
+    def __init__(self, embeddings: Any, rows: int) -> None:
+        self.embeddings, self.rows = embeddings, rows
+        self.truth: set[tuple[int, ...]] = set()
+
+    def write(self, folder: Path) -> tuple[Path, Path]:
+        file = folder / "queries.parquet"
+        spark_session.write_batches(file, self._batches(), self.embeddings.shape[1])
+        return file, file
+
+    def _batches(self) -> Iterator[Any]:
+        import faiss
+        import numpy
+
+        random = numpy.random.default_rng(SEED)
+        nearest = faiss.ResultHeap(min(self.rows, CHECKED), K)
+        for first in range(0, self.rows, BATCH):
+            count = min(BATCH, self.rows - first)
+            parts = self.embeddings[random.integers(0, len(self.embeddings), (count, 3))]
+            rows = numpy.einsum("rp,rpd->rd", random.dirichlet([1] * 3, count).astype("f4"), parts)
+            rows /= numpy.linalg.norm(rows, axis=1, keepdims=True)
+            if first == 0:
+                checked = rows[:CHECKED]
+            squares, found = faiss.knn(checked, rows, min(K, count))
+            nearest.add_result(squares, found + first)
+            yield rows
+        nearest.finalize()
+        self.truth = {(q, t) for q, own in enumerate(nearest.I.tolist()) for t in own if t != q}
+
+    def recall(self, pairs: Iterable[Sequence[int]]) -> float:
+        return len(self.truth & set(map(tuple, pairs))) / len(self.truth)

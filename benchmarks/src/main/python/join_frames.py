@@ -10,15 +10,17 @@ import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict, dataclass
+from functools import partial
 from pathlib import Path
 from typing import Any
 
+import join_duplicates
 import join_peers
 import kernels
 import spark_session
 from ann import commandline, machine, page, tables
 from ann.errors import Refused
-from join_data import CHECKED, K, Sides
+from join_data import CHECKED, Blends, K, Sides
 
 from cluster import processes
 
@@ -54,7 +56,20 @@ def add_options(add: Callable[..., object]) -> None:
         help="with --data: in turns with the connector of another checkout, which is built;\n"
         "by default 3 rounds at recall target 0.95",
     )
-    add("--peers", action="store_true", help="with --data: also faiss IVF and hnswlib")
+    add(
+        "--peers",
+        type=commandline.names,
+        nargs="?",
+        const=list(join_peers.PEERS),
+        metavar="NAME,…",
+        help=f"with --data: in turns with some of {', '.join(join_peers.PEERS)}; default all",
+    )
+    add(
+        "--duplicates",
+        type=float,
+        metavar="DISTANCE",
+        help="with --data: also near_duplicates of the targets, within this cosine distance",
+    )
     add(
         "--kill",
         action="store_true",
@@ -77,13 +92,10 @@ class Result:
 class Joins:
     """The joins of one pair of sides."""
 
-    def __init__(self, spark: Any, sides: Sides, folder: Path) -> None:
+    def __init__(self, spark: Any, sides: Sides | Blends, folder: Path) -> None:
         self.spark, self.sides = spark, sides
         self.jvm = spark_session.process(spark).pid
-        for name, vectors in (("queries", sides.queries), ("targets", sides.targets)):
-            file = folder / ("queries.parquet" if vectors is sides.queries else "targets.parquet")
-            if file.stem == name:
-                spark_session.write_vectors(file, vectors)
+        for name, file in zip(("queries", "targets"), sides.write(folder), strict=True):
             spark.read.parquet(str(file)).createOrReplaceTempView(name)
 
     def warm_up(self) -> None:
@@ -91,7 +103,7 @@ class Joins:
             self._query(mode, WARM_UP_ROWS, WARM_UP_ROWS, "/*+ KNN_IVF */").collect()
 
     def run(self, target: float, *, kill: bool) -> Result:
-        rows = queries = len(self.sides.queries)
+        rows = queries = self.sides.rows
         if target == 1:
             queries = min(rows, max(CHECKED, EXACT_PAIRS // rows))
         self.spark.conf.set("spark.vicinal.nearestBy.recallTarget", str(target))
@@ -120,6 +132,15 @@ class Joins:
         way = "EXACT" if target == 1 else f"APPROX {target}"
         cpu = None if kill else cpu_seconds
         return Result(self.sides.name, rows, way, seconds, cpu, recall, note)
+
+    def near_duplicates(self, targets: Any, within: float) -> Result:
+        self.spark.conf.unset("spark.vicinal.nearestBy.recallTarget")
+        meters = processes.Meters([self.jvm], with_children=[])
+        begun, used = time.monotonic(), meters.cpu_seconds()
+        clusters = join_duplicates.clusters(self.spark, "targets", within)
+        spent = time.monotonic() - begun, meters.cpu_seconds() - used
+        recall, note = join_duplicates.recall(targets, within, clusters)
+        return Result(self.sides.name, len(targets), "near_duplicates", *spent, recall, note)
 
     def _query(self, mode: str, queries: int, targets: int, hint: str = "") -> Any:
         return self.spark.sql(f"""
@@ -155,21 +176,34 @@ class Joins:
                 yield pid
 
 
-def measure(joins: Joins, settings: argparse.Namespace) -> list[Result]:
+def measure(joins: Joins, sides: Sides, settings: argparse.Namespace) -> list[Result]:
     """For each way the round with the median CPU time; the ways take turns."""
-    sides = joins.sides
-    rounds: dict[float, list[Result]] = {}
-    for target in (settings.recall_targets or [1, 0.95]) * (settings.rounds or 1):
-        rounds.setdefault(target, []).append(joins.run(target, kill=settings.kill and target < 1))
-        commandline.say(str(rounds[target][-1]))
-    found = [
-        sorted(some, key=lambda one: one.cpu_seconds or 0)[len(some) // 2]
-        for some in rounds.values()
+
+    def peer(name: str, tuned: join_peers.Tuned) -> Result:
+        return Result(sides.name, sides.rows, name, *tuned.run(sides))
+
+    ways = [
+        partial(joins.run, target, kill=settings.kill and target < 1)
+        for target in settings.recall_targets or [1, 0.95]
     ]
-    if settings.peers:
-        for way, peer in join_peers.PEERS.items():
-            found.append(Result(sides.name, len(sides.queries), way, *peer(sides)))
+    for name in settings.peers or []:
+        if tuned := join_peers.PEERS[name](sides):
+            ways.append(partial(peer, name, tuned))
+        else:
+            commandline.say(f"{name} is left out: it cannot run this join at recall 0.95")
+    rounds: dict[str, list[Result]] = {}
+    for way in ways * (settings.rounds or 1):
+        result = way()
+        rounds.setdefault(result.way, []).append(result)
+        commandline.say(str(result))
+    found = [median(some) for some in rounds.values()]
+    if settings.duplicates is not None:
+        found.append(joins.near_duplicates(sides.targets, settings.duplicates))
     return found
+
+
+def median(rounds: list[Result]) -> Result:
+    return sorted(rounds, key=lambda one: one.cpu_seconds or 0)[len(rounds) // 2]
 
 
 def _spark_home(folder: Path) -> Path:
@@ -196,10 +230,11 @@ def main(settings: argparse.Namespace, connector: str, command: str) -> None:
     with spark_session.session(connector, machine.processors(), folder, conf) as spark:
         for name in settings.data:
             for rows in settings.rows:
-                joins = Joins(spark, Sides(name, rows, settings.dimension), folder)
+                sides = Sides(name, rows, settings.dimension)
+                joins = Joins(spark, sides, folder)
                 if not found and not settings.kill:
                     joins.warm_up()
-                found += measure(joins, settings)
+                found += measure(joins, sides, settings)
     cells = [
         [
             one.data,

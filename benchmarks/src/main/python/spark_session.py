@@ -33,12 +33,12 @@ def jar(module="spark-datasource", root=kernels.ROOT):
 
 
 @contextlib.contextmanager
-def session(connector, tasks, folder, settings):
+def session(connector, tasks, folder, settings, heap="2g"):
     """A session that runs so many tasks at once, and has its files in a folder."""
     from pyspark.sql import SparkSession
 
     os.environ["PYSPARK_PYTHON"] = sys.executable
-    os.environ["PYSPARK_SUBMIT_ARGS"] = shlex.join(["--jars", connector, "--driver-memory", "2g", "pyspark-shell"])
+    os.environ["PYSPARK_SUBMIT_ARGS"] = shlex.join(["--jars", connector, "--driver-memory", heap, "pyspark-shell"])
     fixed = {"spark.ui.enabled": "false", "spark.ui.showConsoleProgress": "false", "spark.log.level": "ERROR",
              "spark.driver.host": "127.0.0.1", "spark.driver.bindAddress": "127.0.0.1",
              "spark.local.dir": str(folder / "spark"), "spark.sql.warehouse.dir": str(folder / "warehouse")}
@@ -56,8 +56,19 @@ def process(spark):
 
 def write_vectors(file, rows):
     """A Parquet file with the columns id, from 0, and v."""
+    write_batches(file, [rows], rows.shape[1])
+
+
+def write_batches(file, batches, dimension):
+    """The same from one array after the other."""
     import pyarrow
     import pyarrow.parquet
 
-    vectors = pyarrow.FixedSizeListArray.from_arrays(rows.reshape(-1), rows.shape[1])
-    pyarrow.parquet.write_table(pyarrow.table({"id": range(len(rows)), "v": vectors}), file, row_group_size=5_000)
+    schema = pyarrow.schema({"id": pyarrow.int64(), "v": pyarrow.list_(pyarrow.float32(), dimension)})
+    first = 0
+    with pyarrow.parquet.ParquetWriter(file, schema) as writer:
+        for rows in batches:
+            vectors = pyarrow.FixedSizeListArray.from_arrays(rows.reshape(-1), dimension)
+            table = pyarrow.table({"id": range(first, first + len(rows)), "v": vectors}, schema)
+            writer.write_table(table, row_group_size=5_000)
+            first += len(rows)
