@@ -172,7 +172,6 @@ public final class Maintenance {
    * @param now nanoseconds, as of {@link System#nanoTime}
    */
   public void mergeAtRest(long now) {
-
     boolean isFree =
         !sealing.isPending()
             && !merging.isPending()
