@@ -177,10 +177,8 @@ public final class Maintenance {
             && !merging.isPending()
             && !mergingAtRest.isPending()
             && state.damage().first().isEmpty();
-    if (mergesAtRest()
-        && isFree
-        && rest.fires(checkpoints.manifestVersion(), state.growingRows(), now)) {
-      long version = checkpoints.manifestVersion();
+    long version = checkpoints.manifestVersion();
+    if (mergesAtRest() && isFree && rest.fires(version, state.growingRows(), now)) {
       mergingAtRest.start(() -> compactor.runAtRest(version));
     }
   }

@@ -70,6 +70,7 @@ final class Centroids {
   private float[][] means(int[] rows, int[] cells) {
     float[][] means = new float[count()][];
     int[] sizes = new int[count()];
+    boolean movesOut = vectors.metric().metric() == Metric.EUCLIDEAN;
     double[] radii = new double[count()];
     Arrays.setAll(means, cell -> centroids[cell].clone());
     RowPlace place = new RowPlace();
@@ -78,7 +79,9 @@ final class Centroids {
         vectors.locate(rows[i], place);
         float[] mean = means[cells[i]];
         float share = 1f / ++sizes[cells[i]];
-        radii[cells[i]] += share * (radius(place.array(), place.offset()) - radii[cells[i]]);
+        if (movesOut) {
+          radii[cells[i]] += share * (radius(place.array(), place.offset()) - radii[cells[i]]);
+        }
         for (int j = 0; j < mean.length; j++) {
           mean[j] += share * (place.array()[place.offset() + j] - mean[j]);
         }
@@ -87,7 +90,7 @@ final class Centroids {
     for (int cell = 0; cell < count(); cell++) {
       if (vectors.metric().scales()) {
         normalize(means[cell]);
-      } else if (sizes[cell] > 0 && vectors.metric().metric() == Metric.EUCLIDEAN) {
+      } else if (movesOut && sizes[cell] > 0) {
         moveOut(means[cell], radii[cell]);
       }
     }
