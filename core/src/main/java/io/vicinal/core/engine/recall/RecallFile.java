@@ -9,7 +9,9 @@ import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.manifest.ChecksummedJson;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,9 @@ public final class RecallFile implements AutoCloseable {
   static final String FILE = "recall.json";
 
   private static final FormatVersions VERSIONS = FormatVersions.only(1);
+
+  /** The goals without a recall. Release 0.3.0 would ignore a file that has them in "goals". */
+  private static final String UNCONFIRMED = "unconfirmed";
 
   /** Null once it is closed. */
   private @Nullable StorageDirectory directory;
@@ -58,7 +63,11 @@ public final class RecallFile implements AutoCloseable {
         StoredJson json =
             StoredJson.of(ChecksummedJson.read(home, FILE), home.location() + "/" + FILE);
         json.requireVersion(VERSIONS);
-        for (StoredJson goal : json.list("goals")) {
+        List<StoredJson> goals = new ArrayList<>(json.list("goals"));
+        if (json.node().has(UNCONFIRMED)) {
+          goals.addAll(json.list(UNCONFIRMED));
+        }
+        for (StoredJson goal : goals) {
           columns
               .computeIfAbsent(goal.integer("column"), id -> new HashMap<>())
               .put(
@@ -87,15 +96,23 @@ public final class RecallFile implements AutoCloseable {
             : Optional.empty());
   }
 
-  /** Replaces the content by those of these goals that were checked. */
+  /** Replaces the content by these goals. */
   synchronized void write(Map<Integer, Map<RecallGoal, ObservedRecall>> columns) {
     if (directory == null) {
       return;
     }
     ObjectNode json = ChecksummedJson.create().put("formatVersion", VERSIONS.newest());
-    ArrayNode list = json.putArray("goals");
+    ArrayNode confirmed = json.putArray("goals");
+    ArrayNode unconfirmed = json.putArray(UNCONFIRMED);
     columns.forEach(
-        (column, goals) -> goals.forEach((goal, found) -> add(list, column, goal, found)));
+        (column, goals) ->
+            goals.forEach(
+                (goal, found) ->
+                    add(
+                        found.recall().isPresent() ? confirmed : unconfirmed,
+                        column,
+                        goal,
+                        found)));
     try {
       ChecksummedJson.write(directory, FILE, json);
     } catch (VicinalException e) {
@@ -104,18 +121,18 @@ public final class RecallFile implements AutoCloseable {
   }
 
   private static void add(ArrayNode list, int column, RecallGoal goal, ObservedRecall found) {
+    ObjectNode json =
+        list.addObject()
+            .put("column", column)
+            .put("target", goal.target().recall())
+            .put("k", goal.k())
+            .put("leastEf", goal.leastEf());
     if (found.recall().isPresent()) {
-      ObjectNode json =
-          list.addObject()
-              .put("column", column)
-              .put("target", goal.target().recall())
-              .put("k", goal.k())
-              .put("leastEf", goal.leastEf())
-              .put("recall", found.recall().get().recall())
-              .put("checkedAt", found.recall().get().checkedAt().toEpochMilli());
-      if (Double.isFinite(found.widening())) {
-        json.put("widening", found.widening());
-      }
+      CheckedRecall checked = found.recall().get();
+      json.put("recall", checked.recall()).put("checkedAt", checked.checkedAt().toEpochMilli());
+    }
+    if (Double.isFinite(found.widening())) {
+      json.put("widening", found.widening());
     }
   }
 
