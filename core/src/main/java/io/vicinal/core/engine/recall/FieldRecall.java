@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * CheckBudget}:
  *
  * <ul>
- *   <li>A window is checked at once if it has a goal that was not checked on this kind of query.
+ *   <li>A window is checked at once if it has a goal that was not checked on this kind of query, or
+ *       whose check was on segments that have been replaced since.
  *   <li>A window that differs from the last sample outdates all checks. It may mix two kinds of
  *       query, so the next window is checked in its place. Until then, searches are widened as a
  *       precaution.
@@ -163,9 +164,18 @@ final class FieldRecall {
     }
   }
 
+  /** Outdates what was found for a goal, unless a later check has replaced it. */
+  synchronized void outdate(RecallGoal goal, ObservedRecall found) {
+    Map<RecallGoal, ObservedRecall> all = new HashMap<>(observed);
+    if (all.replace(goal, found, found.outdated())) {
+      observed = Map.copyOf(all);
+      upToDate.remove(goal);
+    }
+  }
+
   private void outdateChecks() {
     Map<RecallGoal, ObservedRecall> withMargins = new HashMap<>(observed);
-    withMargins.replaceAll((goal, old) -> new ObservedRecall(old.widening(), old.recall()));
+    withMargins.replaceAll((goal, old) -> old.outdated());
     observed = Map.copyOf(withMargins);
     hasDrifted = true;
     lastChecked = null;
@@ -185,7 +195,10 @@ final class FieldRecall {
     }
   }
 
-  /** Checks the sample that waits, if there is one. A check that fails is charged too. */
+  /**
+   * Checks the sample that waits, if there is one. A check that throws or returns no goal has
+   * failed.
+   */
   void check(Function<Sample, Map<RecallGoal, ObservedRecall>> check) {
     Sample sample = due;
     if (sample == null) {
@@ -196,8 +209,19 @@ final class FieldRecall {
     try {
       found = check.apply(sample);
     } finally {
-      publish(sample, found, clock.getAsLong() - start);
+      long nanos = clock.getAsLong() - start;
+      if (found.isEmpty()) {
+        abandon(nanos);
+      } else {
+        publish(sample, found, nanos);
+      }
     }
+  }
+
+  /** The precaution and the prepaid queries stay. The time is charged, which limits the retries. */
+  private synchronized void abandon(long nanos) {
+    budget.checked(0, nanos);
+    due = null;
   }
 
   private ObservedRecall last(RecallGoal goal) {

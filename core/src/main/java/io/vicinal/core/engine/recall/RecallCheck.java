@@ -76,8 +76,10 @@ final class RecallCheck {
 
   /** Returns the least widening that meets each goal; call it once. */
   Map<RecallGoal, ObservedRecall> run(Instant now) {
+    CheckedSegments segments = new CheckedSegments(search.segments(), field);
     findTrueNeighbors(sample.goals().stream().mapToInt(RecallGoal::k).max().orElseThrow());
-    return sample.goals().stream().collect(Collectors.toMap(goal -> goal, goal -> meet(goal, now)));
+    return sample.goals().stream()
+        .collect(Collectors.toMap(goal -> goal, goal -> meet(goal, now).on(segments)));
   }
 
   /** Whether a check of these segments would read from object storage. */

@@ -31,6 +31,12 @@ public final class RecallMonitor {
   /** A smaller shard is not checked. */
   public static final int LEAST_ROWS = 2000;
 
+  /** A search keeps the margin if a larger share of its vectors was indexed after the check. */
+  private static final double MOST_UNCHECKED_WITHOUT_MARGIN = 0.1;
+
+  /** A check is repeated once this share of the vectors was indexed after it. */
+  private static final double OUTDATING_SHARE = 0.5;
+
   private final Executor checks;
   private final Function<SchemaVersion, CheckedShard> searches;
   private final Runnable beforeQuery;
@@ -82,9 +88,20 @@ public final class RecallMonitor {
         InstantSource.fixed(Instant.EPOCH));
   }
 
-  /** How to search a field for a goal now. */
-  public ObservedRecall observed(SchemaVersion schema, String field, RecallGoal goal) {
-    return of(schema, field).observed(goal);
+  /** How to search a field for a goal in one state of the shard. */
+  public ObservedRecall observed(CheckedShard shard, String field, RecallGoal goal) {
+    FieldRecall recall = of(shard.schema(), field);
+    ObservedRecall found = recall.observed(goal);
+    if (found.segments().isEmpty()) {
+      return found;
+    }
+    CheckedSegments checked = found.segments().get();
+    double unchecked = checked.uncheckedShare(shard.segments(), field);
+    // Checks search the present state, so another check would not help a snapshot.
+    if (unchecked >= OUTDATING_SHARE && !checked.areNewerThan(shard.segments())) {
+      recall.outdate(goal, found);
+    }
+    return unchecked > MOST_UNCHECKED_WITHOUT_MARGIN ? found.outdated() : found;
   }
 
   /**

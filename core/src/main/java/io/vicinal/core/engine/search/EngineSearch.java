@@ -96,7 +96,7 @@ public final class EngineSearch implements ShardSearcher, CheckedShard {
             target,
             batch.share().shardQuota(batch.wanted()),
             batch.share().effort(effort).leastEf());
-    ObservedRecall observed = observer.recall().observed(schema(), request.vectorField(), goal);
+    ObservedRecall observed = observer.recall().observed(this, request.vectorField(), goal);
     long start = System.nanoTime();
     List<Hits> found =
         nearest(

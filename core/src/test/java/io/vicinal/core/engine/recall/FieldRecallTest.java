@@ -112,6 +112,20 @@ class FieldRecallTest {
   }
 
   @Test
+  void aFailedCheckKeepsThePrecautionAndThePrepaidQueries() {
+    downloads = true;
+    queriesUntilCheck(GOAL);
+    check(1);
+    center++;
+    queriesUntilCheck(GOAL);
+
+    field.check(sample -> Map.of());
+
+    assertThat(field.observed(GOAL).widening()).isEqualTo(FieldRecall.PRECAUTION);
+    assertThat(queriesUntilCheck(GOAL)).hasValue(FieldRecall.WINDOW);
+  }
+
+  @Test
   void comparesFilteredQueriesByTheirCentroidAlone() {
     queriesUntilCheck(GOAL);
     check(1);

@@ -11,6 +11,7 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Neighbor;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.SearchEffort;
 import io.vicinal.api.SearchExplanation;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchRequest;
@@ -28,6 +29,7 @@ import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.testkit.Seed;
 import java.nio.ByteBuffer;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
@@ -92,12 +94,55 @@ class RecallMonitorTest {
   }
 
   private void load(CollectionEngine engine, BufferAllocator allocator) {
+    write(engine, allocator);
+    engine.checkpoint();
+  }
+
+  private void write(CollectionEngine engine, BufferAllocator allocator) {
     List<Mutation> rows =
         IntStream.range(0, ROWS)
             .mapToObj(id -> EngineFixture.upsert(VectorRecord.of(RecordId.of(id), "v", row(id))))
             .toList();
     EngineFixture.apply(engine, 1, rows, allocator);
-    engine.checkpoint();
+  }
+
+  @Test
+  void restoresTheMarginAndChecksAgainAfterAFlush() {
+    SchemaHistory schemas = SchemaHistory.of(schema(IndexType.IVF));
+    RecallGoal goal = new RecallGoal(new SearchEffort.RecallTarget(TARGET), K, 0);
+    try (BufferAllocator allocator = new RootAllocator();
+        CollectionEngine engine =
+            CollectionEngine.open(FaultyDirectory.create(), schemas, options, allocator)) {
+      write(engine, allocator);
+      RecallMonitor monitor =
+          new RecallMonitor(
+              background::add,
+              version -> engine.reader().openSearcher(),
+              () -> {},
+              InstantSource.system());
+      SplittableRandom fixed = new SplittableRandom(1);
+      List<DenseVector> queries =
+          Stream.generate(() -> EngineFixture.vector(DIMENSION, fixed))
+              .limit(FieldRecall.QUERIES)
+              .toList();
+      List<DenseVector> window = queries.subList(0, FieldRecall.WINDOW);
+      try (CheckedShard unsealed = engine.reader().openSearcher()) {
+        monitor.record(unsealed, "v", window, i -> Double.NaN, goal, 0);
+        background.remove().run();
+        // So much search time pays for a full sample.
+        monitor.record(unsealed, "v", queries, i -> Double.NaN, goal, Long.MAX_VALUE / 2);
+        background.remove().run();
+        assertThat(monitor.observed(unsealed, "v", goal).hasMargin()).isFalse();
+      }
+
+      engine.checkpoint();
+
+      try (CheckedShard sealed = engine.reader().openSearcher()) {
+        assertThat(monitor.observed(sealed, "v", goal).hasMargin()).isTrue();
+        monitor.record(sealed, "v", window, i -> Double.NaN, goal, 0);
+        assertThat(background).hasSize(1);
+      }
+    }
   }
 
   @Test
