@@ -24,11 +24,13 @@ import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.text.TextStatistics;
+import io.vicinal.core.vector.SearchPlan;
 import io.vicinal.core.vector.SharedWork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.IntToDoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -230,7 +232,33 @@ public final class EngineSearch implements ShardSearcher, CheckedShard {
               : DISTANCES_OF_DESCENT + segment.segment().index(request.vectorField()).tail();
       cost += request.filter().isPresent() ? rows / FILTERED_PER_DISTANCE : 0;
     }
-    return cost;
+    return isScan ? cost : cost + listScanCost(batch);
+  }
+
+  /**
+   * A forecast takes microseconds, so only the largest inverted file is asked. The lists and the
+   * scanned rows of the others go by the square root of their size.
+   */
+  private long listScanCost(QueryBatch batch) {
+    VectorIndex largest = null;
+    double roots = 0;
+    for (SegmentView segment : view.segments()) {
+      VectorIndex index = segment.segment().index(batch.request().vectorField());
+      if (index.prefersStages()) {
+        roots += Math.sqrt(index.size());
+        largest = largest == null || index.size() > largest.size() ? index : largest;
+      }
+    }
+    if (largest == null) {
+      return 0;
+    }
+    IndexEffort effort = batch.share().effort(effort(batch.request(), schema));
+    double ofLargest =
+        largest
+            .forecast(effort, batch.share().shardQuota(batch.wanted()), OptionalInt.empty())
+            .costs()
+            .getOrDefault(SearchPlan.LIST_SCAN, 0.0);
+    return (long) (ofLargest * roots / Math.sqrt(largest.size()));
   }
 
   @Override

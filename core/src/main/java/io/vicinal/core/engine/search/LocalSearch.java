@@ -56,18 +56,18 @@ public record LocalSearch(Map<Integer, ShardSearcher> shards, Executor pool, int
   /** Searches, and adds the hits to a merge of these batches. */
   public void addTo(ResultMerge<Hits> merge, List<QueryBatch> batches) {
     List<Task> tasks = new ArrayList<>();
-    long cost = 0;
     int firstQuery = 0;
     for (QueryBatch batch : batches) {
       for (Map.Entry<Integer, ShardSearcher> shard : shards.entrySet()) {
         if (batch.asks(shard.getKey())) {
           tasks.add(new Task(shard.getKey(), shard.getValue(), batch, firstQuery));
-          cost += batch.size() * shard.getValue().cost(batch);
         }
       }
       firstQuery += batch.size();
     }
     RequestMeter meter = RequestMeter.current();
+    boolean isDivisible = mostThreads > 1 && (tasks.size() > 1 || firstQuery > 1);
+    long cost = isDivisible ? cost(tasks) : 0;
     int threads = threadsFor(cost);
     if (threads <= 1) {
       tasks.forEach(task -> run(task, merge, meter, mostThreads));
@@ -107,6 +107,14 @@ public record LocalSearch(Map<Integer, ShardSearcher> shards, Executor pool, int
     }
   }
 
+  private static long cost(List<Task> tasks) {
+    long cost = 0;
+    for (Task task : tasks) {
+      cost += task.batch().size() * task.shard().cost(task.batch());
+    }
+    return cost;
+  }
+
   private int threadsFor(long cost) {
     return (int) Math.min(mostThreads, cost / LEAST_WORK);
   }
@@ -117,7 +125,10 @@ public record LocalSearch(Map<Integer, ShardSearcher> shards, Executor pool, int
     for (Task task : tasks) {
       int size = task.batch().size();
       int step =
-          (int) Math.min(size, 1 + costOfThread / Math.max(1, task.shard().cost(task.batch())));
+          size == 1
+              ? 1
+              : (int)
+                  Math.min(size, 1 + costOfThread / Math.max(1, task.shard().cost(task.batch())));
       for (int from = 0; from < size; from += step) {
         slices.add(task.slice(from, Math.min(size, from + step)));
       }
