@@ -23,6 +23,7 @@ public final class MemoryBudget {
   private final Residents residents = new Residents(this);
   private final GrowingSegments growing = new GrowingSegments(this);
   private final LazyIndexes lazyIndexes = new LazyIndexes(this);
+  private final PreemptibleMerges preemptibleMerges = new PreemptibleMerges(this);
   private final BlockCache blockCache;
   private long data;
   private Demand demand = Demand.NONE;
@@ -116,6 +117,11 @@ public final class MemoryBudget {
   /** Decides which indexes of attributes are kept. */
   public LazyIndexes lazyIndexes() {
     return lazyIndexes;
+  }
+
+  /** Decides which optional merges give way to other work. */
+  public PreemptibleMerges preemptibleMerges() {
+    return preemptibleMerges;
   }
 
   /** Keeps blocks of the files of sealed segments. */

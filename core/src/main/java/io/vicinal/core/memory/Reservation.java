@@ -54,6 +54,18 @@ public final class Reservation implements AutoCloseable {
     }
   }
 
+  /**
+   * As {@link #tryResize}, for work that cannot wait. After a refusal, {@linkplain
+   * PreemptibleMerges optional merges} make room for its next run.
+   */
+  public boolean tryResizeOrPreempt(long total) {
+    if (tryResize(total)) {
+      return true;
+    }
+    budget.preemptibleMerges().makeRoomLater(this, total);
+    return false;
+  }
+
   /** Holds so many bytes in all, even beyond the limit: for memory that is taken already. */
   public void set(long total) {
     if (total < 0) {

@@ -179,7 +179,13 @@ public final class Maintenance {
             && state.damage().first().isEmpty();
     long version = checkpoints.manifestVersion();
     if (mergesAtRest() && isFree && rest.fires(version, state.growingRows(), now)) {
-      mergingAtRest.start(() -> compactor.runAtRest(version));
+      mergingAtRest.start(
+          () -> {
+            if (compactor.runAtRest(version)) {
+              // Ordinary merges give way to nobody, so they take turns with purges on one thread.
+              merging.start(() -> compactor.run(() -> false));
+            }
+          });
     }
   }
 

@@ -91,7 +91,7 @@ public final class GrowingIndex {
    */
   int reserveRun(Reservation working, int threads) {
     int rows = Math.min(tailRows(), longestRun);
-    while (!working.tryResize(builder.runBytes(rows, threads))) {
+    while (!working.tryResizeOrPreempt(builder.runBytes(rows, threads))) {
       rows /= 2;
     }
     return rows;

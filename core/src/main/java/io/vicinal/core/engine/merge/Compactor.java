@@ -21,6 +21,8 @@ import io.vicinal.core.index.IndexPart;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.index.VectorIndexFormat;
 import io.vicinal.core.memory.MemoryPart;
+import io.vicinal.core.memory.PreemptibleMerges.Lease;
+import io.vicinal.core.memory.PreemptibleMerges.Priority;
 import io.vicinal.core.memory.Reservation;
 import io.vicinal.core.rows.SegmentSchema;
 import io.vicinal.core.rows.VectorOrdinals;
@@ -60,6 +62,9 @@ public final class Compactor {
 
   private static final Logger logger = LoggerFactory.getLogger(Compactor.class);
 
+  /** After so many preemptions in a row, a merge at rest gives way only to urgent work. */
+  static final int MOST_PREEMPTIONS = 3;
+
   private final EngineState state;
   private final Checkpoints checkpoints;
   private final Function<SchemaVersion, SegmentWriter> writers;
@@ -68,7 +73,12 @@ public final class Compactor {
   private final MergeMemory memory;
   private final MergeRoom disk;
   private final Semaphore running = new Semaphore(1);
-  private volatile boolean isRunningAtRest;
+
+  /** The memory of the merge at rest that is under way. */
+  private volatile @Nullable Lease atRest;
+
+  /** Guarded by {@link #running}. */
+  private int preemptions;
 
   /** The compaction whose indexes are being built, until it is given up. */
   private final AtomicReference<@Nullable MergeTarget> building = new AtomicReference<>();
@@ -98,8 +108,8 @@ public final class Compactor {
    *     of a compaction, which then has had no effect
    */
   public int run(BooleanSupplier isLoad) {
-    if (isRunningAtRest) {
-      // That run goes on to these compactions, and waiting for it would cancel it.
+    if (atRest != null) {
+      // Another run follows that merge, and waiting for it would cancel it.
       return 0;
     }
     return exclusively(
@@ -107,27 +117,37 @@ public final class Compactor {
   }
 
   /**
-   * As {@link #run}, unless a compaction is under way. It first merges inverted files of unlike
-   * sizes, which speeds up searches. That merge is given up as soon as another caller waits for a
-   * compaction.
+   * Merges inverted files of unlike sizes, which speeds up searches. The merge is given up as soon
+   * as another caller waits for a compaction, or work of any shard needs its memory.
    *
-   * @param manifestVersion at which the shard was at rest; after a change, that merge is left out
+   * @param manifestVersion at which the shard was at rest; after a change, nothing is merged
+   * @return whether a {@link #run} is to follow; false if another caller compacts
    */
-  public void runAtRest(long manifestVersion) {
+  public boolean runAtRest(long manifestVersion) {
     if (!running.tryAcquire()) {
-      return;
+      return false;
     }
-    isRunningAtRest = true;
     try {
       if (!lifetime.hasEnded() && checkpoints.manifestVersion() == manifestVersion) {
-        compactNext(Occasion.REST);
+        compactPreemptibly();
+        // Under a trickle of writes, the sources would stay on the disk until the next checkpoints.
+        checkpoints.deleteSuperseded();
       }
-      if (!running.hasQueuedThreads()) {
-        compactAll(done -> Occasion.CHECKPOINT);
+      return !running.hasQueuedThreads();
+    } finally {
+      running.release();
+    }
+  }
+
+  private void compactPreemptibly() {
+    Priority yieldsTo = preemptions < MOST_PREEMPTIONS ? Priority.ROUTINE : Priority.URGENT;
+    try (Lease lease = state.budget().preemptibleMerges().lease(yieldsTo)) {
+      atRest = lease;
+      if (compactOnce((saved, bytes) -> choose(saved, Occasion.REST, bytes), lease.reservation())) {
+        preemptions = lease.isPreempted() ? preemptions + 1 : 0;
       }
     } finally {
-      isRunningAtRest = false;
-      running.release();
+      atRest = null;
     }
   }
 
@@ -240,11 +260,16 @@ public final class Compactor {
   }
 
   private boolean compactOnce(BiFunction<CheckpointState, Reservation, Job> choice) {
-    state.damage().requireNone();
     try (Reservation reservation = state.budget().charge(MemoryPart.MERGES, 0)) {
-      Job job = checkpoints.withSaved(saved -> choice.apply(saved, reservation).retained());
-      return compact(job.compaction(), job.target(), reservation);
+      return compactOnce(choice, reservation);
     }
+  }
+
+  private boolean compactOnce(
+      BiFunction<CheckpointState, Reservation, Job> choice, Reservation reservation) {
+    state.damage().requireNone();
+    Job job = checkpoints.withSaved(saved -> choice.apply(saved, reservation).retained());
+    return compact(job.compaction(), job.target(), reservation);
   }
 
   /** A compaction, and what its result is like. */
@@ -275,7 +300,7 @@ public final class Compactor {
 
   /** A segment without a live row is left to the next checkpoint, which drops it. */
   private Job chooseRewrite(long id, CheckpointState saved, Reservation reservation) {
-    MergeTarget target = target(saved, Occasion.CHECKPOINT);
+    MergeTarget target = target(saved, Occasion.PURGE);
     return new Job(
         saved.segments().stream()
             .filter(each -> each.segment().id() == id && each.liveRows() > 0)
@@ -296,6 +321,9 @@ public final class Compactor {
     try {
       if (compaction.isEmpty()) {
         return false;
+      }
+      if (atRest == null) {
+        state.budget().preemptibleMerges().awaitPreempted();
       }
       state.budget().residents().shrink();
       SealedSegment merged;
@@ -338,33 +366,34 @@ public final class Compactor {
               state.takeSegmentId(),
               () -> rows,
               row -> {
-                requireNobodyWaiting(target);
+                requireNobodyWaiting();
                 return true;
               },
               (column, options, output) -> {
-                requireWanted(target, watched);
+                requireWanted(watched);
                 VectorIndexFormat format = target.format(column.field());
                 BuildOptions granted =
                     new BuildOptions(
                         options.work(),
                         memory.grant(column, format, reservation),
-                        () -> requireWanted(target, watched));
+                        () -> requireWanted(watched));
                 return mergeIndexes(sources, format, column, granted, output);
               },
               new SegmentWriter.Texts(target.texts(), key -> textParts(sources, key)));
     }
   }
 
-  private void requireNobodyWaiting(MergeTarget target) {
-    if (running.hasQueuedThreads() && target.policy().isOptional()) {
+  private void requireNobodyWaiting() {
+    Lease lease = atRest;
+    if (lease != null && (lease.isPreempted() || running.hasQueuedThreads())) {
       building.set(null);
-      throw new VicinalException(ErrorCode.JOB_CANCELLED, "another compaction is waiting");
+      throw new VicinalException(ErrorCode.JOB_CANCELLED, "other work is waiting");
     }
   }
 
-  private void requireWanted(MergeTarget target, List<SegmentView> sources) {
+  private void requireWanted(List<SegmentView> sources) {
     lifetime.requireOpen();
-    requireNobodyWaiting(target);
+    requireNobodyWaiting();
     for (SegmentView source : sources) {
       if (isRewritten(source)) {
         building.set(null);

@@ -12,6 +12,8 @@ import io.vicinal.core.index.DenseColumn;
 import io.vicinal.core.index.VectorIndexFormat;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
+import io.vicinal.core.memory.PreemptibleMerges;
+import io.vicinal.core.memory.PreemptibleMerges.Priority;
 import io.vicinal.core.memory.Reservation;
 import io.vicinal.core.segment.IndexFormats;
 import io.vicinal.core.segment.SealedSegment;
@@ -25,8 +27,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Fits compactions into the memory budget. One that does not fit runs on mapped vectors; then it
- * loses sources; then it is put off. A segment with many dead rows is rewritten without codes if
- * these could never fit, since nothing else frees its space.
+ * takes the memory of a merge at rest; then it loses sources; then it is put off. A segment with
+ * many dead rows is rewritten without codes if these could never fit, since nothing else frees its
+ * space.
  *
  * <p>For the thread that compacts, but for {@link #isPutOff}.
  */
@@ -139,12 +142,21 @@ final class MergeMemory {
     for (int count = sources.size(); count >= 2; count--) {
       if ((!target.policy().isOptional() || disk.isAmpleFor(sources.subList(0, count)))
           && disk.admits(sources.subList(0, count))
-          && reservation.tryResize(bytes(sources.subList(0, count), target, true))) {
+          && reserve(reservation, bytes(sources.subList(0, count), target, true), target)) {
         return sources.subList(0, count);
       }
     }
     isPutOff |= bytes(sources.subList(0, 2), target, true) <= budget.limit(MemoryPart.MERGES);
     return List.of();
+  }
+
+  private boolean reserve(Reservation reservation, long bytes, MergeTarget target) {
+    PreemptibleMerges atRest = budget.preemptibleMerges();
+    return switch (target.occasion()) {
+      case REST -> reservation.tryResize(bytes);
+      case CHECKPOINT, LOAD -> atRest.takeOver(reservation, bytes, Priority.ROUTINE);
+      case REQUEST, PURGE -> atRest.takeOver(reservation, bytes, Priority.URGENT);
+    };
   }
 
   private List<SegmentView> fitOptionalRewrite(
@@ -160,7 +172,9 @@ final class MergeMemory {
     long whole = bytes(source, target, true);
     quantizes = whole <= limit;
     long needed = bytes(source, target, quantizes);
-    if (needed <= limit && budget.lazyIndexes().makeRoom(reservation, needed)) {
+    if (needed <= limit
+        && (budget.lazyIndexes().makeRoom(reservation, needed)
+            || reserve(reservation, needed, target))) {
       reported.remove(id);
       if (!quantizes) {
         warn(id, "is rewritten without quantized vectors, which slows its searches", whole);

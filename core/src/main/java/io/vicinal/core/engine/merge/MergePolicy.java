@@ -54,7 +54,9 @@ record MergePolicy(int fanIn, long maxRows, UnlikeSizes unlike) {
     /** The segments have not changed for a while. */
     REST,
     /** A caller has asked for a compaction. */
-    REQUEST
+    REQUEST,
+    /** A purge rewrites a segment. */
+    PURGE
   }
 
   static MergePolicy ofGraphs(Occasion occasion) {
@@ -63,7 +65,7 @@ record MergePolicy(int fanIn, long maxRows, UnlikeSizes unlike) {
 
   static MergePolicy ofLists(Occasion occasion) {
     return switch (occasion) {
-      case CHECKPOINT, REQUEST -> LISTS;
+      case CHECKPOINT, REQUEST, PURGE -> LISTS;
       case LOAD -> UNSEARCHED_LISTS;
       case REST -> FEWEST_LISTS;
     };

@@ -15,6 +15,9 @@ import java.util.function.LongPredicate;
  * <p>For the thread that compacts, but for {@link #isPutOff}.
  */
 final class MergeRoom {
+  /** The share of the disk that an optional merge leaves free if a snapshot keeps a source. */
+  private static final double FREE_BESIDE_SNAPSHOTS = 0.25;
+
   private final StorageDirectory directory;
   private final LongPredicate isInSnapshot;
   private volatile boolean isPutOff;
@@ -38,8 +41,7 @@ final class MergeRoom {
   boolean admits(List<SegmentView> sources) {
     DiskLevels levels = DiskLevels.of(directory);
     boolean isRewrite = sources.stream().allMatch(Compaction::isWorthRewriting);
-    boolean reclaims =
-        isRewrite && sources.stream().noneMatch(each -> isInSnapshot.test(each.segment().id()));
+    boolean reclaims = isRewrite && !isAnyInSnapshot(sources);
     long needed =
         sources.stream().mapToLong(MergeRoom::liveBytes).sum()
             + (reclaims ? levels.forFiles() : levels.headroom());
@@ -53,10 +55,24 @@ final class MergeRoom {
     return false;
   }
 
-  /** Whether a merge leaves at least half of the free space to the writes that come meanwhile. */
+  /**
+   * Whether a merge leaves half of the space above the headroom to the writes that come meanwhile.
+   * If a snapshot keeps a source, the space does not come back. The merges of all shards then stop
+   * at one level, since each would otherwise halve the free space again.
+   */
   boolean isAmpleFor(List<SegmentView> sources) {
-    return directory.totalBytes() == 0
-        || sources.stream().mapToLong(MergeRoom::liveBytes).sum() <= directory.freeBytes() / 2;
+    DiskLevels levels = DiskLevels.of(directory);
+    if (levels.size() == 0) {
+      return true;
+    }
+    long bytes = sources.stream().mapToLong(MergeRoom::liveBytes).sum();
+    long left = directory.freeBytes() - bytes;
+    return left - levels.headroom() >= bytes
+        && (left >= FREE_BESIDE_SNAPSHOTS * levels.size() || !isAnyInSnapshot(sources));
+  }
+
+  private boolean isAnyInSnapshot(List<SegmentView> sources) {
+    return sources.stream().anyMatch(each -> isInSnapshot.test(each.segment().id()));
   }
 
   private static long liveBytes(SegmentView segment) {

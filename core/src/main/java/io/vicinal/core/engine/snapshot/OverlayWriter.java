@@ -163,7 +163,7 @@ final class OverlayWriter {
 
   private boolean fits(VectorField field, Reservation memory) {
     return room.makeRoom(stored.bytes() + 2 * overlay.filledBytes())
-        && memory.tryResize(rewriteBytes(field));
+        && memory.tryResizeOrPreempt(rewriteBytes(field));
   }
 
   /** About the memory for the new index, the copied graphs, the postings and one row group. */
