@@ -55,7 +55,7 @@ import java.util.stream.Stream;
  * Shows an attached directory as a collection of one shard. A handle keeps its columns, and each
  * call reads one version that has them. Thread safe.
  *
- * @param pool helps with large batches of searches; its threads may wait for the store
+ * @param pool helps with large batches and long scans; its threads may wait for the store
  * @param options empty unless the caller has given some
  * @param pinned the version of the call that this handle is made for, which keeps it open
  */

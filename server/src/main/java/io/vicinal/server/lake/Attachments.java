@@ -30,6 +30,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -45,6 +47,7 @@ public final class Attachments implements AutoCloseable {
   private final QueryEmbedder embedder;
   private final Duration pollInterval;
   private final ExecutorService pool = Executors.newCachedThreadPool(DatabaseThreads.named("lake"));
+  private final ExecutorService searchers = searchers(Runtime.getRuntime().availableProcessors());
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(DatabaseThreads.named("lake-poll"));
 
@@ -91,6 +94,21 @@ public final class Attachments implements AutoCloseable {
     return attachments;
   }
 
+  /**
+   * Threads that help with searches. They may wait for a store, so writable collections do not
+   * share them. While all are busy, a search does its work on its own thread.
+   */
+  static ExecutorService searchers(int threads) {
+    return new ThreadPoolExecutor(
+        0,
+        threads,
+        1,
+        TimeUnit.MINUTES,
+        new SynchronousQueue<>(),
+        DatabaseThreads.named("lake-search"),
+        new ThreadPoolExecutor.DiscardPolicy());
+  }
+
   private Future<?> every(Duration period, Duration first, Runnable task) {
     return timer.scheduleWithFixedDelay(
         DatabaseThreads.guarded(task), first.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS);
@@ -109,7 +127,8 @@ public final class Attachments implements AutoCloseable {
     try {
       directory.open();
       // Refuses an illegal name, and that of a staged collection.
-      CollectionSpec unused = AttachedCollection.of(directory, embedder, pool).spec().named(name);
+      CollectionSpec unused =
+          AttachedCollection.of(directory, embedder, searchers).spec().named(name);
       requireReadableByAllNodes(entry.location());
       database.externals().create(entry);
     } catch (RuntimeException | Error e) {
@@ -122,7 +141,8 @@ public final class Attachments implements AutoCloseable {
 
   private void requireReadableByAllNodes(String location) {
     FeatureGate features = database.admin().features();
-    if (!features.isInUse(Feature.IVF_CELLS) && DirectoryVersion.hasCells(storage.list(location))) {
+    if (!features.isInUse(Feature.IVF_CELLS)
+        && DirectoryVersion.needsCells(storage.list(location))) {
       features.require(Feature.IVF_CELLS, "directory " + location + " with 'ivf-version' 2");
     }
   }
@@ -131,7 +151,7 @@ public final class Attachments implements AutoCloseable {
   public BatchCollection collection(AttachmentEntry entry) {
     Followed known = followed.get(entry);
     AttachedDirectory directory = known == null ? adopt(directory(entry)) : known.directory();
-    return new AttachedBatches(AttachedCollection.of(directory, embedder, pool));
+    return new AttachedBatches(AttachedCollection.of(directory, embedder, searchers));
   }
 
   private AttachedDirectory directory(AttachmentEntry entry) {
@@ -195,5 +215,6 @@ public final class Attachments implements AutoCloseable {
     followed.clear();
     storage.close();
     pool.shutdownNow();
+    searchers.shutdownNow();
   }
 }

@@ -52,8 +52,11 @@ import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.cluster.upgrade.MembersFile;
 import io.vicinal.core.directory.ShippedSegment;
+import io.vicinal.core.engine.collection.DirectoryVersion;
+import io.vicinal.core.index.IndexRevision;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.segment.SegmentFiles;
+import io.vicinal.core.vector.SharedWork;
 import io.vicinal.server.TestNode;
 import io.vicinal.testkit.ExactDatabase;
 import io.vicinal.testkit.Pages;
@@ -66,6 +69,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -74,6 +80,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A node that attaches directories of its file system, and polls them only once a day. */
@@ -153,6 +160,38 @@ class AttachmentTest {
 
         assertThat(database.collection("own").usesIvfCells()).isEqualTo(index == IndexType.IVF);
       }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "IVF, CELLS, true",
+    "IVF, INITIAL, false",
+    "HNSW, CELLS, false",
+    "AUTO, CELLS, false"
+  })
+  void anEmptyDirectoryNeedsCellsOnlyIfItsNextSegmentIsSureToHaveThem(
+      IndexType index, IndexRevision revision, boolean needsCells, @TempDir Path root) {
+    new TestDirectory(root, books(index)).publishEmpty(revision);
+
+    assertThat(DirectoryVersion.needsCells(FileSystemDirectory.openReadOnly(root)))
+        .isEqualTo(needsCells);
+  }
+
+  @Test
+  void aSearchDoesItsOwnWorkWhileAllHelpersWaitForAStore() {
+    ExecutorService helpers = Attachments.searchers(1);
+    Semaphore store = new Semaphore(0);
+    try {
+      helpers.execute(store::acquireUninterruptibly);
+      List<Thread> workers = new CopyOnWriteArrayList<>();
+
+      new SharedWork("a search", helpers, 8).each(0, 100, i -> workers.add(Thread.currentThread()));
+
+      assertThat(workers).hasSize(100).containsOnly(Thread.currentThread());
+    } finally {
+      store.release();
+      helpers.shutdown();
     }
   }
 

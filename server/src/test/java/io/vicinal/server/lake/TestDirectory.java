@@ -19,6 +19,7 @@ import io.vicinal.core.directory.DeletionVector;
 import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.directory.VersionId;
+import io.vicinal.core.index.IndexRevision;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.StorageDirectory;
@@ -115,6 +116,13 @@ public final class TestDirectory {
   /** Publishes the next version, and returns its manifest. */
   public Path publish(ShippedSegment... segments) {
     return publishAs(++version, segments);
+  }
+
+  /** Publishes a version without segments, whose jobs will add indexes of a revision. */
+  void publishEmpty(IndexRevision revision) {
+    DirectoryManifest manifest =
+        new DirectoryManifest(CollectionSpec.of("directory", schema), List.of());
+    write(new VersionId(++version, UUID.randomUUID()).manifest(), manifest.with(revision).encode());
   }
 
   Path publishAs(long number, ShippedSegment... segments) {

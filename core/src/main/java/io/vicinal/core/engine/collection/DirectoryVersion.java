@@ -2,6 +2,7 @@ package io.vicinal.core.engine.collection;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.IndexType;
 import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.directory.VersionId;
@@ -71,12 +72,25 @@ public final class DirectoryVersion implements AutoCloseable {
         versionId, manifest, view, RecallMonitor.idle(), filters.open(), MemoryBudget.shared());
   }
 
-  /** Whether the latest version of a directory has an inverted file with cells. */
-  public static boolean hasCells(StorageDirectory root) {
-    return latest(root).stream()
-        .flatMap(versionId -> manifest(root, versionId).segments().stream())
-        .map(segment -> DirectorySegments.folder(root, segment))
-        .anyMatch(folder -> SegmentCopies.hasInvertedFile(folder, IndexRevision.CELLS));
+  /**
+   * Whether the latest version of a directory has an inverted file with cells, or its next segment
+   * is sure to have one. The revision alone does not tell, since directories of graphs have it too.
+   */
+  public static boolean needsCells(StorageDirectory root) {
+    return latest(root)
+        .filter(versionId -> needsCells(root, manifest(root, versionId)))
+        .isPresent();
+  }
+
+  private static boolean needsCells(StorageDirectory root, DirectoryManifest manifest) {
+    boolean addsCells =
+        manifest.revision() == IndexRevision.CELLS
+            && manifest.spec().schema().vectorFields().stream()
+                .anyMatch(field -> field.index() == IndexType.IVF);
+    return addsCells
+        || manifest.segments().stream()
+            .map(segment -> DirectorySegments.folder(root, segment))
+            .anyMatch(folder -> SegmentCopies.hasInvertedFile(folder, IndexRevision.CELLS));
   }
 
   static Optional<VersionId> latest(StorageDirectory root) {
