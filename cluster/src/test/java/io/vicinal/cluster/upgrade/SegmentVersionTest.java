@@ -3,16 +3,19 @@ package io.vicinal.cluster.upgrade;
 import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IdType;
 import io.vicinal.api.IndexType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.ScalarType;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
 import io.vicinal.api.VectorField;
@@ -78,6 +81,30 @@ class SegmentVersionTest {
     assertThat(versionOf(1)).isLessThan(Feature.BLOCK_CHECKSUMS.version());
     assertThat(versionOf(2)).isEqualTo(Feature.BLOCK_CHECKSUMS.version());
     assertRefused(ErrorCode.FORMAT_TOO_NEW, () -> MembersFile.open(disk, 15), "version 16");
+  }
+
+  @Test
+  void aFieldWithASourceMovesAnUpgradedNodeToVersion17ForGood() {
+    open().close();
+    disk.delete(MembersFile.FILE);
+    MembersFile.create(disk, 16);
+
+    try (ShardedDatabase database = open()) {
+      database.createCollection(CollectionSpec.of("a", SCHEMA));
+      assertThat(database.admin().features().isInUse(Feature.IVF_CELLS)).isFalse();
+
+      CollectionSchema texts =
+          new CollectionSchema(
+              IdType.INT64,
+              List.of(VectorField.of("v", 384, Metric.COSINE).asNullable()),
+              List.of(new Attribute("text", ScalarType.STRING)));
+      EmbeddingSource source = new EmbeddingSource("v", "text", EmbeddingSource.BUILT_IN_MODEL);
+      database.createCollection(CollectionSpec.of("version17", source.applyTo(texts)));
+      database.dropCollection("version17");
+
+      assertThat(database.admin().features().isInUse(Feature.IVF_CELLS)).isTrue();
+    }
+    assertRefused(ErrorCode.FORMAT_TOO_NEW, () -> MembersFile.open(disk, 16), "version 17");
   }
 
   @ParameterizedTest
