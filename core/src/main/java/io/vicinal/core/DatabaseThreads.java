@@ -1,8 +1,8 @@
 package io.vicinal.core;
 
-import io.vicinal.core.distance.Kernels;
 import io.vicinal.core.engine.collection.EngineExecutors;
 import io.vicinal.core.engine.collection.EngineOptions;
+import io.vicinal.core.engine.collection.EngineThreads;
 import io.vicinal.core.log.SyncTimer;
 import java.util.List;
 import java.util.Optional;
@@ -13,15 +13,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /**
  * The threads of an embedded database. They are daemons: a program that forgets to close its
  * database ends all the same, and the log has what was acknowledged.
  *
- * <p>Building, sealing, merging and syncs of logs have threads of their own, because a merge can
- * take minutes and the others must not wait for it: while no segment is sealed, writes come to seal
- * theirs themselves.
+ * <p>Syncs of logs have a thread beside the {@link EngineThreads}.
  */
 final class DatabaseThreads implements AutoCloseable {
   private final int buildThreads;
@@ -45,20 +43,14 @@ final class DatabaseThreads implements AutoCloseable {
 
   /** Threads, each of which starts with its first task; that of merges has one at once. */
   static DatabaseThreads start(int buildThreads) {
-    ExecutorService builders = Executors.newFixedThreadPool(buildThreads, named("build"));
-    ScheduledExecutorService sealers = Executors.newSingleThreadScheduledExecutor(named("seal"));
-    ExecutorService mergers = Executors.newSingleThreadExecutor(named("merge"));
-    mergers.execute(Kernels::warmUp);
-    ExecutorService atRest = Executors.newSingleThreadExecutor(named("merge-at-rest"));
-    ExecutorService checkers =
-        Executors.newFixedThreadPool(EngineExecutors.checkThreads(buildThreads), named("recall"));
+    EngineThreads engines = EngineThreads.start(buildThreads, DatabaseThreads::named);
     ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(named("sync"));
     return new DatabaseThreads(
         buildThreads,
-        new EngineExecutors(builders, sealers, mergers, atRest, checkers),
+        engines.executors(),
         SyncTimer.on(timer),
-        Optional.of(sealers),
-        List.of(timer, sealers, mergers, atRest, checkers, builders));
+        Optional.of(engines.sealer()),
+        Stream.concat(Stream.of(timer), engines.pools().stream()).toList());
   }
 
   /** None: the caller does everything, in an order that repeats. Nothing is periodic. */
@@ -102,11 +94,6 @@ final class DatabaseThreads implements AutoCloseable {
   }
 
   private static ThreadFactory named(String purpose) {
-    AtomicInteger number = new AtomicInteger();
-    return task -> {
-      Thread thread = new Thread(task, "vicinal-" + purpose + "-" + number.incrementAndGet());
-      thread.setDaemon(true);
-      return thread;
-    };
+    return EngineThreads.daemons("vicinal-" + purpose);
   }
 }

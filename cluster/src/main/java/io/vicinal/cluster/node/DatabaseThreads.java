@@ -1,8 +1,8 @@
 package io.vicinal.cluster.node;
 
-import io.vicinal.core.distance.Kernels;
 import io.vicinal.core.engine.collection.EngineExecutors;
 import io.vicinal.core.engine.collection.EngineOptions;
+import io.vicinal.core.engine.collection.EngineThreads;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -14,7 +14,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,8 +22,7 @@ import org.slf4j.LoggerFactory;
  * The threads of a sharded database, beside those of its logs. They are daemons: a program that
  * forgets to close its database ends all the same, and the logs have what was acknowledged.
  *
- * <p>Sealing and merging have a thread each, which all shards share: a merge can take minutes, and
- * while no segment is sealed, writes come to seal theirs themselves.
+ * <p>All shards share one set of {@link EngineThreads}.
  */
 public final class DatabaseThreads implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(DatabaseThreads.class);
@@ -54,24 +53,18 @@ public final class DatabaseThreads implements AutoCloseable {
 
   /** Threads, each of which starts with its first task; that of merges has one at once. */
   public static DatabaseThreads start(ShardedOptions options) {
-    ExecutorService builders = Executors.newFixedThreadPool(options.buildThreads(), named("build"));
-    ExecutorService sealers = Executors.newSingleThreadExecutor(named("seal"));
-    ExecutorService mergers = Executors.newSingleThreadExecutor(named("merge"));
-    mergers.execute(Kernels::warmUp);
-    ExecutorService atRest = Executors.newSingleThreadExecutor(named("merge-at-rest"));
-    ExecutorService checkers =
-        Executors.newFixedThreadPool(
-            EngineExecutors.checkThreads(options.buildThreads()), named("recall"));
+    EngineThreads engines = EngineThreads.start(options.buildThreads(), DatabaseThreads::named);
     ExecutorService searchers = searchers(options.searchThreads());
     ExecutorService openers = elastic();
     ScheduledExecutorService maintenance =
         Executors.newScheduledThreadPool(REPEATED, named("upkeep"));
     return new DatabaseThreads(
-        new EngineExecutors(builders, sealers, mergers, atRest, checkers),
+        engines.executors(),
         searchers,
         openers,
         Optional.of(maintenance),
-        List.of(maintenance, openers, searchers, sealers, mergers, atRest, checkers, builders));
+        Stream.concat(Stream.of(maintenance, openers, searchers), engines.pools().stream())
+            .toList());
   }
 
   /** None: the caller does everything, in an order that repeats. Nothing is repeated. */
@@ -192,11 +185,6 @@ public final class DatabaseThreads implements AutoCloseable {
 
   /** Daemons whose names say what they are for. */
   public static ThreadFactory named(String purpose) {
-    AtomicInteger number = new AtomicInteger();
-    return task -> {
-      Thread thread = new Thread(task, "vicinal-shard-" + purpose + "-" + number.incrementAndGet());
-      thread.setDaemon(true);
-      return thread;
-    };
+    return EngineThreads.daemons("vicinal-shard-" + purpose);
   }
 }

@@ -13,9 +13,4 @@ import java.util.concurrent.Executor;
  * @param check checks the recall of real queries, which can take seconds
  */
 public record EngineExecutors(
-    Executor build, Executor seal, Executor merge, Executor rest, Executor check) {
-  /** How many checks of recall a database runs at once, so that searches keep most processors. */
-  public static int checkThreads(int buildThreads) {
-    return Math.max(1, buildThreads / 4);
-  }
-}
+    Executor build, Executor seal, Executor merge, Executor rest, Executor check) {}
