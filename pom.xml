@@ -128,6 +128,8 @@
     <vicinal.jvm.flags>--add-opens=java.base/java.nio=ALL-UNNAMED --add-modules=jdk.incubator.vector</vicinal.jvm.flags>
     <vicinal.test.heap>1g</vicinal.test.heap>
     <vicinal.test.flags></vicinal.test.flags>
+    <!-- With this, bin/test asks for huge pages where the machine has them. -->
+    <vicinal.page.flags></vicinal.page.flags>
     <!-- Little runs often enough in a test to be worth the best code, which takes half of the
          processor's time to make. Nor do tests need short pauses, or javac's classes verified.
          Without the second compiler the JVM keeps only 48 MB of code, which Spark and Flink exceed.
@@ -819,7 +821,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>-Xmx${vicinal.test.heap} ${vicinal.it.flags} ${vicinal.jvm.flags} ${vicinal.test.flags}</argLine>
+            <argLine>-Xmx${vicinal.test.heap} ${vicinal.page.flags} ${vicinal.it.flags} ${vicinal.jvm.flags} ${vicinal.test.flags}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <properties>
@@ -837,7 +839,7 @@
               <configuration>
                 <skip>${skipUnitTests}</skip>
                 <forkCount>${vicinal.unit.forks}</forkCount>
-                <argLine>-Xmx${vicinal.test.heap} ${vicinal.unit.flags} ${vicinal.jvm.flags} ${vicinal.test.flags}</argLine>
+                <argLine>-Xmx${vicinal.test.heap} ${vicinal.page.flags} ${vicinal.unit.flags} ${vicinal.jvm.flags} ${vicinal.test.flags}</argLine>
               </configuration>
             </execution>
             <!-- Tests named *IT need the packaged jars or real processes: they run after package. -->
