@@ -15,7 +15,9 @@
   <properties>
     <!-- All that comes after waits for these tests, and nothing else can be done meanwhile. They
          compute more than others: what runs ten times as often as usual is worth the best code. -->
-    <vicinal.unit.flags>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</vicinal.unit.flags>
+    <vicinal.unit.flags>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000 -XX:+UseParallelGC -XX:MetaspaceSize=512m</vicinal.unit.flags>
+    <!-- That collector's old generation has two thirds of the heap. -->
+    <vicinal.test.heap>1536m</vicinal.test.heap>
     <vicinal.unit.forks>2</vicinal.unit.forks>
     <vicinal.it.forks>2</vicinal.it.forks>
     <!-- Whatever the file system's order is: in this one no long test is left for the end. -->
