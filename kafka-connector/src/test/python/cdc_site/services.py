@@ -14,7 +14,8 @@ from typing import Any
 
 JAVA = str(Path(os.environ["JAVA_HOME"], "bin/java")) if os.environ.get("JAVA_HOME") else "java"
 QUICK_START = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:+UnlockDiagnosticVMOptions",
-               "-XX:-BytecodeVerificationRemote"]
+               "-XX:-BytecodeVerificationRemote", "-XX:ReservedCodeCacheSize=240m",
+               "-XX:MetaspaceSize=256m"]
 PATIENCE_SECONDS = 600
 POLL_SECONDS = 1
 # The servers are on this machine, whatever proxy the environment names.
