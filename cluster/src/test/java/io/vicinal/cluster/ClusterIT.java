@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +50,7 @@ class ClusterIT {
 
   /** Whoever is asked, and whoever leads. */
   @Test
+  @Tag("slow") // The other tests here and in SpreadClusterIT also use several nodes.
   void everyNodeTakesWritesAndFindsThoseOfTheOthers() {
     cluster.node("a").createCollection(Points.spec(2));
     for (int i = 0; i < NODES.size(); i++) {

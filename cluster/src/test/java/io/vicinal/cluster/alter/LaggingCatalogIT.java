@@ -43,6 +43,7 @@ import io.vicinal.core.catalog.ExternalEntry;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.transaction.Step;
+import io.vicinal.testkit.FullRunSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -186,7 +187,8 @@ class LaggingCatalogIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"CREATE_COLLECTION", "ALTER_COLLECTION", "RENAME_COLLECTION"})
+  @EnumSource(names = "ALTER_COLLECTION")
+  @FullRunSource({"CREATE_COLLECTION", "RENAME_COLLECTION"})
   void aChangeThatOnlyItsOwnNodeFailsToApplyIsNotReportedAsRefused(EntryType change) {
     ShardedDatabase sound = catalogLeader();
     held = change;

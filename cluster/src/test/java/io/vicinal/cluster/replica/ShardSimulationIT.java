@@ -1,14 +1,15 @@
 package io.vicinal.cluster.replica;
 
-import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 
-/** Up to two thousand simulations; {@code bin/torture simulation} runs as many as wanted. */
+/** Two thousand simulations; {@code bin/torture simulation} runs as many as wanted. */
+@Tag("slow") // ShardSimulationTest runs the first hundred of the same seeds.
 class ShardSimulationIT {
   private static final int PARTS = 8;
-  private static final int SIMULATIONS = Sample.of(48, 2000) / PARTS;
+  private static final int SIMULATIONS = 2000 / PARTS;
 
   /** In parts, since a test may only take so long. */
   @RepeatedTest(PARTS)

@@ -31,6 +31,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,6 +72,7 @@ class SecureReplicasIT {
   }
 
   @Test
+  @Tag("slow") // Other tests here refuse a foreign authority, and renew a certificate.
   void leaveOutWhoseCertificateIsOfAnotherAuthorityUntilItIsRenewed() throws IOException {
     leavesOutUntilRenewed(TestCertificate.create(folder, "stranger"));
   }
