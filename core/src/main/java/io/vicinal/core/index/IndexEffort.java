@@ -37,6 +37,11 @@ public record IndexEffort(SearchEffort asked, double widening, int leastEf, bool
     return leastEf > 0;
   }
 
+  /** Whether it asks for a recall, which must hold whatever that costs. */
+  public boolean hasTarget() {
+    return asked instanceof SearchEffort.RecallTarget;
+  }
+
   /** The same widening of another effort. */
   public IndexEffort with(SearchEffort other) {
     return new IndexEffort(other, widening, leastEf, hasMargin);

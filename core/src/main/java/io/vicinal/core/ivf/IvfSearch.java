@@ -2,6 +2,7 @@ package io.vicinal.core.ivf;
 
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.core.distance.RowOrder;
+import io.vicinal.core.exact.NearestSelection;
 import io.vicinal.core.index.StagedSearch;
 import io.vicinal.core.vector.Candidates;
 import io.vicinal.core.vector.IndexResult;
@@ -12,6 +13,7 @@ import io.vicinal.core.vector.SharedWork;
 import io.vicinal.core.vector.VectorSource;
 import java.util.Objects;
 import java.util.function.IntPredicate;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,10 +21,25 @@ import org.jspecify.annotations.Nullable;
  * Searches an {@link IvfFile} for one query, in three steps: it ranks lists and cells, scans the
  * codes of the nearest cells, and reads the vectors of the best rows until no other can be among
  * the k nearest. For one thread.
+ *
+ * <p>The scan keeps a limited number of candidates. That is too few where many rows are almost
+ * equally far, as among noise, near copies, or behind a filter that rejects the query's
+ * surroundings. The k-th exact rank then lies beyond the scan's cutoff. Under a recall target, a
+ * second scan keeps all rows that may be within that rank. If they are too many to read one by one,
+ * all accepted vectors are compared.
  */
 final class IvfSearch implements StagedSearch {
   /** The vectors of so few accepted rows are read sooner than their lists. */
   static final int FEW_ACCEPTED = 128;
+
+  /** So many vectors are compared in sequence in the time of reading a single one. */
+  private static final int SCANNED_PER_READ = 8;
+
+  /** Bounds the heap of a second scan. */
+  private static final int MOST_SECOND_CANDIDATES = 1 << 16;
+
+  /** The bounds of a second scan lie so much lower, since all its neighbors are near the last. */
+  private static final double SECOND_DEVIATIONS = 0.5;
 
   private final RequestMeter meter = RequestMeter.current();
   private final IvfFile file;
@@ -44,12 +61,29 @@ final class IvfSearch implements StagedSearch {
   /** The rank that the last of its k nearest rows probably does not exceed. */
   private float likely = Float.POSITIVE_INFINITY;
 
+  /** See {@link ListScan#cutoff}. */
+  private float cutoff = Float.POSITIVE_INFINITY;
+
+  /** Null if a few rows are read instead of lists. */
+  private @Nullable Scope scope;
+
   private long expectedCodes;
   private long codes;
   private long bytes;
 
-  /** The ef of a search that scans cells, and that of a search that scans whole lists. */
-  record Breadth(int ofCells, int ofLists) {}
+  /**
+   * The ef of a search that scans cells, and that of a search that scans whole lists.
+   *
+   * @param hasTarget whether the search may read more vectors than its ef allows
+   */
+  record Breadth(int ofCells, int ofLists, boolean hasTarget) {
+    int ef(IvfFile probed) {
+      return probed.cells().dividesLists() ? ofCells : ofLists;
+    }
+  }
+
+  /** What both scans of a search cover. */
+  private record Scope(Breadth breadth, @Nullable IntPredicate accept, int accepted) {}
 
   IvfSearch(
       IvfFile file, IndexVectors vectors, VectorSource source, float[] query, int k, float limit) {
@@ -73,8 +107,8 @@ final class IvfSearch implements StagedSearch {
   }
 
   /**
-   * The most vectors that such a search reads. The limit bounds its reads where the bounds rule out
-   * few rows.
+   * The most vectors that its first scan selects. The limit bounds its reads where the bounds rule
+   * out few rows.
    */
   private static int mostRescored(int ef, int k) {
     return 4 * ef + 8 * k + 64;
@@ -106,27 +140,34 @@ final class IvfSearch implements StagedSearch {
     int accepted = accept == null ? vectors.size() : estimatedAccepted;
     plan = SearchPlan.LIST_SCAN;
     expectedCodes = (long) Math.min(accepted, scannedRows(breadth.ofCells(), vectors.size()));
+    Scope covered = new Scope(breadth, accept, accepted);
+    scope = covered;
     // A local search has nothing to announce, so it takes its memory only when its turn comes.
-    probe = () -> newProbe(breadth, accept, accepted);
+    probe = () -> newProbe(covered, ef -> Math.min(vectors.size(), mostRescored(ef, k)), limit);
     if (file.isRemote()) {
       ListProbe announced = probe.get();
       probe = () -> announced;
     }
   }
 
-  private ListProbe newProbe(Breadth breadth, @Nullable IntPredicate accept, int accepted) {
-    int rows = vectors.size();
-    ListFilter filter = ListFilter.of(file, accept, accepted);
+  /** Prepares the next scan, which keeps a number of candidates that may depend on its ef. */
+  private ListProbe newProbe(Scope of, IntUnaryOperator mostCandidates, float within) {
+    boolean isSecond = rescoring != null;
+    ListFilter filter = ListFilter.of(file, of.accept(), of.accepted());
     IvfFile probed = filter.file;
-    int ef = probed.cells().dividesLists() ? breadth.ofCells() : breadth.ofLists();
-    int candidates = Math.min(rows, mostRescored(ef, k));
-    double share = scannedRows(ef, rows, accepted) / Math.max(1, accepted);
-    bytes = ListScan.bytes(file, candidates) + ProbeOrder.bytes(probed, share);
-    meter.take(bytes);
-    bytes += filter.bytes();
-    RankEstimates estimates = new RankEstimates(file, prepared, deviations(breadth.ofCells()));
-    ListScan scan = new ListScan(probed, estimates, filter, k, candidates, limit);
-    return new ListProbe(probed, estimates, scan, filter, ef, accepted);
+    int ef = of.breadth().ef(probed);
+    int candidates = mostCandidates.applyAsInt(ef);
+    double share = scannedRows(ef, vectors.size(), of.accepted()) / Math.max(1, of.accepted());
+    long needed = ListScan.bytes(file, candidates) + ProbeOrder.bytes(probed, share);
+    meter.take(needed);
+    bytes += needed + filter.bytes();
+    double deviations = deviations(of.breadth().ofCells()) + (isSecond ? SECOND_DEVIATIONS : 0);
+    RankEstimates estimates = new RankEstimates(file, prepared, deviations);
+    ListScan scan = new ListScan(probed, estimates, filter, k, candidates, within);
+    if (isSecond) {
+      scan.ignoreUpperBounds();
+    }
+    return new ListProbe(probed, estimates, scan, filter, ef, of.accepted());
   }
 
   private Rescoring rescoring(long[] candidates) {
@@ -160,6 +201,7 @@ final class IvfSearch implements StagedSearch {
     probe = null;
     codes = scan.scanned();
     long[] candidates = scan.finish();
+    cutoff = scan.cutoff();
     rescoring = rescoring(candidates);
     long kept = (long) candidates.length * Long.BYTES;
     meter.giveBack(bytes - kept);
@@ -190,7 +232,30 @@ final class IvfSearch implements StagedSearch {
   @Override
   public IndexResult finish(RowOrder ties, float rank) {
     rescoring().upTo(rank);
+    float reach = rescoring().reach(rank);
+    IndexResult result =
+        scope != null && scope.breadth().hasTarget() && reach > cutoff
+            ? scanAgain(scope, ties, reach)
+            : rescoring().result(ties, codes, plan);
     meter.giveBack(bytes);
-    return rescoring().result(ties, codes, plan);
+    return result;
+  }
+
+  private IndexResult scanAgain(Scope of, RowOrder ties, float reach) {
+    int most = Math.min(MOST_SECOND_CANDIDATES, of.accepted() / SCANNED_PER_READ);
+    if (rescoring().count() < most) {
+      ListScan scan = newProbe(of, ef -> most, reach).run(SharedWork.onCaller("a search"));
+      codes += scan.scanned();
+      long[] candidates = scan.finish();
+      if (candidates.length < most) {
+        rescoring().continueWith(candidates);
+        rescoring().prefetch(reach);
+        rescoring().upTo(reach);
+        return rescoring().result(ties, codes, plan);
+      }
+    }
+    return new NearestSelection(vectors)
+        .begin(prepared, k, ties, codes + rescoring().count(), codes)
+        .nearest(0, vectors.size(), null, of.accept());
   }
 }

@@ -12,6 +12,9 @@ final class ListScan {
   /** So far above its estimate lies the rank that a near row probably does not exceed. */
   private static final double LIKELY_DEVIATIONS = 0.75;
 
+  /** A cutoff that is too low by so many standard deviations loses hardly any neighbor. */
+  private static final double TOLERATED_DEVIATIONS = 0.25;
+
   /** In the selection, which has room for twice as many, and in its result. */
   private static final long CANDIDATE_BYTES = 3 * Long.BYTES;
 
@@ -39,6 +42,11 @@ final class ListScan {
   private float limit;
   private int kept;
   private long scanned;
+
+  /** The sum of the standard deviations of the kept rows. */
+  private double deviations;
+
+  private boolean usesUpperBounds = true;
 
   /**
    * A scan that has seen no row.
@@ -73,7 +81,17 @@ final class ListScan {
 
   /** A scan for another thread, which starts from the limit that this scan has reached. */
   ListScan fork() {
-    return new ListScan(file, new RankEstimates(estimates), filter, k, most, limit);
+    ListScan fork = new ListScan(file, new RankEstimates(estimates), filter, k, most, limit);
+    fork.usesUpperBounds = usesUpperBounds;
+    return fork;
+  }
+
+  /**
+   * Keeps rows whatever the upper bounds of others say. Among thousands of equally far rows, the
+   * least upper bounds are the wrong ones.
+   */
+  void ignoreUpperBounds() {
+    usesUpperBounds = false;
   }
 
   /** Takes over what a fork has found. */
@@ -83,6 +101,8 @@ final class ListScan {
     likely.offerAll(fork.likely);
     unfiltered.offerAll(fork.unfiltered);
     kept += fork.kept;
+    deviations += fork.deviations;
+    limit = fork.limit < limit ? fork.limit : limit;
     scanned += fork.scanned;
     tighten();
   }
@@ -130,7 +150,15 @@ final class ListScan {
   /** The {@link Candidates} by ascending bound; ends the scan. */
   long[] finish() {
     int count = candidates.finish();
+    if (kept > most) {
+      limit = Math.min(limit, Candidates.rank(candidates.sorted()[count - 1]));
+    }
     return Arrays.copyOf(candidates.sorted(), count);
+  }
+
+  /** The rank beyond which a finished scan may have dropped neighbors. */
+  float cutoff() {
+    return limit + (float) (TOLERATED_DEVIATIONS * deviations / Math.max(1, kept));
   }
 
   void scan(int cell) {
@@ -178,7 +206,8 @@ final class ListScan {
       candidates.offer(
           Candidates.of(Float.isNaN(bound) ? Float.NEGATIVE_INFINITY : bound, ordinal));
       float upper = bound + estimates.span(codes, end);
-      if (Float.isFinite(upper)) {
+      if (usesUpperBounds && Float.isFinite(upper)) {
+        deviations += estimates.deviation(codes, end);
         certain.offer(Candidates.of(upper, ordinal));
       }
       tighten();

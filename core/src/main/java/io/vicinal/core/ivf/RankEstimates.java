@@ -141,6 +141,11 @@ final class RankEstimates {
     return bound(codes, end) + lift(codes, end, 0);
   }
 
+  /** The standard deviation of that estimate. */
+  float deviation(long[] codes, int end) {
+    return deviation * RowCode.factor(codes, end);
+  }
+
   /** What lifts the bound of that code to so many standard deviations above its estimate. */
   float lift(long[] codes, int end, double above) {
     return (float) (deviations + above) * deviation * RowCode.factor(codes, end);

@@ -10,6 +10,7 @@ import io.vicinal.core.vector.VectorSource;
 import java.util.Arrays;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * Replaces the bounds of a query's candidates by the ranks of their vectors, for as long as a bound
@@ -19,7 +20,10 @@ final class Rescoring {
   /** Vectors that are read together; the bound of the next ones is then closer. */
   private static final int FIRST_READ = 16;
 
-  private static final int MOST_READ = 64;
+  private static final int LATER_READ = 64;
+
+  /** A long rescoring reads one more vector for so many that are done, since each step sorts. */
+  private static final int GROWTH = 16;
 
   private final IndexVectors vectors;
   private final VectorSource source;
@@ -30,7 +34,7 @@ final class Rescoring {
   private final boolean isRemote;
 
   /** First those that are done, by rank, and then the others, by bound. */
-  private final long[] candidates;
+  private long[] candidates;
 
   private int done;
 
@@ -66,7 +70,7 @@ final class Rescoring {
   void upTo(float rank) {
     while (true) {
       int from = done;
-      int to = end(rank, Math.max(k, from == 0 ? FIRST_READ : MOST_READ));
+      int to = end(rank, Math.max(k, from == 0 ? FIRST_READ : Math.max(LATER_READ, from / GROWTH)));
       if (to == from) {
         return;
       }
@@ -84,9 +88,27 @@ final class Rescoring {
     }
   }
 
+  /** The rank of the last row that is still wanted, if none is wanted beyond the given rank. */
+  float reach(float rank) {
+    return rank < limit ? rank : limit;
+  }
+
+  /** How many vectors it has read. */
+  int count() {
+    return done;
+  }
+
+  /** Replaces the waiting candidates by those of another scan, and reads no vector twice. */
+  void continueWith(long[] others) {
+    int[] read = Arrays.stream(candidates, 0, done).mapToInt(Candidates::node).sorted().toArray();
+    LongStream unread =
+        Arrays.stream(others).filter(each -> Arrays.binarySearch(read, Candidates.node(each)) < 0);
+    candidates = LongStream.concat(Arrays.stream(candidates, 0, done), unread).toArray();
+  }
+
   /** Where the next candidates end that may be within a rank and the limit. NaN excludes none. */
   private int end(float rank, int most) {
-    float reach = rank < limit ? rank : limit;
+    float reach = reach(rank);
     int end = done;
     while (end < candidates.length
         && end - done < most

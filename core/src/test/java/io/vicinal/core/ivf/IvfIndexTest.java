@@ -25,12 +25,17 @@ import io.vicinal.core.index.ScratchFile;
 import io.vicinal.core.index.StagedSearch;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.index.VerifyOptions;
+import io.vicinal.core.io.BlockChecksums;
+import io.vicinal.core.io.BlockFile;
 import io.vicinal.core.io.ChecksummedInput;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.FaultyDirectory;
+import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.GoldenFile;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.kmeans.KMeans;
+import io.vicinal.core.memory.BlockCache;
+import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.quantization.PackedMatrix;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.MarkedRows;
@@ -479,6 +484,43 @@ class IvfIndexTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"COSINE, 600", "EUCLIDEAN, 3000", "DOT, 3000"})
+  void meetsATargetWhereAFilterRejectsTheNearestRows(Metric metric, int rejected) {
+    float[][] rows = clustered(2 * ROWS, 0.7f, 0);
+    VectorIndex index = index(metric, rows);
+    IndexEffort effort = IndexEffort.of(SearchEffort.RecallTarget.DEFAULT);
+    double sum = 0;
+
+    for (float[] query : clustered(QUERIES, 0.7f, 0)) {
+      BitSet near = new BitSet();
+      Arrays.stream(index.exact().nearest(query, rejected, null).ordinals()).forEach(near::set);
+      sum += recall(metric, rows, new float[][] {query}, index, effort, row -> !near.get(row));
+    }
+
+    assertThat(sum / QUERIES).isGreaterThan(0.94);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"600, LIST_SCAN", "3000, EXACT_SCAN"})
+  void meetsATargetWhereCodesCannotOrderTheNearestRows(int equallyFar, SearchPlan plan) {
+    float[][] rows = gaussian(ROWS);
+    float[] query = new float[DIMENSION];
+    for (int row = 0; row < ROWS; row++) {
+      double length = row < equallyFar ? 1 + 1e-5 * row : 3;
+      float scale = (float) (length / distance(Metric.EUCLIDEAN, query, rows[row]));
+      for (int i = 0; i < DIMENSION; i++) {
+        rows[row][i] *= scale;
+      }
+    }
+    IndexEffort effort = IndexEffort.of(SearchEffort.RecallTarget.DEFAULT);
+
+    IndexResult found = search(index(Metric.EUCLIDEAN, rows), query, effort, null);
+
+    assertThat(Arrays.stream(found.ordinals()).filter(row -> row < K)).hasSizeGreaterThan(K - 3);
+    assertThat(found.plan()).isEqualTo(plan);
+  }
+
   @Test
   void readsNoVectorThatOtherSegmentsHaveBeaten() {
     float[][] rows = clustered(ROWS, 0.7f, 0);
@@ -553,6 +595,37 @@ class IvfIndexTest {
     int[] nearest = KMeans.SEQUENTIAL.assign(centroids, others);
     assertThat(IntStream.range(0, lists.length).filter(i -> lists[i] == nearest[i]).count())
         .isGreaterThan(195);
+  }
+
+  @Test
+  void refusesAFileWhoseCellsAreChangedOrCutOff() {
+    DenseColumn column =
+        column(Metric.EUCLIDEAN, new float[] {0, 2}, new float[] {4, 0}, new float[] {1, 1});
+    FaultyDirectory directory = FaultyDirectory.create();
+    IndexOutput output = new IndexOutput(directory, OWNER, "v", IndexRevision.CELLS);
+    format.write(column, OPTIONS, output);
+    byte[] whole = directory.bytes("v.ivf");
+    BlockChecksums written =
+        BlockChecksums.of(directory, "v.ivf", FileChecksum.of(directory, "v.ivf"));
+    BlockCache cache = MemoryBudget.ofHeap(1 << 30).blockCache();
+    int cellsAndFooter = 60;
+
+    for (int at = whole.length - cellsAndFooter; at < whole.length; at++) {
+      byte[] changed = whole.clone();
+      changed[at] ^= 1;
+      for (byte[] bytes : List.of(changed, Arrays.copyOf(whole, at))) {
+        directory.overwrite("v.ivf", bytes);
+
+        assertThatThrownBy(
+                () ->
+                    IvfFile.open(
+                        BlockFile.open(directory, "v.ivf", written, cache, damage -> damage),
+                        OWNER,
+                        column))
+            .isInstanceOf(DamagedFileException.class)
+            .hasMessageContaining("v.ivf");
+      }
+    }
   }
 
   @ParameterizedTest
