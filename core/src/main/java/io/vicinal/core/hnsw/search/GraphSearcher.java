@@ -28,6 +28,8 @@ public final class GraphSearcher {
 
   private static final int LEAST_EXPANDED = 64;
 
+  private static final int FIRST_PROBE_EF = 8;
+
   private final HnswGraph graph;
   private final IndexVectors vectors;
 
@@ -136,13 +138,17 @@ public final class GraphSearcher {
     CandidatePool pool = scratch.pool;
     CandidateHeap frontier = scratch.frontier;
     TwoHops hops = scratch.twoHops;
-    long mostDistances = hops.startAt(graph, start, accept, scratch);
+    long mostDistances =
+        hops.isGuarded() && !hasNearMatches(query, start, accept, scratch)
+            ? hops.abandon()
+            : Long.MAX_VALUE;
     limit(query, k, ef, slack, pool);
     frontier.clear();
     begin(scratch, start);
     scratch.batch[0] = start;
     int count = 1;
-    int expanded = 0;
+    ExpandedRanks expanded = scratch.expanded;
+    expanded.clear();
     float kth = Float.POSITIVE_INFINITY;
     while (true) {
       rankBatch(query, count, scratch);
@@ -163,7 +169,7 @@ public final class GraphSearcher {
         return;
       }
       long nearest = frontier.pop();
-      float farthest = expanded++ < ef ? pool.limit() : Math.min(kth, pool.limit());
+      float farthest = expanded.size() < ef ? pool.limit() : Math.min(kth, pool.limit());
       if (nearest > pool.threshold() || Candidates.rank(nearest) > farthest) {
         return;
       }
@@ -172,6 +178,7 @@ public final class GraphSearcher {
         pool.truncate(0);
         return;
       }
+      expanded.add(Candidates.rank(nearest));
       if (!hops.isInUse()) {
         count = unseenNeighbors(Candidates.node(nearest), 0, scratch);
         touchList(frontier.nearestNode(), 0, scratch);
@@ -180,6 +187,26 @@ public final class GraphSearcher {
         hops.touch(frontier.nearestNode(), scratch);
       }
     }
+  }
+
+  /**
+   * Whether a filter has matches around the first node, and among the nodes that short unfiltered
+   * walks find. In many dimensions, the former lie far beyond the rows nearest to the query.
+   */
+  private boolean hasNearMatches(
+      QueryRanks query, int start, IntPredicate accept, Scratch scratch) {
+    boolean isPossible = scratch.twoHops.hasMatchesAround(graph, start, accept, scratch);
+    for (int ef = FIRST_PROBE_EF; isPossible; ef *= 2) {
+      scratch.pool.reset(ef);
+      expand(query, start, 0, scratch);
+      for (int i = 0; i < scratch.pool.size(); i++) {
+        if (accept.test(scratch.pool.node(i))) {
+          return true;
+        }
+      }
+      isPossible = scratch.twoHops.mayAllMiss(ef);
+    }
+    return false;
   }
 
   /** Whether a node has copies, and k of them and itself are accepted. */

@@ -8,6 +8,7 @@ import io.vicinal.core.hnsw.graph.HnswGraph;
 import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.PreparedFilter;
 import io.vicinal.core.quantization.QuantizedVectors;
+import io.vicinal.core.vector.Candidates;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.IndexVectors;
 import io.vicinal.core.vector.MarkedRows;
@@ -42,6 +43,12 @@ public final class HnswSearch {
 
   /** So many copies that are as near as the last row a walk puts in order; more take long. */
   private static final int MOST_TIED = 1000;
+
+  /** Rejected nodes are counted up to at least this neighbor, since fewer vary too much. */
+  private static final int LEAST_PLACE = 10;
+
+  /** A walk must expand so many times the nodes that are nearer than its neighbors. */
+  private static final double REACH = 4.5;
 
   private final IndexView index;
 
@@ -140,13 +147,16 @@ public final class HnswSearch {
       int accepted) {
     SearchPlan plan =
         allowsTwoHops(effort) ? plan(ef, filter, accepted) : planForRecall(ef, filter, accepted);
-    if (plan != SearchPlan.TWO_HOP_WALK || !effort.isDefault() || index.linked() == 0) {
+    if (plan == SearchPlan.EXACT_SCAN || index.linked() == 0) {
       return by(plan, query, k, ties, ef, filter, accepted);
     }
     Scratch scratch = scratchFor(query);
-    int rows = vectors.size();
-    scratch.twoHops.guard(
-        accepted / (double) rows, (long) SearchPlanner.filteredScan(rows, accepted, scanCost()));
+    scratch.hasTarget = effort.hasTarget();
+    if (plan == SearchPlan.TWO_HOP_WALK && effort.isDefault()) {
+      int rows = vectors.size();
+      scratch.twoHops.guard(
+          accepted / (double) rows, (long) SearchPlanner.filteredScan(rows, accepted, scanCost()));
+    }
     return inGraph(plan, scratch, k, ties, ef, filter, accepted);
   }
 
@@ -199,6 +209,9 @@ public final class HnswSearch {
     }
     CandidatePool nearest =
         walkOriginals(Math.min(k, size), Math.min(ef(k, ef), size), nodes, scratch);
+    if (nodes != null && scratch.hasTarget) {
+      nearest = beyondRejected(nearest, k, nodes, accepted, scratch);
+    }
     boolean hasFailedGuard =
         plan == SearchPlan.TWO_HOP_WALK && nodes != null && !scratch.twoHops.isInUse();
     SearchPlan taken = hasFailedGuard ? SearchPlan.FILTERED_WALK : plan;
@@ -217,6 +230,47 @@ public final class HnswSearch {
     }
     scratches.giveBack(scratch);
     return result;
+  }
+
+  /**
+   * Corrects a walk whose filter has rejected the query's surroundings. Its neighbors may be the
+   * thousandth nearest of all rows, which no calibration covers. A walk finds those only if it goes
+   * well beyond them, and they lie too close together for codes to order them.
+   *
+   * @return {@code found} under any other filter, and an empty pool if a scan costs less
+   */
+  private CandidatePool beyondRejected(
+      CandidatePool found, int k, IntPredicate accept, int accepted, Scratch scratch) {
+    CandidatePool pool = scratch.pool;
+    int place = Math.min(pool.size(), Math.max(k, LEAST_PLACE));
+    int nearer =
+        place == 0 ? 0 : scratch.expanded.countBelow(Candidates.rank(pool.sorted()[place - 1]));
+    int rows = vectors.size();
+    // A filter that is unrelated to the query accepts about `place` of these nodes.
+    if ((double) nearer * accepted / rows <= 1.5 * place + LEAST_PLACE) {
+      return found;
+    }
+    QuantizedVectors codes = index.codes();
+    int expanded = scratch.expanded.size();
+    if (expanded < REACH * nearer) {
+      double widening = (REACH - 1) * nearer / Math.max(1, expanded - nearer);
+      int ef = (int) Math.min(rows, widening * pool.size());
+      double cost = scratch.distances * REACH * nearer / expanded + SearchPlanner.moved(ef);
+      if (cost > SearchPlanner.filteredScan(rows, accepted, scanCost())) {
+        pool.truncate(0);
+        return pool;
+      }
+      long before = scratch.distances;
+      QueryRanks query =
+          codes == null ? scratch.vectorQuery : scratch.codedQuery(codes).set(scratch.prepared, 0);
+      int start = walk.descend(query, graph.entry(), 0, scratch);
+      walk.walkAccepted(query, start, k, ef, Float.POSITIVE_INFINITY, accept, scratch);
+      scratch.distancesOfCodes += codes == null ? 0 : scratch.distances - before;
+    }
+    if (scratch.distancesOfCodes > 0) {
+      scratch.distances += scratch.reranking.rankExactly(scratch.vectorQuery, 0, pool.size());
+    }
+    return pool;
   }
 
   /** Accepts the nodes of accepted copies too; null without a filter or without copies. */

@@ -36,6 +36,7 @@ public final class Scratch {
 
   final NearestSelection selection;
   final CandidateHeap frontier = new CandidateHeap();
+  final ExpandedRanks expanded = new ExpandedRanks();
 
   /** The query that is compared with full vectors. */
   public final VectorQuery vectorQuery;
@@ -82,6 +83,9 @@ public final class Scratch {
 
   /** How many of them are of codes. */
   long distancesOfCodes;
+
+  /** Whether the current search must reach a recall, whatever that costs. */
+  boolean hasTarget;
 
   private Scratch(int maxDegree, IndexVectors vectors) {
     selection = new NearestSelection(vectors);
@@ -143,6 +147,7 @@ public final class Scratch {
       scratch.visited = IDLE_VISITED.borrow();
       scratch.distances = 0;
       scratch.distancesOfCodes = 0;
+      scratch.hasTarget = false;
       return scratch;
     }
 

@@ -141,7 +141,8 @@ final class SearchPlanner {
     return expanded * FRESH * maxM0;
   }
 
-  private static double moved(double ef) {
+  /** Cost of keeping so many candidates in order. */
+  static double moved(double ef) {
     return MOVED * ef * ef;
   }
 

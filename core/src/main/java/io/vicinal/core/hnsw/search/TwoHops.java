@@ -19,6 +19,9 @@ final class TwoHops {
   /** The share of matches around a query must be above this part of their share of all rows. */
   private static final double LEAST_PART = 0.1;
 
+  /** Where so many matches are expected, chance leaves none for under 1 % of the queries. */
+  private static final int MOST_MISSING = 5;
+
   private final int[] near;
   private int[] whole;
 
@@ -53,21 +56,26 @@ final class TwoHops {
     scanCost = ofScan;
   }
 
+  boolean isGuarded() {
+    return share > 0;
+  }
+
+  /** Whether chance can explain that none of so many nodes matches. */
+  boolean mayAllMiss(int nodes) {
+    return nodes * share < MOST_MISSING;
+  }
+
   /**
-   * Ends the use of two hops if the guard fails at the first node of a walk.
+   * Ends the use of two hops, since the guard has failed.
    *
    * @return the number of distances after which the walk should give way to a scan
    */
-  long startAt(HnswGraph graph, int start, IntPredicate accept, Scratch scratch) {
-    if (share == 0 || hasMatchesAround(graph, start, accept, scratch)) {
-      return Long.MAX_VALUE;
-    }
+  long abandon() {
     end();
     return scanCost;
   }
 
-  private boolean hasMatchesAround(
-      HnswGraph graph, int node, IntPredicate accept, Scratch scratch) {
+  boolean hasMatchesAround(HnswGraph graph, int node, IntPredicate accept, Scratch scratch) {
     int degree = graph.neighbors(node, 0, near);
     touchLists(graph.links(0), degree, scratch);
     int tested = 0;

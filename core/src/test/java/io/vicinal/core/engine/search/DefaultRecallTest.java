@@ -136,6 +136,11 @@ class DefaultRecallTest {
                   rows.length / 5,
                   Float.POSITIVE_INFINITY);
       twoHops += search.apply(even).plan() == SearchPlan.TWO_HOP_WALK ? 1 : 0;
+      // Two hops from the query reach beyond so few rejected rows.
+      float near = index.exact().nearest(query, 40, null).distance(39);
+      IntPredicate narrow =
+          even.and(row -> ClusteredVectors.distance(Metric.EUCLIDEAN, query, rows[row]) > near);
+      assertThat(search.apply(narrow).plan()).isNotEqualTo(SearchPlan.TWO_HOP_WALK);
       IndexResult truth = index.exact().nearest(query, K, hostile);
       recall += HnswFixture.recall(search.apply(hostile), truth);
       unguarded +=
