@@ -84,7 +84,10 @@ final class ListProbe {
   /** The rank of the farthest cell that is wanted. */
   private float reach() {
     float unfiltered = Math.max(scan.lastUnfilteredRank(), estimates.safeRank(order.firstList()));
-    return order.rank(cellsOf(usual) - 1) + STRETCH * (scan.lastRank() - unfiltered);
+    // The cells of a list that came late may be nearer than those before them.
+    float farthest =
+        (float) IntStream.range(0, cellsOf(usual)).mapToDouble(order::rank).max().orElseThrow();
+    return farthest + STRETCH * (scan.lastRank() - unfiltered);
   }
 
   /** How many of the first cells have so many rows. */
