@@ -105,6 +105,58 @@ final class IvfJoinTest {
     }
   }
 
+  /** Every 99th query has too few targets in its lists, and is compared with all. */
+  @Test
+  void aSelfJoinRanksTheListsOfEachRowOnce() {
+    session.conf().set(NearestSettings.TASKS, 1);
+    // Spark reuses no shuffle of a checkpoint that is partitioned by range.
+    Dataset<Row> rows = session.table("t").repartition(2).localCheckpoint();
+    KnnJoin join = join(rows.as("q"), rows.as("t")).where("t.id < 9 OR q.id % 99 > 0");
+    String[] columns = {"q.id", "d", "length(q.padding || t.padding)"};
+    List<Row> truth = join.exact().join().selectExpr(columns).collectAsList();
+    for (int megabytes : SHARD_MEGABYTES) {
+      session.conf().set(NearestSettings.BROADCAST, megabytes);
+      Dataset<Row> found = byLists(join).selectExpr(columns);
+
+      Map<Row, Long> wanted = counts(truth);
+      assertThat(found.collectAsList())
+          .hasSameSizeAs(truth)
+          .filteredOn(row -> wanted.merge(row, -1L, Long::sum) < 0)
+          .hasSizeLessThan(truth.size() / 20);
+      assertThat(SparkFixture.plan(found)).contains("each row ranks the lists once");
+    }
+  }
+
+  private static Map<Row, Long> counts(List<Row> rows) {
+    return rows.stream().collect(Collectors.groupingBy(row -> row, Collectors.counting()));
+  }
+
+  @Test
+  void holdsLessOfAQueryWhoseVectorIsNotRead() {
+    Dataset<Row> whole = join().exact().join().hint("knn_scan").select("q.id", "d", "q.v");
+    Dataset<Row> pruned = whole.drop("v");
+
+    assertThat(pruned.collectAsList()).hasSameSizeAs(whole.collectAsList());
+    assertThat(NearestTables.metric(pruned, "peakMemory"))
+        .isLessThan(NearestTables.metric(whole, "peakMemory"));
+  }
+
+  @Test
+  void aConditionSeesAVectorThatTheResultLacks() {
+    KnnJoin join = join().where("q.v[0] < t.v[0]").exact();
+    for (String hint : List.of("knn_scan", "knn_partitioned_scan")) {
+      Dataset<Row> whole = join.join().hint(hint).select("q.id", "d", "q.v");
+      Dataset<Row> pruned = whole.drop("v");
+      List<Row> expected =
+          whole.collectAsList().stream()
+              .filter(row -> row.getList(2).size() == 3)
+              .map(row -> RowFactory.create(row.get(0), row.get(1)))
+              .toList();
+
+      assertThat(counts(pruned.collectAsList())).isNotEmpty().isEqualTo(counts(expected));
+    }
+  }
+
   /** Every 30th query has a few targets anywhere, and query 7 has none. */
   @Test
   void findsAsManyNeighborsAsPassTheCondition() {

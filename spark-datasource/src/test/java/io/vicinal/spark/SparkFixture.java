@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * A node and a Spark session whose catalog {@code vec} is that node. Started once for all tests of
  * a run, which use collections of their own.
  */
-final class SparkFixture implements AutoCloseable {
+public final class SparkFixture implements AutoCloseable {
   private final Path directory;
   private final Node node;
   private final SparkSession session;
@@ -94,7 +94,7 @@ final class SparkFixture implements AutoCloseable {
         new NodeConfiguration.Shutdown(Duration.ZERO, Duration.ofSeconds(10)));
   }
 
-  SparkSession session() {
+  public SparkSession session() {
     return session;
   }
 
@@ -188,7 +188,7 @@ final class SparkFixture implements AutoCloseable {
   }
 
   /** Gives tests the fixture. */
-  static final class Extension implements ParameterResolver {
+  public static final class Extension implements ParameterResolver {
     private static final ExtensionContext.Namespace SPACE =
         ExtensionContext.Namespace.create(SparkFixture.class);
 

@@ -92,6 +92,11 @@ public final class CoarseQuantizer implements Serializable {
     return withGaps(queries, lists, (nearest, gaps) -> gaps).toArray(float[][]::new);
   }
 
+  /** Returns the {@link NearestLists} of each vector. The metric must not be dot. */
+  public int[][] nearestLists(List<float[]> vectors) {
+    return withGaps(vectors, NearestLists.COUNT, NearestLists::encode).toArray(int[][]::new);
+  }
+
   /** What a function makes of each query's so many nearest lists and their gaps. */
   private <T> Stream<T> withGaps(
       List<float[]> queries, int lists, BiFunction<int[], float[], T> function) {

@@ -35,6 +35,8 @@ public record IvfCosts(double queries, double targets, int dimension) implements
   private static final double RESCORE_COMPONENT = 1.5e-10;
   private static final double SHUFFLE_ROW = 2e-6;
   private static final double SHUFFLE_COMPONENT = 2e-8;
+  private static final double PASS_ROW = 5e-7;
+  private static final double PASS_COMPONENT = 8e-9;
   private static final double PLANNING_JOBS = 0.3;
 
   /** A radius shrinks during a scan: so many times more targets pass it than the final one. */
@@ -89,6 +91,11 @@ public record IvfCosts(double queries, double targets, int dimension) implements
     return probe(lists, 1, listRows) + shuffle(SYMMETRIC_SHUFFLES + 2 * partialResults);
   }
 
+  /** Whether {@link NearestLists} are cheap to shuffle beside ranking so many lists again. */
+  public boolean isWorthKeepingRanks(int lists) {
+    return 2 * NearestLists.COUNT * SHUFFLE_COMPONENT <= STAKE * compare(lists);
+  }
+
   /** Of comparing so many pairs. */
   public double compare(double pairs) {
     return compare(pairs, dimension);
@@ -101,6 +108,11 @@ public record IvfCosts(double queries, double targets, int dimension) implements
   /** Of one query with so many false positives within the distance of its last neighbour. */
   double rescore(double falsePositives) {
     return RESCORED_FACTOR * falsePositives * (RESCORE + RESCORE_COMPONENT * dimension);
+  }
+
+  /** Of reading so many targets for one block of queries, and packing them into tiles. */
+  public double pass(double rows) {
+    return rows * (PASS_ROW + PASS_COMPONENT * dimension);
   }
 
   /** Of writing so many rows to a shuffle and reading them. */

@@ -67,6 +67,24 @@ final class CoarseQuantizerTest {
   }
 
   @Test
+  void nearestListsStandForAssignmentsAndProbes() {
+    List<float[]> rows = vectors(900, 70, 5);
+    CoarseQuantizer quantizer = CoarseQuantizer.train(Metric.EUCLIDEAN, rows, 40);
+    int[][] nearest = quantizer.nearestLists(rows);
+    int[][] assigned = quantizer.assign(rows);
+    ProbeRule byGaps = ProbeRule.fixed(5).byGaps(quantizer.gaps(rows, 15)).withBudget(20);
+    for (ProbeRule rule : List.of(ProbeRule.fixed(3), ProbeRule.fixed(15), byGaps)) {
+      int[][] probed = quantizer.probe(rows, rule);
+      assertThat(NearestLists.suffice(rule)).isTrue();
+      for (int i = 0; i < rows.size(); i++) {
+        assertThat(NearestLists.first(nearest[i])).isEqualTo(assigned[i][0]);
+        assertThat(NearestLists.probe(nearest[i], rule)).containsExactlyInAnyOrder(probed[i]);
+      }
+    }
+    assertThat(NearestLists.suffice(ProbeRule.fixed(16))).isFalse();
+  }
+
+  @Test
   void givesADenseRegionMoreListsAndDuplicatesOne() {
     List<float[]> sample = new ArrayList<>(vectors(300, 4, 1000));
     sample.addAll(vectors(2700, 4, 20));

@@ -116,18 +116,23 @@ final class Calibration {
     }
     Probes fixed = Probes.fixed(enough.getAsInt(), orders.length, calibration);
     Probes probes = byGaps(fixed).orElse(fixed);
-    Workload oneWay = work.copy();
-    double pairs = addProbes(oneWay, probes);
+    Workload sharded = work.copy();
+    double pairs = addProbes(sharded, probes);
+    Workload oneWay = sharded.cheapest(settings.tasks());
     Probing probing = new Probing(probes, pairs, reduction(targets, pairs));
     IvfJoin join = join(probing, oneWay);
     inPlace = join::joinInPlace;
-    Candidate ivf =
-        new Candidate(
-            "ivf", seconds(probing, oneWay), probes.recall(), join.rows(queries, listed.rows()));
+    boolean ranksOnce = listed.canProbe(probes.rule()) && join.balancesSelfJoin(listed.rows());
+    RDD<InternalRow> rows =
+        ranksOnce ? join.selfJoinedRows(listed.rows()) : join.rows(queries, listed.rows());
+    Candidate ivf = new Candidate("ivf", seconds(probing, oneWay), probes.recall(), rows);
     note(
         "%s of %d lists give %s",
         probes.figures(), listed.layout().lists().clusters(), ivf.figures());
     noteDetails(probing, oneWay);
+    if (ranksOnce) {
+      note("each row ranks the lists once");
+    }
     Candidate best = settings.wantsLists() || ivf.seconds() < exact.seconds() ? ivf : exact;
     if (!allowsSymmetry(selfJoin)) {
       return best;
@@ -195,11 +200,12 @@ final class Calibration {
 
   /** Both ways find no less than one way, so they never need more than its fixed probes. */
   private Candidate symmetric(
-      Symmetry symmetry, int mostProbes, Probing oneWay, Workload work, double addedSeconds) {
+      Symmetry symmetry, int mostProbes, Probing oneWay, Workload sharded, double addedSeconds) {
     ProbeCalibration calibration = symmetry.calibrate(mostProbes);
     int enough = calibration.probesFor(settings.recallTarget()).orElse(mostProbes);
     Probes probes = Probes.fixed(Math.min(enough, mostProbes), orders.length, calibration);
-    double pairs = addProbes(work, probes);
+    double pairs = addProbes(sharded, probes);
+    Workload work = sharded.cheapest(settings.tasks());
     Probing probing =
         new Probing(
             probes,
@@ -222,13 +228,12 @@ final class Calibration {
             .reduced()
             .map(chosen -> TargetScan.withReduction(task, chosen.reduction()))
             .orElse(task);
-    return new IvfJoin(
-        scan, listed.layout(), probing.probes().rule(), work.splits(settings.tasks()));
+    return new IvfJoin(scan, work.layout(), probing.probes().rule(), work.splits(settings.tasks()));
   }
 
   private double seconds(Probing probing, Workload work) {
     double saved = probing.reduced().map(ReductionChoice.Chosen::savedSeconds).orElse(0.0);
-    return work.seconds() - saved * sample.population();
+    return work.secondsWithPasses(settings.tasks()) - saved * sample.population();
   }
 
   private void noteDetails(Probing probing, Workload work) {
@@ -236,7 +241,7 @@ final class Calibration {
         .reduced()
         .ifPresent(
             chosen -> note("they are compared in %d dimensions", chosen.reduction().dimension()));
-    int shards = listed.layout().shards();
+    int shards = work.layout().shards();
     if (shards > 1) {
       note("a query visits %.1f of %d shards", work.visits() / costs.queries(), shards);
     }

@@ -101,7 +101,7 @@ final class GroundTruth implements Serializable {
             JoinMetrics.create(spark));
     List<UnsafeRow> queries = sample.queries().stream().map(KeyedRow::row).toList();
     int count = queries.size();
-    int columns = exact.queries().size();
+    int columns = exact.parts().kept(exact.queries()).size();
     CellRdd joined =
         CellRdd.grid(
             CellRdd.noRows(spark, 1),

@@ -3,10 +3,12 @@ package io.vicinal.spark.ivf;
 import io.vicinal.api.Metric;
 import io.vicinal.core.join.CoarseQuantizer;
 import io.vicinal.core.join.IvfCosts;
+import io.vicinal.core.join.NearestLists;
 import io.vicinal.core.join.ProbeRule;
 import io.vicinal.spark.neighbors.scan.SideReader;
 import java.io.Serializable;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -32,6 +34,14 @@ final class InvertedLists implements Serializable {
 
   private record Clusters(int firstList, CoarseQuantizer quantizer) implements Serializable {
     private static final long serialVersionUID = 1L;
+
+    /** Changes the quantizer's numbers of lists to those of the join, in place. */
+    int[] renumber(int[] lists) {
+      for (int i = 0; i < lists.length; i++) {
+        lists[i] += firstList;
+      }
+      return lists;
+    }
   }
 
   private InvertedLists(int dimension, Map<UnsafeRow, Clusters> clustered, List<Double> sizes) {
@@ -91,6 +101,15 @@ final class InvertedLists implements Serializable {
     return starts[list + 1] - starts[list];
   }
 
+  /** For each of so many {@linkplain #range ranges}, the pairs of rows within its lists. */
+  double[] pairsByRange(int ranges) {
+    double[] pairs = new double[ranges];
+    for (int list = 0; list < starts.length - 1; list++) {
+      pairs[range(list, ranges)] += size(list) * size(list);
+    }
+    return pairs;
+  }
+
   /** Which of so many ranges of lists, with about equally many targets, has a list. */
   int range(int list, int ranges) {
     return Math.min(ranges - 1, (int) (starts[list] / starts[starts.length - 1] * ranges));
@@ -121,8 +140,26 @@ final class InvertedLists implements Serializable {
 
   /** The {@link CoarseQuantizer#gaps} of queries with vectors, in a join without keys. */
   float[][] gaps(List<KeyedRow> queries, int lists) {
-    CoarseQuantizer only = clustered.values().iterator().next().quantizer();
-    return only.gaps(queries.stream().map(KeyedRow::vector).toList(), lists);
+    return only().quantizer().gaps(queries.stream().map(KeyedRow::vector).toList(), lists);
+  }
+
+  /** The {@link NearestLists} of each row of a join without keys; empty if it has no vector. */
+  int[][] nearest(List<KeyedRow> rows) {
+    return byQuantizer(rows, (own, vectors) -> own.quantizer().nearestLists(vectors));
+  }
+
+  /** The list of a target that has these {@link #nearest} lists. */
+  int assignByNearest(int[] nearest) {
+    return only().firstList() + NearestLists.first(nearest);
+  }
+
+  /** The lists that a query with these {@link #nearest} lists probes. */
+  int[] probeByNearest(int[] nearest, ProbeRule rule) {
+    return only().renumber(NearestLists.probe(nearest, rule));
+  }
+
+  private Clusters only() {
+    return clustered.values().iterator().next();
   }
 
   /** As {@link #probe}, with all lists of each query's key. Queries of one key share an array. */
@@ -139,6 +176,16 @@ final class InvertedLists implements Serializable {
 
   private int[][] find(
       List<KeyedRow> rows, BiFunction<CoarseQuantizer, List<float[]>, int[][]> search) {
+    return byQuantizer(
+        rows,
+        (own, vectors) ->
+            Arrays.stream(search.apply(own.quantizer(), vectors))
+                .map(own::renumber)
+                .toArray(int[][]::new));
+  }
+
+  private int[][] byQuantizer(
+      List<KeyedRow> rows, BiFunction<Clusters, List<float[]>, int[][]> search) {
     int[][] found = new int[rows.size()][0];
     Map<Clusters, List<Integer>> batches = new HashMap<>();
     for (int i = 0; i < found.length; i++) {
@@ -153,11 +200,8 @@ final class InvertedLists implements Serializable {
     batches.forEach(
         (own, places) -> {
           List<float[]> vectors = places.stream().map(i -> rows.get(i).vector()).toList();
-          int[][] lists = search.apply(own.quantizer(), vectors);
+          int[][] lists = search.apply(own, vectors);
           for (int i = 0; i < lists.length; i++) {
-            for (int j = 0; j < lists[i].length; j++) {
-              lists[i][j] += own.firstList();
-            }
             found[places.get(i)] = lists[i];
           }
         });

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.rdd.RDD;
 import org.apache.spark.sql.catalyst.InternalRow;
@@ -42,6 +43,9 @@ import scala.collection.immutable.Seq;
 final class IvfJoin implements Serializable {
   private static final long serialVersionUID = 1L;
 
+  /** A task may have so many times the mean work before ranking twice would be faster. */
+  private static final double MOST_SKEW = 1.3;
+
   private final JoinTask task;
   private final ListedTargets.Layout layout;
   private final ProbeRule probes;
@@ -51,6 +55,8 @@ final class IvfJoin implements Serializable {
 
   private enum Round {
     PROBE,
+    /** The queries are listed targets, which know their nearest lists. */
+    PROBE_RANKED,
     PROBE_BOTH_WAYS,
     RESCAN
   }
@@ -76,10 +82,28 @@ final class IvfJoin implements Serializable {
 
   /** The joined rows. */
   RDD<InternalRow> rows(RDD<InternalRow> queries, RDD<InternalRow> targets) {
-    if (layout.shards() == 1) {
-      return inPlace(queries, targets, this::joinInPlace);
-    }
-    return mergedRows(queries, targets, Round.PROBE);
+    return oneWay(queries, targets, Round.PROBE);
+  }
+
+  /** The joined rows of a self-join whose targets {@link ListedTargets#canProbe}. */
+  RDD<InternalRow> selfJoinedRows(RDD<InternalRow> targets) {
+    return oneWay(targets, targets, Round.PROBE_RANKED);
+  }
+
+  /** Whether {@link #selfJoinedRows} loads the tasks evenly. In one shard, they get whole lists. */
+  boolean balancesSelfJoin(RDD<InternalRow> targets) {
+    double[] pairs = layout.lists().pairsByRange(layout.partitions());
+    double most = MOST_SKEW * Arrays.stream(pairs).sum() / tasks();
+    return layout.shards() > 1
+        || IntStream.range(0, tasks())
+            .mapToObj(part -> CellRdd.Span.part(part, tasks(), targets))
+            .allMatch(span -> Arrays.stream(pairs, span.from(), span.to()).sum() <= most);
+  }
+
+  private RDD<InternalRow> oneWay(RDD<InternalRow> queries, RDD<InternalRow> targets, Round round) {
+    return layout.shards() == 1
+        ? inPlace(queries, targets, cell -> joined(cell, round))
+        : mergedRows(queries, targets, round);
   }
 
   /** The joined rows of a join that has no {@link Symmetry#obstacle}. */
@@ -109,20 +133,24 @@ final class IvfJoin implements Serializable {
 
   /** The joined rows of a cell that has all targets. */
   Iterator<InternalRow> joinInPlace(Cell cell) {
+    return joined(cell, Round.PROBE);
+  }
+
+  private Iterator<InternalRow> joined(Cell cell, Round round) {
     TargetScan.Scope scope =
         rescans(task.parts().spec()) ? TargetScan.Scope.LISTS_THEN_ALL : TargetScan.Scope.LISTS;
-    return TargetScan.withScope(task, scope).joined(probing(cell));
+    return TargetScan.withScope(task, scope).joined(probing(cell, round));
   }
 
   private CellRdd inPlace(RDD<InternalRow> queries, RDD<InternalRow> targets, CellRdd.Work work) {
     return CellRdd.grid(queries, Math.min(tasks(), queries.getNumPartitions()), targets, 1, work);
   }
 
-  private Cell probing(Cell cell) {
+  private Cell probing(Cell cell, Round round) {
     return cell.withQueries(
         new FlatIterator<>(
-            route(cell.queries(), Round.PROBE),
-            query -> List.of(withLists(query, query.lists(), Round.PROBE)).iterator()));
+            route(cell.queries(), round),
+            query -> List.of(withLists(query, query.lists(), round)).iterator()));
   }
 
   private static JavaRDD<InternalRow> merged(JoinTask task, JavaRDD<InternalRow> partial) {
@@ -144,7 +172,7 @@ final class IvfJoin implements Serializable {
             : cell -> scan.partial(cell, scan.metrics().partialRows());
     CellRdd cells =
         layout.shards() == 1 && round != Round.RESCAN
-            ? inPlace(queries.rdd(), targets, cell -> work.rows(probing(cell)))
+            ? inPlace(queries.rdd(), targets, cell -> work.rows(probing(cell, round)))
             : inShards(queries, targets, round, work);
     JavaRDD<Tuple2<Integer, InternalRow>> found =
         cells
@@ -203,9 +231,21 @@ final class IvfJoin implements Serializable {
 
   private Iterator<Router.Routed> route(Iterator<InternalRow> queries, Round round) {
     InvertedLists lists = layout.lists();
+    SideReader reader = SideReader.ofQueries(task);
+    if (round == Round.PROBE_RANKED) {
+      return new FlatIterator<>(
+          queries,
+          listed -> {
+            KeyedRow row =
+                new KeyedRow(
+                    reader.binary(listed).copy(), reader.key(listed).copy(), KeyedRow.NO_VECTOR);
+            int[] probed = lists.probeByNearest(ListedTargets.nearestLists(listed), probes);
+            return List.of(new Router.Routed(row, probed)).iterator();
+          });
+    }
     return new Router(
         queries,
-        SideReader.ofQueries(task),
+        reader,
         lists,
         batch -> round == Round.RESCAN ? lists.all(batch) : lists.probe(batch, probes));
   }

@@ -4,13 +4,17 @@ import io.vicinal.core.join.GraphCosts;
 import io.vicinal.core.join.IvfCosts;
 import io.vicinal.core.join.ProbeRule;
 import io.vicinal.core.join.SampledRecall;
+import io.vicinal.spark.interop.Seqs;
+import io.vicinal.spark.ivf.ListedTargets.Ranks;
 import io.vicinal.spark.neighbors.CellRdd;
 import io.vicinal.spark.neighbors.JoinKeys;
+import io.vicinal.spark.neighbors.JoinParts;
 import io.vicinal.spark.neighbors.JoinTask;
 import io.vicinal.spark.neighbors.scan.TargetScan;
 import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalDouble;
 import org.apache.spark.rdd.RDD;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
@@ -104,8 +108,8 @@ public final class IvfPlanner {
     }
     TargetSample sample = TargetSample.draw(task, targets, asked, costs.lists());
     InvertedLists lists = InvertedLists.train(task.parts().spec().metric(), asked, sample);
-    ListedTargets listed = ListedTargets.of(task, targets, lists, settings);
-    Workload work = new Workload(listed.layout(), costs);
+    ListedTargets listed = ListedTargets.of(task, targets, lists, settings, ranks(lists, costs));
+    Workload work = new Workload(listed.layout(), costs, blocks(listed, asked));
     double exactSeconds = 0;
     for (Map.Entry<UnsafeRow, Double> key : asked.populationByKey().entrySet()) {
       double each = costs.compare(sample.population(key.getKey()) + 1);
@@ -127,11 +131,49 @@ public final class IvfPlanner {
     return new Outcome(outcome.rows(), outcome.reason() + (capped ? advice : ""));
   }
 
+  /** The listed targets lack the rows without a vector, which an outer join needs as queries. */
+  private Ranks ranks(InvertedLists lists, IvfCosts costs) {
+    boolean areQueries =
+        queries.isSameAs(targets)
+            && task.keys().isEmpty()
+            && !task.parts().spec().outer()
+            && Symmetry.obstacle(task).isEmpty();
+    boolean pays =
+        settings.forced()
+            ? settings.hint() == IvfSettings.Hint.LISTS
+            : costs.isWorthKeepingRanks(lists.clusters());
+    return areQueries && lists.clusters() > 0 && pays ? Ranks.KEPT : Ranks.DROPPED;
+  }
+
+  /** About how many blocks the queries fill; empty where there is no choice of shards. */
+  private OptionalDouble blocks(ListedTargets listed, QuerySample asked) {
+    if (listed.layout().shards() == 1 || settings.shardBytes().isPresent()) {
+      return OptionalDouble.empty();
+    }
+    double vector = Float.BYTES * asked.dimension();
+    boolean holdsVectorTwice = Seqs.toList(task.queries()).stream().allMatch(task::holds);
+    double each =
+        queries.rowBytes()
+            + (holdsVectorTwice ? vector : 0)
+            + task.parts().spec().k() * neighborBytes(vector);
+    long block = TargetScan.blockBytes(task, queries.rows().context());
+    return OptionalDouble.of(asked.population() * each / block);
+  }
+
+  /** A block holds all columns of a neighbour but for a vector that nothing else reads. */
+  private double neighborBytes(double vector) {
+    JoinParts parts = task.parts();
+    boolean holdsVector =
+        parts.brought().stream().anyMatch(parts.target().references()::contains)
+            || parts.target().references().subsetOf(parts.condition().references());
+    return Math.max(0, targets.rowBytes() - (holdsVector ? 0 : vector));
+  }
+
   /** Several shards pay even then: a block of queries reads only the shard of its keys. */
   private boolean hasOnlyRareKeys(QuerySample asked, IvfCosts costs) {
     double mostPairs = Collections.max(asked.populationByKey().values()) * costs.targets();
     return !settings.forced()
-        && targets.bytes() <= settings.shardBytes()
+        && settings.shards(targets.bytes()) == 1
         && !costs.isWorthTraining(mostPairs);
   }
 
@@ -153,7 +195,8 @@ public final class IvfPlanner {
         scan(
             task.keys().isEmpty()
                 ? targets.rows()
-                : ListedTargets.of(task, targets, InvertedLists.hashed(), settings).rows()),
+                : ListedTargets.of(task, targets, InvertedLists.hashed(), settings, Ranks.DROPPED)
+                    .rows()),
         "exact scan, for training does not pay for "
             + queries.count()
             + " queries and "

@@ -1,20 +1,30 @@
 package io.vicinal.spark.ivf;
 
+import java.util.OptionalLong;
+
 /**
  * What the session says about an IVF join.
  *
  * @param recallTarget the share of the true neighbours to find
  * @param tasks how many tasks run at a time
- * @param shardBytes about the most targets that one task reads
+ * @param shardBytes about the most targets that one task reads; empty if the planner decides
  * @param hint the plan to take, if it meets the recall target, even where another is cheaper
  */
-public record IvfSettings(double recallTarget, int tasks, long shardBytes, Hint hint) {
+public record IvfSettings(double recallTarget, int tasks, OptionalLong shardBytes, Hint hint) {
+  private static final long USUAL_SHARD_BYTES = 1 << 30;
+
   /** A plan that is asked for. */
   public enum Hint {
     NONE,
     LISTS,
     SYMMETRIC_LISTS,
     HNSW
+  }
+
+  /** The number of shards into which so many bytes of targets can be divided. */
+  int shards(long targetBytes) {
+    return (int)
+        Math.max(1, Math.ceil((double) targetBytes / shardBytes.orElse(USUAL_SHARD_BYTES)));
   }
 
   boolean forced() {

@@ -1,5 +1,7 @@
 package io.vicinal.spark.ivf;
 
+import io.vicinal.core.join.NearestLists;
+import io.vicinal.core.join.ProbeRule;
 import io.vicinal.spark.neighbors.FlatIterator;
 import io.vicinal.spark.neighbors.JoinTask;
 import io.vicinal.spark.neighbors.Projections;
@@ -22,15 +24,24 @@ import scala.Tuple2;
 import scala.collection.immutable.Seq;
 
 /**
- * The targets in the order of their lists, each with two more columns: the number of its list, and
- * its {@link #order}. Within a list, equal keys are together, or, in a k-means list, equal vectors.
+ * The targets in the order of their lists, each with three more columns: the number of its list,
+ * its {@link NearestLists} or null, and its {@link #order}. Within a list, equal keys are together,
+ * or, in a k-means list, equal vectors.
  *
  * <p>They are shuffled by range of lists, sorted, and written to a second shuffle, from which each
  * block of queries reads them without sorting again. A <em>shard</em> is a span of partitions that
  * one task reads.
  */
-record ListedTargets(RDD<InternalRow> rows, Seq<Attribute> columns, Layout layout) {
+record ListedTargets(RDD<InternalRow> rows, Seq<Attribute> columns, Layout layout, Ranks ranks) {
   private static final double PARTITION_BYTES = 64 << 20;
+
+  /**
+   * Whether the targets keep their {@link NearestLists}, to serve as the queries of a self-join.
+   */
+  enum Ranks {
+    KEPT,
+    DROPPED
+  }
 
   /** Where lists lie. Each shard has equally many partitions. */
   record Layout(BroadcastLists broadcast, int shards, int partitions) implements Serializable {
@@ -44,43 +55,77 @@ record ListedTargets(RDD<InternalRow> rows, Seq<Attribute> columns, Layout layou
       return lists().range(list, partitions);
     }
 
+    Layout inOneShard() {
+      return new Layout(broadcast, 1, partitions);
+    }
+
     int shardOf(int list) {
       return partitionOf(list) / (partitions / shards);
     }
   }
 
   static ListedTargets of(
-      JoinTask task, ShuffledSide targets, InvertedLists lists, IvfSettings settings) {
-    int shards = (int) Math.max(1, Math.ceil((double) targets.bytes() / settings.shardBytes()));
-    double wanted = Math.max(settings.tasks(), targets.bytes() / PARTITION_BYTES);
+      JoinTask task, ShuffledSide targets, InvertedLists lists, IvfSettings settings, Ranks ranks) {
+    int shards = settings.shards(targets.bytes());
+    double wanted =
+        settings.tasks()
+            * Math.max(1, Math.ceil(targets.bytes() / PARTITION_BYTES / settings.tasks()));
     int partitions = shards * (int) Math.ceil(wanted / shards);
     Layout layout =
         new Layout(new BroadcastLists(targets.rows().context(), lists), shards, partitions);
     Seq<Attribute> listed = RowShuffles.append(task.targets(), "list", DataTypes.IntegerType);
-    Seq<Attribute> columns = RowShuffles.append(listed, "order", DataTypes.LongType);
+    Seq<Attribute> ranked =
+        RowShuffles.append(
+            listed, "nearest", DataTypes.createArrayType(DataTypes.IntegerType, false));
+    Seq<Attribute> columns = RowShuffles.append(ranked, "order", DataTypes.LongType);
     int width = columns.size();
     JavaRDD<Tuple2<Integer, InternalRow>> assigned =
-        targets.rows().toJavaRDD().mapPartitions(rows -> assign(task, layout, columns, rows));
+        targets
+            .rows()
+            .toJavaRDD()
+            .mapPartitions(rows -> assign(task, layout, ranks, columns, rows));
     JavaRDD<Tuple2<Integer, InternalRow>> sorted =
         RowShuffles.shuffle(assigned, width, partitions)
             .mapPartitions(
                 rows -> RowShuffles.sort(rows, columns, row -> row.getLong(width - 1), List.of()))
             .map(row -> new Tuple2<>(TaskContext.getPartitionId(), row.copy()));
-    return new ListedTargets(RowShuffles.shuffle(sorted, width, partitions).rdd(), columns, layout);
+    return new ListedTargets(
+        RowShuffles.shuffle(sorted, width, partitions).rdd(), columns, layout, ranks);
+  }
+
+  /** Whether these rows can be the queries under a rule. */
+  boolean canProbe(ProbeRule rule) {
+    return ranks == Ranks.KEPT && NearestLists.suffice(rule);
+  }
+
+  /** The {@link NearestLists} of one of these rows, if they are kept. */
+  static int[] nearestLists(InternalRow listed) {
+    return listed.getArray(listed.numFields() - 2).toIntArray();
   }
 
   private static Iterator<Tuple2<Integer, InternalRow>> assign(
-      JoinTask task, Layout layout, Seq<Attribute> columns, Iterator<InternalRow> rows) {
+      JoinTask task,
+      Layout layout,
+      Ranks ranks,
+      Seq<Attribute> columns,
+      Iterator<InternalRow> rows) {
+    InvertedLists lists = layout.lists();
+    boolean keeps = ranks == Ranks.KEPT;
     UnsafeProjection binary = Projections.toBinary(columns);
     return new FlatIterator<>(
-        new Router(rows, SideReader.ofTargets(task), layout.lists(), layout.lists()::assign),
+        new Router(rows, SideReader.ofTargets(task), lists, keeps ? lists::nearest : lists::assign),
         target -> {
           if (target.lists().length == 0) {
             return Collections.emptyIterator();
           }
-          int list = target.lists()[0];
+          int list = keeps ? lists.assignByNearest(target.lists()) : target.lists()[0];
           KeyedRow keyed = target.keyed();
-          InternalRow added = new GenericInternalRow(new Object[] {list, order(list, keyed)});
+          InternalRow added = new GenericInternalRow(3);
+          added.setInt(0, list);
+          if (keeps) {
+            added.update(1, UnsafeArrayData.fromPrimitiveArray(target.lists()));
+          }
+          added.setLong(2, order(list, keyed));
           InternalRow row = binary.apply(new JoinedRow(keyed.row(), added)).copy();
           return List.of(new Tuple2<>(layout.partitionOf(list), row)).iterator();
         });

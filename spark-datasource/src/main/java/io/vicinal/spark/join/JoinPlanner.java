@@ -6,6 +6,7 @@ import io.vicinal.spark.interop.Plans;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.neighbors.JoinKeys;
 import io.vicinal.spark.neighbors.JoinParts;
+import io.vicinal.spark.neighbors.NearestSpec.QueryVector;
 import io.vicinal.spark.neighbors.index.IndexSearch;
 import io.vicinal.spark.neighbors.scan.TargetScan;
 import java.util.List;
@@ -102,22 +103,18 @@ final class JoinPlanner {
       queries =
           new ProjectExec(Seqs.concat(Seqs.toList(queries.output()), List.of(computed)), queries);
       vector = computed.toAttribute();
+      parts = parts.with(QueryVector.PRUNED);
     }
-    NearestJoinExec joined =
-        NearestJoinExec.of(
-            List.of(
-                shuffled(queries, JoinCosts.sampledParts(costs.queries(), tasks)),
-                shuffled(
-                    later.apply(join.targets()), JoinCosts.sampledParts(costs.targets(), tasks))),
-            new JoinParts(
-                Seqs.of(vector, parts.target(), parts.condition()),
-                parts.neighbor(),
-                parts.spec().withRecallTarget(NearestSettings.recallTarget(join))),
-            targetScan(TargetScan.Scope.LISTS),
-            choice);
-    return parts.query() instanceof Attribute
-        ? joined
-        : new ProjectExec(Seqs.of(Seqs.toList(join.output())), joined);
+    return NearestJoinExec.of(
+        List.of(
+            shuffled(queries, JoinCosts.sampledParts(costs.queries(), tasks)),
+            shuffled(later.apply(join.targets()), JoinCosts.sampledParts(costs.targets(), tasks))),
+        new JoinParts(
+            Seqs.of(vector, parts.target(), parts.condition()),
+            parts.neighbor(),
+            parts.spec().withRecallTarget(NearestSettings.recallTarget(join))),
+        targetScan(TargetScan.Scope.LISTS),
+        choice);
   }
 
   /** Who has dealt the queries out for a cross product's sake need not have them shuffled twice. */

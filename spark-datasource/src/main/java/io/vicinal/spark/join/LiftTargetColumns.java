@@ -95,7 +95,7 @@ public final class LiftTargetColumns extends Rule<LogicalPlan> {
           parts
               .bringing(Seqs.toList(below.output()).stream().filter(needed::contains).toList())
               .comparing(operand -> Substitution.of(operand, computed));
-      List<NamedExpression> columns = new ArrayList<>(Seqs.toList(join.queries().output()));
+      List<NamedExpression> columns = new ArrayList<>(parts.kept(join.queryColumns()));
       columns.add(join.distance());
       for (int i = 0; i < values.size(); i++) {
         columns.add(above(parts.brought().get(i), Substitution.by(values.get(i), lower.shown())));

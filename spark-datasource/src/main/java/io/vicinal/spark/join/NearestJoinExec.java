@@ -125,7 +125,7 @@ public final class NearestJoinExec extends PhysicalNode {
           new IvfSettings(
               Objects.requireNonNull(parts.spec().recallTarget()),
               NearestSettings.tasks(session(), OptionalDouble.empty()),
-              NearestSettings.broadcastBytes(conf()),
+              NearestSettings.shardBytes(conf()),
               choice.hint());
       planned =
           new IvfPlanner(task, ShuffledSide.of(queries()), ShuffledSide.of(targets), settings)

@@ -6,6 +6,7 @@ import io.vicinal.spark.interop.Plans;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.neighbors.JoinParts;
 import io.vicinal.spark.neighbors.NearestSpec;
+import io.vicinal.spark.neighbors.NearestSpec.QueryVector;
 import io.vicinal.spark.neighbors.PartialRows;
 import java.util.Iterator;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.apache.spark.sql.catalyst.expressions.AttributeSet;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.plans.physical.ClusteredDistribution;
 import org.apache.spark.sql.catalyst.plans.physical.Distribution;
+import org.apache.spark.sql.execution.ProjectExec;
 import org.apache.spark.sql.execution.SparkPlan;
 import org.apache.spark.sql.execution.metric.SQLMetric;
 import org.apache.spark.sql.execution.metric.SQLMetrics;
@@ -46,8 +48,12 @@ public final class NearestMergeExec extends PhysicalNode {
     this.parts = new JoinParts(Seqs.of(), neighbor, spec);
   }
 
-  static NearestMergeExec of(NearestJoinExec partial, Seq<Attribute> queries, JoinParts parts) {
-    return new NearestMergeExec(partial, queries, parts.neighbor(), parts.spec());
+  static SparkPlan of(NearestJoinExec partial, Seq<Attribute> queries, JoinParts parts) {
+    NearestSpec whole = parts.spec().with(QueryVector.KEPT);
+    SparkPlan merge = new NearestMergeExec(partial, queries, parts.neighbor(), whole);
+    return whole.equals(parts.spec())
+        ? merge
+        : new ProjectExec(Seqs.of(Seqs.toList(parts.output(queries))), merge);
   }
 
   @Override

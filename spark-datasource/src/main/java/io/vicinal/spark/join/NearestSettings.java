@@ -16,6 +16,7 @@ import io.vicinal.spark.neighbors.index.IndexSettings;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.OptionalLong;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.internal.SQLConf;
@@ -37,7 +38,8 @@ public final class NearestSettings {
   public static final String BLOCK = "spark.vicinal.nearestBy.blockMegabytes";
 
   /**
-   * The segments or IVF lists, in MiB, up to which a task searches all of them; 1024 unless set.
+   * The segments or IVF lists, in MiB, up to which a task searches all of them. Unless it is set,
+   * it is 1024, and a task reads more lists where that is cheaper.
    */
   public static final String BROADCAST = "spark.vicinal.nearestBy.broadcastMegabytes";
 
@@ -71,6 +73,12 @@ public final class NearestSettings {
   static int blockMegabytes(SQLConf session, JoinStrategy strategy) {
     // A query of an IVF join meets few targets, so it takes more queries to pay for reading all.
     return positive(session, BLOCK, strategy.isCalibrated() ? 512 : 64);
+  }
+
+  static OptionalLong shardBytes(SQLConf session) {
+    return session.contains(BROADCAST)
+        ? OptionalLong.of(broadcastBytes(session))
+        : OptionalLong.empty();
   }
 
   static long broadcastBytes(SQLConf session) {

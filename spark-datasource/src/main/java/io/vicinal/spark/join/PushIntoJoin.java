@@ -2,6 +2,7 @@ package io.vicinal.spark.join;
 
 import io.vicinal.spark.interop.Conjunctions;
 import io.vicinal.spark.interop.Functions;
+import io.vicinal.spark.neighbors.NearestSpec.QueryVector;
 import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.AttributeSet;
@@ -57,7 +58,12 @@ public final class PushIntoJoin extends Rule<LogicalPlan> {
     }
     if (plan instanceof NearestJoin join) {
       List<Attribute> fewer = join.parts().brought().stream().filter(used::contains).toList();
-      return join.with(join.queries(), join.targets(), join.parts().bringing(fewer));
+      boolean isUnused =
+          join.parts().spec().keywords() == null
+              && join.parts().query() instanceof Attribute vector
+              && !used.contains(vector);
+      QueryVector column = isUnused ? QueryVector.PRUNED : QueryVector.KEPT;
+      return join.with(join.queries(), join.targets(), join.parts().bringing(fewer).with(column));
     }
     return plan;
   }

@@ -3,6 +3,7 @@ package io.vicinal.spark.neighbors;
 import io.vicinal.spark.functions.VectorConversions;
 import io.vicinal.spark.interop.Conjunctions;
 import io.vicinal.spark.interop.Seqs;
+import io.vicinal.spark.neighbors.NearestSpec.QueryVector;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,9 +86,26 @@ public record JoinParts(Seq<Expression> operands, Seq<Attribute> neighbor, Neare
         .toList();
   }
 
+  /** Returns these parts with or without the column of the query's vector. */
+  public JoinParts with(QueryVector column) {
+    return new JoinParts(operands, neighbor, spec.with(column));
+  }
+
+  /** Whether the joined rows lack a column of the query side. */
+  public boolean prunes(Attribute column) {
+    return spec.queryVector() == QueryVector.PRUNED
+        && query() instanceof Attribute vector
+        && vector.exprId().equals(column.exprId());
+  }
+
+  /** Returns the columns of the query side that the joined rows have. */
+  public List<Attribute> kept(Seq<Attribute> queries) {
+    return Seqs.toList(queries).stream().filter(column -> !prunes(column)).toList();
+  }
+
   /** The columns of the join: those of the queries, then those of the neighbours. */
   public Seq<Attribute> output(Seq<Attribute> queries) {
-    return Seqs.concat(Seqs.toList(queries), shown());
+    return Seqs.concat(kept(queries), shown());
   }
 
   /** For people who read a plan. */

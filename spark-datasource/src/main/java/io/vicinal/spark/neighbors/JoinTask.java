@@ -1,6 +1,7 @@
 package io.vicinal.spark.neighbors;
 
 import io.vicinal.spark.interop.Seqs;
+import io.vicinal.spark.neighbors.NearestSpec.QueryVector;
 import java.io.Serializable;
 import java.util.Iterator;
 import java.util.function.BiPredicate;
@@ -46,9 +47,19 @@ public record JoinTask(
     return (query, target) -> condition.eval(pair.apply(query, target));
   }
 
+  /** Whether a scan must hold a column of a query after it has read the query's vector. */
+  public boolean holds(Attribute column) {
+    return !parts.prunes(column) || parts.condition().references().contains(column);
+  }
+
   /** Returns this task with another source of neighbors. */
   public JoinTask withSource(NeighborSource other) {
     return new JoinTask(parts, queries, targets, other, metrics);
+  }
+
+  /** Returns this task for a cursor whose queries go on to another stage, with their vectors. */
+  public JoinTask withWholeQueries() {
+    return new JoinTask(parts.with(QueryVector.KEPT), queries, targets, source, metrics);
   }
 
   /** The joined rows of a cell that has all targets. */
@@ -61,13 +72,13 @@ public record JoinTask(
   /** The {@link PartialRows} of a cell that has a part of the targets. */
   public Iterator<InternalRow> partial(Cell cell, SQLMetric count) {
     return cell.queries().hasNext()
-        ? new PartialRows(source.open(this, cell), this, cell.targetPart(), count)
+        ? new PartialRows(source.open(withWholeQueries(), cell), this, cell.targetPart(), count)
         : cell.queries();
   }
 
   /** Each query of a cell, and then the distance beyond which it wants no more targets. */
   public Iterator<InternalRow> bounded(Cell cell) {
-    NeighborCursor cursor = source.open(this, cell);
+    NeighborCursor cursor = source.open(withWholeQueries(), cell);
     return new RowIterator(metrics.rows()) {
       @Override
       @Nullable InternalRow advance() {

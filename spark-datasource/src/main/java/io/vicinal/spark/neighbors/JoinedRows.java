@@ -1,5 +1,6 @@
 package io.vicinal.spark.neighbors;
 
+import io.vicinal.spark.interop.Seqs;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
@@ -24,7 +25,9 @@ public final class JoinedRows extends RowIterator {
       NeighborCursor cursor, JoinParts parts, Seq<Attribute> queries, SQLMetric count) {
     super(count);
     this.cursor = cursor;
-    this.projection = Projections.toBinary(parts.output(queries));
+    this.projection =
+        Projections.of(
+            Seqs.toList(parts.output(queries)), Seqs.concat(Seqs.toList(queries), parts.shown()));
     this.noNeighbor = parts.spec().outer() ? new GenericInternalRow(parts.neighbor().size()) : null;
   }
 

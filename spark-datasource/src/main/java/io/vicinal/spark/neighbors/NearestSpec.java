@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxDistance how far a neighbour may be; infinity for any distance
  * @param outer whether queries without neighbours are kept
  * @param keywords how texts are matched, without the field; null if only vectors are compared
+ * @param queryVector whether the joined rows have the column of the query's vector
  */
 public record NearestSpec(
     Metric metric,
@@ -30,7 +31,8 @@ public record NearestSpec(
     Effort effort,
     float maxDistance,
     boolean outer,
-    @Nullable KeywordOptions keywords)
+    @Nullable KeywordOptions keywords,
+    QueryVector queryVector)
     implements Serializable {
   /** The one nearest by the euclidean distance, approximately, in an inner join. */
   public static final NearestSpec NEAREST =
@@ -41,9 +43,16 @@ public record NearestSpec(
           new Effort(null, null),
           Float.POSITIVE_INFINITY,
           false,
-          null);
+          null,
+          QueryVector.KEPT);
 
   private static final long serialVersionUID = 1L;
+
+  /** The optimizer prunes the column if nothing above the join reads it. */
+  public enum QueryVector {
+    KEPT,
+    PRUNED
+  }
 
   /** One of {@link #ef} and {@link #recallTarget}, or neither. */
   public record Effort(@Nullable Integer ef, @Nullable Double recallTarget)
@@ -91,44 +100,53 @@ public record NearestSpec(
 
   /** By another metric. */
   public NearestSpec by(Metric other) {
-    return new NearestSpec(other, k, mode, effort, maxDistance, outer, keywords);
+    return new NearestSpec(other, k, mode, effort, maxDistance, outer, keywords, queryVector);
   }
 
   /** For another number of neighbours. */
   public NearestSpec withK(int neighbors) {
-    return new NearestSpec(metric, neighbors, mode, effort, maxDistance, outer, keywords);
+    return new NearestSpec(
+        metric, neighbors, mode, effort, maxDistance, outer, keywords, queryVector);
   }
 
   /** For the true neighbours. */
   public NearestSpec exact() {
-    return new NearestSpec(metric, k, SearchMode.EXACT, effort, maxDistance, outer, keywords);
+    return new NearestSpec(
+        metric, k, SearchMode.EXACT, effort, maxDistance, outer, keywords, queryVector);
   }
 
   /** With an {@code ef} in place of a recall target. */
   public NearestSpec withEf(int ef) {
-    return new NearestSpec(metric, k, mode, new Effort(ef, null), maxDistance, outer, keywords);
+    return new NearestSpec(
+        metric, k, mode, new Effort(ef, null), maxDistance, outer, keywords, queryVector);
   }
 
   /** With a recall target in place of an {@code ef}; 1 is {@link #exact}. */
   public NearestSpec withRecallTarget(double recall) {
     return recall == 1
         ? exact()
-        : new NearestSpec(metric, k, mode, new Effort(null, recall), maxDistance, outer, keywords);
+        : new NearestSpec(
+            metric, k, mode, new Effort(null, recall), maxDistance, outer, keywords, queryVector);
   }
 
   /** For neighbours that are no farther than a distance. */
   public NearestSpec within(float distance) {
-    return new NearestSpec(metric, k, mode, effort, distance, outer, keywords);
+    return new NearestSpec(metric, k, mode, effort, distance, outer, keywords, queryVector);
   }
 
   /** Keeping the queries without neighbours. */
   public NearestSpec leftOuter() {
-    return new NearestSpec(metric, k, mode, effort, maxDistance, true, keywords);
+    return new NearestSpec(metric, k, mode, effort, maxDistance, true, keywords, queryVector);
   }
 
   /** By texts, alone or fused with vectors. */
   public NearestSpec matching(KeywordOptions options) {
-    return new NearestSpec(metric, k, mode, effort, maxDistance, outer, options);
+    return new NearestSpec(metric, k, mode, effort, maxDistance, outer, options, queryVector);
+  }
+
+  /** Returns this join with or without the column of the query's vector. */
+  public NearestSpec with(QueryVector column) {
+    return new NearestSpec(metric, k, mode, effort, maxDistance, outer, keywords, column);
   }
 
   /** Whether both sides have vectors, as in all but a keyword join. */

@@ -56,6 +56,11 @@ final class BlockMemory extends MemoryConsumer {
     return bytes <= reserved();
   }
 
+  /** The most that the task can reserve. */
+  long limit() {
+    return Math.max(LEAST, most);
+  }
+
   long reserved() {
     return Math.max(LEAST, getUsed());
   }

@@ -2,11 +2,13 @@ package io.vicinal.spark.neighbors.scan;
 
 import io.vicinal.core.exact.Reduction;
 import io.vicinal.core.exact.StreamingScan;
+import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.neighbors.Cell;
 import io.vicinal.spark.neighbors.JoinTask;
 import io.vicinal.spark.neighbors.NearestSpec;
 import io.vicinal.spark.neighbors.NeighborCursor;
 import io.vicinal.spark.neighbors.PartialRows;
+import io.vicinal.spark.neighbors.Projections;
 import io.vicinal.spark.neighbors.RowVectors;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -17,6 +19,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.spark.TaskContext;
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +45,7 @@ final class ScanCursor implements NeighborCursor {
   private final TargetScan.Scope scope;
   private final BlockMemory memory;
   private final SideReader querySide;
+  private final UnsafeProjection heldColumns;
   private final SideReader targetSide;
   private final TargetRows targets;
   private final NeighborRow neighbor = new NeighborRow();
@@ -62,9 +68,20 @@ final class ScanCursor implements NeighborCursor {
     this.reduction = source.reduction();
     this.memory = source.memory();
     this.querySide = SideReader.ofQueries(task);
+    this.heldColumns = heldColumns(task);
     this.targetSide = SideReader.ofTargets(task);
     this.targets = new TargetRows(task);
     this.found = neighborsOf(emptyBlock());
+  }
+
+  /** Sets a pruned vector to null. A block then holds it only once, and takes twice the queries. */
+  private static UnsafeProjection heldColumns(JoinTask task) {
+    List<Expression> columns =
+        Seqs.toList(task.queries()).stream()
+            .<Expression>map(
+                column -> task.holds(column) ? column : new Literal(null, column.dataType()))
+            .toList();
+    return Projections.of(columns, task.queries());
   }
 
   @Override
@@ -148,8 +165,8 @@ final class ScanCursor implements NeighborCursor {
   }
 
   private void add(InternalRow read, QueryBlock block) {
-    UnsafeRow row = querySide.binary(read);
-    float[] vector = querySide.vector(row, dimension);
+    UnsafeRow row = heldColumns.apply(read);
+    float[] vector = querySide.vector(read, dimension);
     if (vector == null) {
       block.add(row);
       return;

@@ -2,13 +2,16 @@ package io.vicinal.spark.neighbors.scan;
 
 import io.vicinal.core.exact.Reduction;
 import io.vicinal.spark.neighbors.Cell;
+import io.vicinal.spark.neighbors.CellRdd;
 import io.vicinal.spark.neighbors.JoinTask;
 import io.vicinal.spark.neighbors.NeighborCursor;
 import io.vicinal.spark.neighbors.NeighborSource;
 import io.vicinal.spark.neighbors.PartialRows;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.apache.spark.SparkContext;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +67,8 @@ public final class TargetScan implements NeighborSource {
    */
   public static Iterator<InternalRow> partialBothWays(
       JoinTask task, Cell cell, Consumer<InternalRow> mirrored) {
-    ScanCursor cursor = new ScanCursor(task, cell, (TargetScan) task.source(), mirrored);
+    ScanCursor cursor =
+        new ScanCursor(task.withWholeQueries(), cell, (TargetScan) task.source(), mirrored);
     return new PartialRows(cursor, task, cell.targetPart(), task.metrics().partialRows());
   }
 
@@ -74,6 +78,15 @@ public final class TargetScan implements NeighborSource {
 
   @Nullable Reduction reduction() {
     return reduction;
+  }
+
+  /** Runs a job that asks an executor for the memory of a block. The source must be a scan. */
+  public static long blockBytes(JoinTask task, SparkContext spark) {
+    TargetScan scan = (TargetScan) task.source();
+    return CellRdd.noRows(spark, 1)
+        .toJavaRDD()
+        .mapPartitions(none -> List.of(scan.memory().limit()).iterator())
+        .first();
   }
 
   /** For the task that is running. */
