@@ -85,11 +85,17 @@ def _mapped(file: pathlib.Path) -> mmap.mmap:
 
 @contextlib.contextmanager
 def resident(folder: pathlib.Path) -> Iterator[None]:
-    """Locks the files below a folder in the page cache, since some machines drop idle pages."""
+    """Locks the files below a folder in the page cache, since some machines drop idle pages.
+
+    If they would take more than half of the memory, it locks only the inverted files.
+    """
+    files = [file for file in folder.rglob("*") if file.is_file() and file.stat().st_size]
+    memory = os.sysconf("SC_PHYS_PAGES") * mmap.PAGESIZE
+    if sum(file.stat().st_size for file in files) > memory / 2:
+        files = [file for file in files if file.suffix == ".ivf" or "_indices" in file.parts]
     with contextlib.ExitStack() as mappings:
-        for file in folder.rglob("*"):
-            if file.is_file() and file.stat().st_size:
-                mappings.enter_context(_mapped(file))
+        for file in files:
+            mappings.enter_context(_mapped(file))
         yield
 
 
