@@ -15,8 +15,9 @@ import pathlib
 import re
 import statistics
 import sys
+import tempfile
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any
 
 import kernels
@@ -28,6 +29,7 @@ from ann.results import Spread, percentile
 from cluster import processes
 
 PROG = "bin/bench ingest"
+FLINK_WRITER = "io.vicinal.benchmarks.StreamCopy"
 SEED = 1
 K = 10
 THIS, OTHER = "this", "other"
@@ -71,6 +73,7 @@ def parser() -> commandline.Parser:
     add("--rate", type=positive, default=100, metavar="N", help="searches a second; default 100")
     add("--heap", type=positive, default=4096, metavar="MIB", help="of the node; default 4096")
     add("--rounds", type=positive, default=3, metavar="N", help="default 3")
+    add("--flink", action="store_true", help="write the sustained stream through Flink's sink")
     add("--against", type=pathlib.Path, metavar="PATH", help="another checkout, which is built")
     options.add_out(add, "ingest.md goes")
     return made
@@ -258,10 +261,33 @@ class Trial:
             "writing_over_idle": writing / idle,
         }
 
+    @contextlib.contextmanager
+    def _writer(self, collection: Collection) -> Iterator[Callable[[int], object]]:
+        """Yields a function that writes so many rows. Flink is started and warmed up before."""
+        if not self.settings.flink:
+            yield collection.write
+            return
+        node = collection.node
+        with tempfile.TemporaryDirectory() as folder:
+            file = pathlib.Path(folder, "vectors")
+            self.rows.astype("<f4", copy=False).tofile(file)
+            program = [FLINK_WRITER, f"grpc://127.0.0.1:{node.flight}", file, self.rows.shape[1]]
+            flink = processes.Client(
+                os.environ["BENCH_JAVA"],
+                [f"-Djava.io.tmpdir={folder}", *program],
+                kernels.WORK / "ingest-flink.log",
+            )
+            with contextlib.closing(flink):
+                warm_up = Collection(node, "flink", self.rows, self.settings.batch)
+                flink.run(warm_up.name, self.settings.warm_up)
+                warm_up.drop()
+                yield lambda count: flink.run(collection.name, count)
+
     def _sustained(self, node: processes.Node) -> Figures:
         collection = Collection(node, "sustained", self.rows, self.settings.batch)
-        began, cpu_before = time.monotonic(), processes.cpu_seconds(node.process)
-        collection.write(self.settings.rows)
+        with self._writer(collection) as write:
+            began, cpu_before = time.monotonic(), processes.cpu_seconds(node.process)
+            write(self.settings.rows)
         await_graph(node)
         return {
             "sustained": self.settings.rows / (time.monotonic() - began),
@@ -306,6 +332,8 @@ def main() -> None:
     settings = parse(sys.argv[1:])
     environment.enter("ingest")
     environment.install("pyarrow")
+    if settings.flink:
+        kernels.classpath()  # May build jars, which must not happen under a running node.
     # Builds the server where there is none, and refuses one that is older than its sources.
     engines.Vicinal().prepare()
     os.environ["VICINAL__SEARCH__CACHE"] = "none"

@@ -26,6 +26,7 @@ def parser() -> commandline.Parser:
     add("--rows", type=positive, default=116_000, metavar="N", help="default 116000")
     add("--heap", type=positive, default=2048, metavar="MIB", help="of the node; default 2048")
     add("--index", choices=["both", "auto", *INDEXES], default="both", help="default both")
+    add("--mapped", action="store_true", help="keep only the codes and links of graphs on the heap")
     add("--model", metavar="NAME", help="another model of Sentence Transformers; installs PyTorch")
     add("--growth", action="store_true", help="also time a collection with a tenth of the rows")
     add("--no-peers", action="store_true", help="leave LanceDB out")
@@ -43,6 +44,8 @@ def measure(settings: argparse.Namespace, node: processes.Node) -> tuple[str, li
     corpus = data.Corpus(settings.rows, settings.model)
     indexes = INDEXES if settings.index == "both" else [settings.index]
     ours = [engines.Vicinal(node, index, collection=index) for index in indexes]
+    for own in ours:
+        own.storage = "mapped" if settings.mapped else "auto"
     peers = [] if settings.no_peers else [engines.Lance(WORK / "lance")]
     systems: list[engines.Engine] = [*peers, *ours]
     loaded = [(engine, corpus) for engine in systems]

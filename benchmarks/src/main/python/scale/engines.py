@@ -106,6 +106,7 @@ class Vicinal:
         self.node, self.index, self.collection = node, index, collection
         self.path = f"/v1/collections/{collection}"
         self.fields = ["text"]
+        self.storage = "auto"
         self.folder: pathlib.Path = node.data
         self._searches = http.client.HTTPConnection(
             "127.0.0.1", node.rest, timeout=processes.PATIENCE_SECONDS
@@ -118,7 +119,8 @@ class Vicinal:
     def create(self, batches: Iterator[Any]) -> None:
         first = next(batches)
         dimension = first.schema.field("v").type.list_size
-        field = {"dimension": dimension, "metric": "cosine", "index": self.index}
+        field = {"dimension": dimension, "metric": "cosine"}
+        field |= {"index": self.index, "storage": self.storage}
         attributes = {"random": "int32", "topic": "int32", "text": "string"}
         definition = {"name": self.collection, "vectors": {"v": field}, "attributes": attributes}
         self.node.ask("/v1/collections", definition)

@@ -86,7 +86,15 @@ final class StreamJobs implements AutoCloseable {
 
   /** Runs a job as fast as it goes; returns the nanoseconds from its first record to its end. */
   long run(int dimension, int records, Sink<Tuple2<Long, float[]>> sink) {
-    JobID job = submit(number -> element(dimension, number), records, sink);
+    return run(number -> element(dimension, number), records, sink);
+  }
+
+  /** Runs a job of the given elements; returns the nanoseconds from its first record to its end. */
+  long run(
+      GeneratorFunction<Long, Tuple2<Long, float[]>> elements,
+      int records,
+      Sink<Tuple2<Long, float[]>> sink) {
+    JobID job = submit(elements, records, sink);
     requireNoFailure(cluster.requestJobResult(job).join());
     return System.nanoTime() - began.join();
   }
