@@ -57,7 +57,7 @@ class RejectedSurroundingsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 40", "1, 300", "10, 300", "10, 3000"})
+  @CsvSource({"1, 40", "1, 300", "10, 300", "10, 3000", "500, 1000"})
   void findsTheNearestOfTheOtherRows(int k, int rejected) {
     double sum = 0;
 
@@ -68,6 +68,32 @@ class RejectedSurroundingsTest {
     }
 
     assertThat(sum / QUERIES.length).isGreaterThan(0.94);
+  }
+
+  @Test
+  void walksAgainInsteadOfScanningWhereEfIsCloseToK() {
+    HnswIndex index =
+        HnswFixture.indexOf(HnswParameters.of(16, 24, 64), Metric.EUCLIDEAN, uniform(ROWS, 2));
+    int k = 100;
+    int rejected = 80;
+    IndexEffort narrow = new IndexEffort(DEFAULT.asked(), 1, k + 2, false);
+
+    for (float[] query : QUERIES) {
+      IntPredicate filter = withoutNearest(query, rejected);
+      IndexResult found =
+          index.search(
+              query,
+              k,
+              RowOrder.BY_ORDINAL,
+              narrow,
+              filter,
+              ROWS - rejected,
+              Float.POSITIVE_INFINITY);
+
+      assertThat(found.plan()).isEqualTo(SearchPlan.FILTERED_WALK);
+      assertThat(HnswFixture.recall(found, index.exact().nearest(query, k, filter)))
+          .isGreaterThan(0.94);
+    }
   }
 
   @Test

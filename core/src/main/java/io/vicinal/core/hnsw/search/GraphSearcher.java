@@ -28,7 +28,11 @@ public final class GraphSearcher {
 
   private static final int LEAST_EXPANDED = 64;
 
-  private static final int FIRST_PROBE_EF = 8;
+  /** The first probe for matches tests so many nodes. */
+  private static final int FIRST_PROBED = 8;
+
+  /** A probe passes over the k nearest nodes, but no more than these, to stay short. */
+  private static final int MOST_PASSED = 10;
 
   private final HnswGraph graph;
   private final IndexVectors vectors;
@@ -139,9 +143,9 @@ public final class GraphSearcher {
     CandidateHeap frontier = scratch.frontier;
     TwoHops hops = scratch.twoHops;
     long mostDistances =
-        hops.isGuarded() && !hasNearMatches(query, start, accept, scratch)
+        hops.isGuarded() && !hasNearMatches(query, start, k, accept, scratch)
             ? hops.abandon()
-            : Long.MAX_VALUE;
+            : scratch.mostDistances;
     limit(query, k, ef, slack, pool);
     frontier.clear();
     begin(scratch, start);
@@ -192,19 +196,23 @@ public final class GraphSearcher {
   /**
    * Whether a filter has matches around the first node, and among the nodes that short unfiltered
    * walks find. In many dimensions, the former lie far beyond the rows nearest to the query.
+   *
+   * <p>The very nearest nodes do not count. They may be the query's own rows, alone among rejected
+   * ones.
    */
   private boolean hasNearMatches(
-      QueryRanks query, int start, IntPredicate accept, Scratch scratch) {
+      QueryRanks query, int start, int k, IntPredicate accept, Scratch scratch) {
     boolean isPossible = scratch.twoHops.hasMatchesAround(graph, start, accept, scratch);
-    for (int ef = FIRST_PROBE_EF; isPossible; ef *= 2) {
-      scratch.pool.reset(ef);
+    int passed = Math.min(k, MOST_PASSED);
+    for (int probed = FIRST_PROBED; isPossible; probed *= 2) {
+      scratch.pool.reset(passed + probed);
       expand(query, start, 0, scratch);
-      for (int i = 0; i < scratch.pool.size(); i++) {
+      for (int i = passed; i < scratch.pool.size(); i++) {
         if (accept.test(scratch.pool.node(i))) {
           return true;
         }
       }
-      isPossible = scratch.twoHops.mayAllMiss(ef);
+      isPossible = scratch.twoHops.mayAllMiss(probed);
     }
     return false;
   }

@@ -183,6 +183,13 @@ public final class HnswSearch {
     return filter instanceof PreparedFilter prepared ? prepared.live() : filter;
   }
 
+  /** The number of a filter's matches, deleted or not. */
+  private static int withDeleted(@Nullable IntPredicate filter, int accepted) {
+    return filter instanceof PreparedFilter prepared
+        ? prepared.matches().ordinals().count()
+        : accepted;
+  }
+
   private Scratch scratchFor(float[] query) {
     Scratch scratch = scratches.borrow();
     vectors.prepare(query, scratch.prepared);
@@ -210,7 +217,8 @@ public final class HnswSearch {
     CandidatePool nearest =
         walkOriginals(Math.min(k, size), Math.min(ef(k, ef), size), nodes, scratch);
     if (nodes != null && scratch.hasTarget) {
-      nearest = beyondRejected(nearest, k, nodes, accepted, scratch);
+      int walkable = scratch.twoHops.isInUse() ? withDeleted(filter, accepted) : size;
+      nearest = beyondRejected(nearest, k, nodes, accepted, walkable, scratch);
     }
     boolean hasFailedGuard =
         plan == SearchPlan.TWO_HOP_WALK && nodes != null && !scratch.twoHops.isInUse();
@@ -237,30 +245,41 @@ public final class HnswSearch {
    * thousandth nearest of all rows, which no calibration covers. A walk finds those only if it goes
    * well beyond them, and they lie too close together for codes to order them.
    *
+   * @param walkable how many nodes the walk may expand, accepted or not
    * @return {@code found} under any other filter, and an empty pool if a scan costs less
    */
   private CandidatePool beyondRejected(
-      CandidatePool found, int k, IntPredicate accept, int accepted, Scratch scratch) {
+      CandidatePool found,
+      int k,
+      IntPredicate accept,
+      int accepted,
+      int walkable,
+      Scratch scratch) {
     CandidatePool pool = scratch.pool;
     int place = Math.min(pool.size(), Math.max(k, LEAST_PLACE));
     int nearer =
         place == 0 ? 0 : scratch.expanded.countBelow(Candidates.rank(pool.sorted()[place - 1]));
     int rows = vectors.size();
     // A filter that is unrelated to the query accepts about `place` of these nodes.
-    if ((double) nearer * accepted / rows <= 1.5 * place + LEAST_PLACE) {
+    if ((double) nearer * accepted / Math.max(1, walkable) <= 1.5 * place + LEAST_PLACE) {
       return found;
     }
     QuantizedVectors codes = index.codes();
     int expanded = scratch.expanded.size();
     if (expanded < REACH * nearer) {
       double widening = (REACH - 1) * nearer / Math.max(1, expanded - nearer);
-      int ef = (int) Math.min(rows, widening * pool.size());
+      // A walk expands all that it keeps, so this ef is enough however few nodes lay beyond.
+      double enough = Math.max(pool.size(), REACH * nearer);
+      int ef = (int) Math.min(rows, Math.min(enough, widening * pool.size()));
       double cost = scratch.distances * REACH * nearer / expanded + SearchPlanner.moved(ef);
-      if (cost > SearchPlanner.filteredScan(rows, accepted, scanCost())) {
+      double rescoring = codes == null ? 0 : SearchPlanner.rescoring(ef, scanCost());
+      double scan = SearchPlanner.filteredScan(rows, accepted, scanCost());
+      if (cost + rescoring > scan) {
         pool.truncate(0);
         return pool;
       }
       long before = scratch.distances;
+      scratch.mostDistances = before + (long) scan;
       QueryRanks query =
           codes == null ? scratch.vectorQuery : scratch.codedQuery(codes).set(scratch.prepared, 0);
       int start = walk.descend(query, graph.entry(), 0, scratch);

@@ -84,6 +84,9 @@ public final class Scratch {
   /** How many of them are of codes. */
   long distancesOfCodes;
 
+  /** The count of {@link #distances} beyond which a filtered walk gives way to a scan. */
+  long mostDistances;
+
   /** Whether the current search must reach a recall, whatever that costs. */
   boolean hasTarget;
 
@@ -147,6 +150,7 @@ public final class Scratch {
       scratch.visited = IDLE_VISITED.borrow();
       scratch.distances = 0;
       scratch.distancesOfCodes = 0;
+      scratch.mostDistances = Long.MAX_VALUE;
       scratch.hasTarget = false;
       return scratch;
     }

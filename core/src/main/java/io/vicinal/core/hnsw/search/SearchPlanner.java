@@ -141,6 +141,11 @@ final class SearchPlanner {
     return expanded * FRESH * maxM0;
   }
 
+  /** Cost of comparing the vectors of so many candidates, which are not read in order. */
+  static double rescoring(int candidates, double scan) {
+    return candidates * scan / SCAN;
+  }
+
   /** Cost of keeping so many candidates in order. */
   static double moved(double ef) {
     return MOVED * ef * ef;

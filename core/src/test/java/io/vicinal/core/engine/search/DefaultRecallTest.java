@@ -137,10 +137,13 @@ class DefaultRecallTest {
                   Float.POSITIVE_INFINITY);
       twoHops += search.apply(even).plan() == SearchPlan.TWO_HOP_WALK ? 1 : 0;
       // Two hops from the query reach beyond so few rejected rows.
-      float near = index.exact().nearest(query, 40, null).distance(39);
+      float near = index.exact().nearest(query, 50, null).distance(49);
       IntPredicate narrow =
           even.and(row -> ClusteredVectors.distance(Metric.EUCLIDEAN, query, rows[row]) > near);
       assertThat(search.apply(narrow).plan()).isNotEqualTo(SearchPlan.TWO_HOP_WALK);
+      int own = index.exact().nearest(query, 1, null).ordinal(0);
+      assertThat(search.apply(narrow.or(row -> row == own)).plan())
+          .isNotEqualTo(SearchPlan.TWO_HOP_WALK);
       IndexResult truth = index.exact().nearest(query, K, hostile);
       recall += HnswFixture.recall(search.apply(hostile), truth);
       unguarded +=
