@@ -13,8 +13,15 @@ import io.vicinal.api.VectorField;
  *     that a request or a field has set
  * @param hasMargin whether to allow for queries that are harder than the rows; false once a check
  *     has shown that they are not
+ * @param maxDistance beyond which the request discards hits, so a target need not hold there
  */
-public record IndexEffort(SearchEffort asked, double widening, int leastEf, boolean hasMargin) {
+public record IndexEffort(
+    SearchEffort asked, double widening, int leastEf, boolean hasMargin, float maxDistance) {
+  /** An effort for hits at any distance. */
+  public IndexEffort(SearchEffort asked, double widening, int leastEf, boolean hasMargin) {
+    this(asked, widening, leastEf, hasMargin, Float.POSITIVE_INFINITY);
+  }
+
   /** An effort that a request or a field has set. */
   public IndexEffort(SearchEffort asked, double widening) {
     this(asked, widening, 0, true);
@@ -44,6 +51,6 @@ public record IndexEffort(SearchEffort asked, double widening, int leastEf, bool
 
   /** The same widening of another effort. */
   public IndexEffort with(SearchEffort other) {
-    return new IndexEffort(other, widening, leastEf, hasMargin);
+    return new IndexEffort(other, widening, leastEf, hasMargin, maxDistance);
   }
 }

@@ -32,6 +32,9 @@ public interface StagedSearch {
   /** Reads these vectors, and returns the ranks of the nearest k so far. */
   float[] rescore(float rank);
 
-  /** Ends as {@link VectorIndex#search} does; vectors beyond a rank may be left out. */
-  IndexResult finish(RowOrder ties, float rank);
+  /**
+   * Ends as {@link VectorIndex#search} does; vectors beyond a rank, or beyond the distance {@code
+   * farthest}, may be left out.
+   */
+  IndexResult finish(RowOrder ties, float rank, float farthest);
 }

@@ -135,7 +135,11 @@ final class IvfIndex implements VectorIndex {
   private IvfSearch.Breadth breadth(int ef, IndexEffort effort, int k) {
     int factor = file.cells().dividesLists() ? ProbeOrder.CHOICE : 1;
 
-    return new IvfSearch.Breadth(ef, curves.ef(effort, k, factor), effort.hasTarget());
+    float targetRank =
+        effort.hasTarget()
+            ? vectors.metric().greatestRank(effort.maxDistance())
+            : Float.NEGATIVE_INFINITY;
+    return new IvfSearch.Breadth(ef, curves.ef(effort, k, factor), targetRank);
   }
 
   @Override

@@ -32,7 +32,7 @@ final class IvfSearch implements StagedSearch {
   /** The vectors of so few accepted rows are read sooner than their lists. */
   static final int FEW_ACCEPTED = 128;
 
-  /** So many vectors are compared in sequence in the time of reading a single one. */
+  /** So many local vectors are compared in sequence in the time of reading a single one. */
   private static final int SCANNED_PER_READ = 8;
 
   /** Bounds the heap of a second scan. */
@@ -74,9 +74,10 @@ final class IvfSearch implements StagedSearch {
   /**
    * The ef of a search that scans cells, and that of a search that scans whole lists.
    *
-   * @param hasTarget whether the search may read more vectors than its ef allows
+   * @param targetRank up to which the search may read more vectors than its ef allows; negative
+   *     infinity without a recall target
    */
-  record Breadth(int ofCells, int ofLists, boolean hasTarget) {
+  record Breadth(int ofCells, int ofLists, float targetRank) {
     int ef(IvfFile probed) {
       return probed.cells().dividesLists() ? ofCells : ofLists;
     }
@@ -158,16 +159,20 @@ final class IvfSearch implements StagedSearch {
     int ef = of.breadth().ef(probed);
     int candidates = mostCandidates.applyAsInt(ef);
     double share = scannedRows(ef, vectors.size(), of.accepted()) / Math.max(1, of.accepted());
-    long needed = ListScan.bytes(file, candidates) + ProbeOrder.bytes(probed, share);
-    meter.take(needed);
-    bytes += needed + filter.bytes();
+    charge(ListScan.bytes(file, isSecond ? k : candidates) + ProbeOrder.bytes(probed, share));
+    bytes += filter.bytes();
     double deviations = deviations(of.breadth().ofCells()) + (isSecond ? SECOND_DEVIATIONS : 0);
     RankEstimates estimates = new RankEstimates(file, prepared, deviations);
     ListScan scan = new ListScan(probed, estimates, filter, k, candidates, within);
     if (isSecond) {
-      scan.ignoreUpperBounds();
+      scan.keepAll(this::charge);
     }
     return new ListProbe(probed, estimates, scan, filter, ef, of.accepted());
+  }
+
+  private void charge(long needed) {
+    meter.take(needed);
+    bytes += needed;
   }
 
   private Rescoring rescoring(long[] candidates) {
@@ -184,7 +189,7 @@ final class IvfSearch implements StagedSearch {
     prefetch(limit);
     rescore(limit);
     prefetch(limit);
-    return finish(ties, limit);
+    return finish(ties, limit, Float.POSITIVE_INFINITY);
   }
 
   @Override
@@ -230,11 +235,14 @@ final class IvfSearch implements StagedSearch {
   }
 
   @Override
-  public IndexResult finish(RowOrder ties, float rank) {
-    rescoring().upTo(rank);
-    float reach = rescoring().reach(rank);
+  public IndexResult finish(RowOrder ties, float rank, float farthest) {
+    float ofFarthest = vectors.metric().greatestRank(farthest);
+    float wanted = ofFarthest < rank ? ofFarthest : rank;
+    rescoring().upTo(wanted);
+    float reach =
+        scope == null ? wanted : Math.min(rescoring().reach(wanted), scope.breadth().targetRank());
     IndexResult result =
-        scope != null && scope.breadth().hasTarget() && reach > cutoff
+        scope != null && reach > cutoff && !rescoring().isUnbeatable()
             ? scanAgain(scope, ties, reach)
             : rescoring().result(ties, codes, plan);
     meter.giveBack(bytes);
@@ -242,7 +250,11 @@ final class IvfSearch implements StagedSearch {
   }
 
   private IndexResult scanAgain(Scope of, RowOrder ties, float reach) {
-    int most = Math.min(MOST_SECOND_CANDIDATES, of.accepted() / SCANNED_PER_READ);
+    // A filter hardly shortens a scan of all vectors, since its matches are scattered.
+    int most =
+        file.isRemote()
+            ? MOST_SECOND_CANDIDATES
+            : Math.min(MOST_SECOND_CANDIDATES, vectors.size() / SCANNED_PER_READ);
     if (rescoring().count() < most) {
       ListScan scan = newProbe(of, ef -> most, reach).run(SharedWork.onCaller("a search"));
       codes += scan.scanned();
@@ -256,6 +268,6 @@ final class IvfSearch implements StagedSearch {
     }
     return new NearestSelection(vectors)
         .begin(prepared, k, ties, codes + rescoring().count(), codes)
-        .nearest(0, vectors.size(), null, of.accept());
+        .nearest(0, vectors.size(), null, new AnnouncedRows(source, vectors.size(), of.accept()));
   }
 }

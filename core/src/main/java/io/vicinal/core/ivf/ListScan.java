@@ -3,6 +3,8 @@ package io.vicinal.core.ivf;
 import io.vicinal.core.exact.TopCandidates;
 import io.vicinal.core.vector.Candidates;
 import java.util.Arrays;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Scans cells for one query, and keeps the accepted rows whose rank may be least. For one thread.
@@ -17,6 +19,9 @@ final class ListScan {
 
   /** In the selection, which has room for twice as many, and in its result. */
   private static final long CANDIDATE_BYTES = 3 * Long.BYTES;
+
+  /** A scan that keeps all rows charges for so many at a time. */
+  private static final int CHARGED_ROWS = 256;
 
   private final IvfFile file;
   private final RankEstimates estimates;
@@ -46,7 +51,8 @@ final class ListScan {
   /** The sum of the standard deviations of the kept rows. */
   private double deviations;
 
-  private boolean usesUpperBounds = true;
+  /** Null unless the scan {@linkplain #keepAll keeps all rows} within its limit. */
+  private @Nullable LongConsumer charge;
 
   /**
    * A scan that has seen no row.
@@ -81,17 +87,22 @@ final class ListScan {
 
   /** A scan for another thread, which starts from the limit that this scan has reached. */
   ListScan fork() {
-    ListScan fork = new ListScan(file, new RankEstimates(estimates), filter, k, most, limit);
-    fork.usesUpperBounds = usesUpperBounds;
-    return fork;
+    return new ListScan(file, new RankEstimates(estimates), filter, k, most, limit);
   }
 
   /**
    * Keeps rows whatever the upper bounds of others say. Among thousands of equally far rows, the
    * least upper bounds are the wrong ones.
+   *
+   * @param ofGrowth is told the bytes of further rows before they are kept
    */
-  void ignoreUpperBounds() {
-    usesUpperBounds = false;
+  void keepAll(LongConsumer ofGrowth) {
+    charge = ofGrowth;
+  }
+
+  /** Whether {@link #keepAll} was called. Such a scan must not be forked. */
+  boolean keepsAll() {
+    return charge != null;
   }
 
   /** Takes over what a fork has found. */
@@ -200,13 +211,16 @@ final class ListScan {
       unfiltered.offer(likelyRank);
     }
     if (isAccepted) {
+      if (charge != null && kept < most && kept % CHARGED_ROWS == 0) {
+        charge.accept(CANDIDATE_BYTES * CHARGED_ROWS);
+      }
       kept++;
       likely.offer(likelyRank);
       // An estimate that overflowed says nothing, neither against its row nor against others.
       candidates.offer(
           Candidates.of(Float.isNaN(bound) ? Float.NEGATIVE_INFINITY : bound, ordinal));
       float upper = bound + estimates.span(codes, end);
-      if (usesUpperBounds && Float.isFinite(upper)) {
+      if (!keepsAll() && Float.isFinite(upper)) {
         deviations += estimates.deviation(codes, end);
         certain.offer(Candidates.of(upper, ordinal));
       }

@@ -1,5 +1,7 @@
 package io.vicinal.core.ivf;
 
+import io.vicinal.api.Metric;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.exact.NearestSelection;
 import io.vicinal.core.vector.Candidates;
@@ -8,8 +10,6 @@ import io.vicinal.core.vector.IndexVectors;
 import io.vicinal.core.vector.SearchPlan;
 import io.vicinal.core.vector.VectorSource;
 import java.util.Arrays;
-import java.util.function.IntConsumer;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
@@ -24,6 +24,9 @@ final class Rescoring {
 
   /** A long rescoring reads one more vector for so many that are done, since each step sorts. */
   private static final int GROWTH = 16;
+
+  /** A remote cache ignores what does not fit into one round, so reads are announced again. */
+  private static final int ANNOUNCED_AGAIN = 8 * LATER_READ;
 
   private final IndexVectors vectors;
   private final VectorSource source;
@@ -61,9 +64,11 @@ final class Rescoring {
 
   /** Announces the vectors that {@link #upTo} may read. */
   void prefetch(float rank) {
-    int from = done;
-    source.prefetch(
-        end(rank, candidates.length) - from, i -> Candidates.node(candidates[from + i]));
+    announce(done, end(rank, candidates.length));
+  }
+
+  private void announce(int from, int to) {
+    source.prefetch(to - from, i -> Candidates.node(candidates[from + i]));
   }
 
   /** Rescores the candidates that may be within a rank. */
@@ -74,11 +79,11 @@ final class Rescoring {
       if (to == from) {
         return;
       }
-      IntConsumer read = i -> candidates[from + i] = ranked(candidates[from + i]);
+      RequestMeter.current().requireWanted();
       if (isRemote) {
-        IntStream.range(0, to - from).forEach(read);
+        readRemote(from, to);
       } else {
-        ParallelReads.each(to - from, read);
+        ParallelReads.each(to - from, i -> candidates[from + i] = ranked(candidates[from + i]));
       }
       done = to;
       Arrays.sort(candidates, 0, done);
@@ -88,9 +93,33 @@ final class Rescoring {
     }
   }
 
+  /** Reads in the order of the file, so that a small cache fetches no page twice for a batch. */
+  private void readRemote(int from, int to) {
+    for (int i = from; i < to; i++) {
+      candidates[i] = Candidates.of(0, Candidates.node(candidates[i]));
+    }
+    Arrays.sort(candidates, from, to);
+    for (int i = from; i < to; i++) {
+      if ((i - from) % LATER_READ == 0) {
+        announce(i, Math.min(to, i + ANNOUNCED_AGAIN));
+      }
+      candidates[i] = ranked(candidates[i]);
+    }
+  }
+
   /** The rank of the last row that is still wanted, if none is wanted beyond the given rank. */
   float reach(float rank) {
     return rank < limit ? rank : limit;
+  }
+
+  /**
+   * Whether it has k rows at the least distance that the metric has. A tie at any other distance
+   * proves nothing, since duplicates may have crowded out nearer rows.
+   */
+  boolean isUnbeatable() {
+    return vectors.metric().metric() != Metric.DOT
+        && done >= k
+        && Candidates.rank(candidates[k - 1]) <= 0;
   }
 
   /** How many vectors it has read. */

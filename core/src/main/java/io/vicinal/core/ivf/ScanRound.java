@@ -92,7 +92,7 @@ final class ScanRound {
     scan(scan, 0, leading);
     int parts =
         (int) Math.min(codes / StagedSearch.CODES_OF_THREAD, MOST_PART_BYTES / scan.forkBytes());
-    if (parts < 2) {
+    if (parts < 2 || scan.keepsAll()) {
       scan(scan, leading, cells.length);
       return;
     }

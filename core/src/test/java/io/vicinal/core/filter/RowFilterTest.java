@@ -16,8 +16,8 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterBinding;
 import io.vicinal.api.filter.FilterParser;
-import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.core.engine.collection.EngineFixture;
+import io.vicinal.core.memory.FakeMeter;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.segment.SegmentFixture;
 import java.util.ArrayList;
@@ -219,43 +219,16 @@ class RowFilterTest {
     CollectionSchema schema = schema(new Attribute("n", ScalarType.INT32));
     String none = "n = 1" + " OR (n = 2 OR NOT n > 3)".repeat(2_500);
     RowFilter filter = RowFilter.of(FilterBinding.bind(FilterParser.parse(none), schema));
-    LeavingClient client = new LeavingClient();
+    FakeMeter client = new FakeMeter();
     try (BufferAllocator allocator = new RootAllocator()) {
       Rows rows = SegmentFixture.rows(schema, List.of(record(0, "n", 7)), 3, allocator);
       IntPredicate test = client.call(() -> filter.on(rows.rowGroups().get(0)));
       assertThat(test.test(0)).isFalse();
 
-      client.isGone = true;
+      client.leave();
 
       assertThatThrownBy(() -> test.test(0)).hasMessage("gone");
       rows.release();
-    }
-  }
-
-  private static final class LeavingClient implements RequestMeter {
-    private boolean isGone;
-
-    @Override
-    public void requireWanted() {
-      if (isGone) {
-        throw new IllegalStateException("gone");
-      }
-    }
-
-    @Override
-    public void take(long bytes) {}
-
-    @Override
-    public void giveBack(long bytes) {}
-
-    @Override
-    public long taken() {
-      return 0;
-    }
-
-    @Override
-    public RequestMeter part() {
-      return this;
     }
   }
 

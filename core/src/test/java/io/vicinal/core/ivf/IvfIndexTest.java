@@ -75,6 +75,7 @@ class IvfIndexTest {
   private static final UUID OWNER = UUID.fromString("00112233-4455-6677-8899-aabbccddeeff");
   private static final BuildOptions OPTIONS = BuildOptions.onCaller(() -> {});
   private static final IndexEffort DEFAULT = IndexEffort.of(new SearchEffort.Width(64));
+  private static final IndexEffort TARGET = IndexEffort.of(SearchEffort.RecallTarget.DEFAULT);
 
   private final IvfFormat format = new IvfFormat(new FlatFormat());
   private final SplittableRandom random = Seed.ofRun().random();
@@ -189,7 +190,8 @@ class IvfIndexTest {
     for (float[] query : queries) {
       StagedSearch shared = index.begin(query, K, wide, live, 63_000).orElseThrow();
       shared.scan(threads);
-      IndexResult found = shared.finish(RowOrder.BY_ORDINAL, Float.POSITIVE_INFINITY);
+      IndexResult found =
+          shared.finish(RowOrder.BY_ORDINAL, Float.POSITIVE_INFINITY, Float.POSITIVE_INFINITY);
 
       assertThat(found.ordinals()).isEqualTo(search(index, query, wide, live).ordinals());
       assertThat(found.distanceComputations() - found.vectorComparisons()).isEqualTo(rows.length);
@@ -504,21 +506,73 @@ class IvfIndexTest {
   @ParameterizedTest
   @CsvSource({"600, LIST_SCAN", "3000, EXACT_SCAN"})
   void meetsATargetWhereCodesCannotOrderTheNearestRows(int equallyFar, SearchPlan plan) {
-    float[][] rows = gaussian(ROWS);
+    float[][] rows = aroundOrigin(equallyFar);
     float[] query = new float[DIMENSION];
-    for (int row = 0; row < ROWS; row++) {
-      double length = row < equallyFar ? 1 + 1e-5 * row : 3;
-      float scale = (float) (length / distance(Metric.EUCLIDEAN, query, rows[row]));
-      for (int i = 0; i < DIMENSION; i++) {
-        rows[row][i] *= scale;
-      }
-    }
     IndexEffort effort = IndexEffort.of(SearchEffort.RecallTarget.DEFAULT);
 
     IndexResult found = search(index(Metric.EUCLIDEAN, rows), query, effort, null);
 
     assertThat(Arrays.stream(found.ordinals()).filter(row -> row < K)).hasSizeGreaterThan(K - 3);
     assertThat(found.plan()).isEqualTo(plan);
+  }
+
+  /** The first rows are about 1 from the origin, in their order, and the others 3. */
+  private float[][] aroundOrigin(int equallyFar) {
+    float[][] rows = gaussian(ROWS);
+    float[] origin = new float[DIMENSION];
+    for (int row = 0; row < ROWS; row++) {
+      double length = row < equallyFar ? 1 + 1e-5 * row : 3;
+      float scale = (float) (length / distance(Metric.EUCLIDEAN, origin, rows[row]));
+      for (int i = 0; i < DIMENSION; i++) {
+        rows[row][i] *= scale;
+      }
+    }
+    return rows;
+  }
+
+  @Test
+  void scansOnceIfFurtherHitsWouldBeDiscarded() {
+    VectorIndex index = index(Metric.EUCLIDEAN, aroundOrigin(3000));
+    float[] query = new float[DIMENSION];
+    IndexEffort near = new IndexEffort(TARGET.asked(), 1, 0, true, 0.1f);
+    StagedSearch beaten = index.begin(query, K, TARGET, null, ROWS).orElseThrow();
+    beaten.scan(SharedWork.onCaller("a test"));
+
+    assertThat(search(index, query, TARGET, null).plan()).isEqualTo(SearchPlan.EXACT_SCAN);
+    assertThat(search(index, query, near, null).plan()).isEqualTo(SearchPlan.LIST_SCAN);
+    assertThat(
+            beaten.finish(RowOrder.BY_ORDINAL, Float.POSITIVE_INFINITY, 0.1f).vectorComparisons())
+        .isZero();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"EUCLIDEAN", "COSINE"})
+  void readsOnlySomeOfThousandsOfDuplicatesOfTheQuery(Metric metric) {
+    float[][] rows = clustered(ROWS, 0.7f, 0);
+    Arrays.fill(rows, 0, ROWS / 2, rows[0]);
+    // Near copies move the centroid off the duplicates, whose estimates are then uncertain.
+    for (int row = 1; row <= DIMENSION; row++) {
+      rows[row] = rows[0].clone();
+      rows[row][row - 1] += 0.5f;
+    }
+
+    IndexResult found = search(index(metric, rows), rows[0], TARGET, null);
+
+    assertThat(found.distance(K - 1)).isZero();
+    assertThat(found.vectorComparisons()).isLessThan(ROWS / 3);
+  }
+
+  @Test
+  void findsARowThatIsSlightlyNearerThanThousandsOfDuplicates() {
+    float[][] rows = clustered(ROWS, 0.7f, 0);
+    Arrays.fill(rows, 0, ROWS / 2, rows[0]);
+    float[] query = rows[0].clone();
+    query[0] += 1;
+    rows[ROWS - 1] = rows[0].clone();
+    rows[ROWS - 1][0] += 1e-4f;
+
+    assertThat(search(index(Metric.EUCLIDEAN, rows), query, TARGET, null).ordinal(0))
+        .isEqualTo(ROWS - 1);
   }
 
   @Test

@@ -95,7 +95,7 @@ final class DenseSearch extends SegmentSearch {
 
   /** Ends what {@link #begin} began, without the rows beyond a rank. */
   List<Hit> finish(StagedSearch search, float rank, Depth depth, TopHits bound) {
-    return hits(counted(search.finish(byId, rank)), depth, bound);
+    return hits(counted(search.finish(byId, rank, bound.farthest())), depth, bound);
   }
 
   /** Compares all accepted rows with many queries, by the blocked kernel; see {@link #scanned}. */

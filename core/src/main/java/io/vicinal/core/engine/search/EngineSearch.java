@@ -104,7 +104,12 @@ public final class EngineSearch implements ShardSearcher, CheckedShard {
         nearest(
             view.segments(),
             batch,
-            new IndexEffort(target, observed.widening(), effort.leastEf(), observed.hasMargin()),
+            new IndexEffort(
+                target,
+                observed.widening(),
+                effort.leastEf(),
+                observed.hasMargin(),
+                request.selection().maxDistance().orElse(Float.POSITIVE_INFINITY)),
             observed.recall(),
             threads);
     if (view.liveRows() >= RecallMonitor.LEAST_ROWS) {

@@ -34,7 +34,7 @@ record MeasuredStages(StagedSearch search, SegmentExplainer explainer) implement
   }
 
   @Override
-  public IndexResult finish(RowOrder ties, float rank) {
-    return explainer.measure(() -> search.finish(ties, rank));
+  public IndexResult finish(RowOrder ties, float rank, float farthest) {
+    return explainer.measure(() -> search.finish(ties, rank, farthest));
   }
 }

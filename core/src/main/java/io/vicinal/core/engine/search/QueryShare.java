@@ -75,7 +75,12 @@ public record QueryShare(double fraction) {
     }
     return whole.asked() instanceof SearchEffort.Width width
         ? whole.with(new SearchEffort.Width(ef(width.ef())))
-        : new IndexEffort(whole.asked(), whole.widening(), ef(whole.leastEf()), whole.hasMargin());
+        : new IndexEffort(
+            whole.asked(),
+            whole.widening(),
+            ef(whole.leastEf()),
+            whole.hasMargin(),
+            whole.maxDistance());
   }
 
   private int ef(int whole) {

@@ -41,6 +41,7 @@ import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.log.LogPosition;
+import io.vicinal.core.memory.FakeMeter;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.remote.FaultyFiles;
 import io.vicinal.core.remote.RangeCache;
@@ -267,6 +268,48 @@ class RemoteSegmentsTest {
       assertThat(remote.search(nearest(0).withEf(100))).hasSize(10);
 
       assertThat(cache.statistics().rounds() - rounds).isLessThan(25);
+    }
+  }
+
+  @Test
+  void thousandsOfTiedMatchesAreFetchedTogetherAndChargedByTheirNumber() throws IOException {
+    Path tied =
+        write(
+            "tied",
+            SCHEMA,
+            1,
+            SEGMENT_ROWS,
+            id ->
+                new VectorRecord(
+                    RecordId.of("book-" + id),
+                    Map.of("v", vector(id % 4 == 0 ? 0 : id)),
+                    Map.of("year", id % 4)));
+    SearchRequest request =
+        nearest(0).returning(Projection.ID_ONLY).where(FilterParser.parse("year = 0"));
+    try (RangeCache cache = cache(RangeCache.LEAST_BYTES);
+        Opened remote = new Opened(tied, cache.directory(RemoteFiles.of(tied)), SCHEMA);
+        Opened local = Opened.local(tied, SCHEMA)) {
+      FakeMeter meter = new FakeMeter();
+      long rounds = cache.statistics().rounds();
+
+      SearchResult found = meter.call(() -> remote.reader.search(request));
+
+      assertThat(found.neighbors()).isEqualTo(local.search(request.in(SearchMode.EXACT)));
+      assertThat(found.statistics().plan()).contains("LIST_SCAN");
+      assertThat(cache.statistics().rounds() - rounds).isLessThan(100);
+      assertThat(meter.peak()).isLessThan(500_000);
+    }
+  }
+
+  @Test
+  void aSearchForThousandsOfHitsFetchesTheirVectorsTogether() {
+    try (RangeCache cache = cache(RangeCache.LEAST_BYTES);
+        Opened remote = remote(cache, RemoteFiles.of(books))) {
+      long rounds = cache.statistics().rounds();
+
+      assertThat(remote.search(nearest(1).offset(2000))).hasSize(10);
+
+      assertThat(cache.statistics().rounds() - rounds).isLessThan(500);
     }
   }
 

@@ -55,7 +55,7 @@ class StagedQueryTest {
     }
 
     @Override
-    public IndexResult finish(RowOrder ties, float rank) {
+    public IndexResult finish(RowOrder ties, float rank, float farthest) {
       throw new AssertionError("the query ends no search");
     }
   }
