@@ -93,7 +93,7 @@ public record JoinParts(Seq<Expression> operands, Seq<Attribute> neighbor, Neare
 
   /** Whether the joined rows lack a column of the query side. */
   public boolean prunes(Attribute column) {
-    return spec.queryVector() == QueryVector.PRUNED
+    return spec.output().queryVector() == QueryVector.PRUNED
         && query() instanceof Attribute vector
         && vector.exprId().equals(column.exprId());
   }

@@ -20,9 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param mode whether an index may be searched
  * @param effort how hard an index is searched
  * @param maxDistance how far a neighbour may be; infinity for any distance
- * @param outer whether queries without neighbours are kept
+ * @param output what the joined rows have of the queries
  * @param keywords how texts are matched, without the field; null if only vectors are compared
- * @param queryVector whether the joined rows have the column of the query's vector
  */
 public record NearestSpec(
     Metric metric,
@@ -30,9 +29,8 @@ public record NearestSpec(
     SearchMode mode,
     Effort effort,
     float maxDistance,
-    boolean outer,
-    @Nullable KeywordOptions keywords,
-    QueryVector queryVector)
+    Output output,
+    @Nullable KeywordOptions keywords)
     implements Serializable {
   /** The one nearest by the euclidean distance, approximately, in an inner join. */
   public static final NearestSpec NEAREST =
@@ -42,11 +40,20 @@ public record NearestSpec(
           SearchMode.APPROXIMATE,
           new Effort(null, null),
           Float.POSITIVE_INFINITY,
-          false,
-          null,
-          QueryVector.KEPT);
+          new Output(false, QueryVector.KEPT),
+          null);
 
   private static final long serialVersionUID = 1L;
+
+  /**
+   * Says which queries, and which of their columns, the joined rows have.
+   *
+   * @param outer whether queries without neighbours are kept
+   * @param queryVector whether the column of the query's vector is kept
+   */
+  public record Output(boolean outer, QueryVector queryVector) implements Serializable {
+    private static final long serialVersionUID = 1L;
+  }
 
   /** The optimizer prunes the column if nothing above the join reads it. */
   public enum QueryVector {
@@ -98,55 +105,58 @@ public record NearestSpec(
     return effort.recallTarget;
   }
 
+  /** Whether queries without neighbours are kept. */
+  public boolean outer() {
+    return output.outer;
+  }
+
   /** By another metric. */
   public NearestSpec by(Metric other) {
-    return new NearestSpec(other, k, mode, effort, maxDistance, outer, keywords, queryVector);
+    return new NearestSpec(other, k, mode, effort, maxDistance, output, keywords);
   }
 
   /** For another number of neighbours. */
   public NearestSpec withK(int neighbors) {
-    return new NearestSpec(
-        metric, neighbors, mode, effort, maxDistance, outer, keywords, queryVector);
+    return new NearestSpec(metric, neighbors, mode, effort, maxDistance, output, keywords);
   }
 
   /** For the true neighbours. */
   public NearestSpec exact() {
-    return new NearestSpec(
-        metric, k, SearchMode.EXACT, effort, maxDistance, outer, keywords, queryVector);
+    return new NearestSpec(metric, k, SearchMode.EXACT, effort, maxDistance, output, keywords);
   }
 
   /** With an {@code ef} in place of a recall target. */
   public NearestSpec withEf(int ef) {
-    return new NearestSpec(
-        metric, k, mode, new Effort(ef, null), maxDistance, outer, keywords, queryVector);
+    return new NearestSpec(metric, k, mode, new Effort(ef, null), maxDistance, output, keywords);
   }
 
   /** With a recall target in place of an {@code ef}; 1 is {@link #exact}. */
   public NearestSpec withRecallTarget(double recall) {
     return recall == 1
         ? exact()
-        : new NearestSpec(
-            metric, k, mode, new Effort(null, recall), maxDistance, outer, keywords, queryVector);
+        : new NearestSpec(metric, k, mode, new Effort(null, recall), maxDistance, output, keywords);
   }
 
   /** For neighbours that are no farther than a distance. */
   public NearestSpec within(float distance) {
-    return new NearestSpec(metric, k, mode, effort, distance, outer, keywords, queryVector);
+    return new NearestSpec(metric, k, mode, effort, distance, output, keywords);
   }
 
   /** Keeping the queries without neighbours. */
   public NearestSpec leftOuter() {
-    return new NearestSpec(metric, k, mode, effort, maxDistance, true, keywords, queryVector);
+    return new NearestSpec(
+        metric, k, mode, effort, maxDistance, new Output(true, output.queryVector), keywords);
   }
 
   /** By texts, alone or fused with vectors. */
   public NearestSpec matching(KeywordOptions options) {
-    return new NearestSpec(metric, k, mode, effort, maxDistance, outer, options, queryVector);
+    return new NearestSpec(metric, k, mode, effort, maxDistance, output, options);
   }
 
   /** Returns this join with or without the column of the query's vector. */
   public NearestSpec with(QueryVector column) {
-    return new NearestSpec(metric, k, mode, effort, maxDistance, outer, keywords, column);
+    return new NearestSpec(
+        metric, k, mode, effort, maxDistance, new Output(outer(), column), keywords);
   }
 
   /** Whether both sides have vectors, as in all but a keyword join. */
@@ -167,7 +177,7 @@ public record NearestSpec(
   /** For people who read a plan. */
   @Override
   public String toString() {
-    return (outer ? "LeftOuter" : "Inner")
+    return (outer() ? "LeftOuter" : "Inner")
         + (mode == SearchMode.EXACT || !hasVectors() ? ", exact" : ", approximate")
         + ", k = "
         + k
