@@ -18,6 +18,9 @@ public final class IdleMemory {
 
   static final Duration PERIOD = Duration.ofSeconds(5);
 
+  /** Searches are slower while the heap grows again, so a shorter pause between them keeps it. */
+  static final Duration QUIET = Duration.ofSeconds(30);
+
   /** A process that takes more processor time in a period is busy, if only as a replica. */
   static final Duration BUSY = PERIOD.dividedBy(10);
 
@@ -92,7 +95,7 @@ public final class IdleMemory {
   /** Does what is due at the end of a period. */
   void step() {
     boolean isBusy = host.cpuTime().minus(cpuTime).compareTo(BUSY) > 0;
-    boolean isAsked = hasRequests.test(PERIOD);
+    boolean isAsked = hasRequests.test(QUIET);
     if (isShrinking) {
       // The processor time of this period is the collector's.
       isShrinking = false;

@@ -45,6 +45,17 @@ class IdleMemoryTest {
   }
 
   @Test
+  void keepsItsHeapThroughAShortPauseBetweenSearches() {
+    host.spareBytes = IdleMemory.LEAST_BYTES;
+
+    new IdleMemory(host, within -> within.toSeconds() > 20).step();
+    assertThat(host.calls).isEmpty();
+
+    new IdleMemory(host, within -> within.toSeconds() > 35).step();
+    assertThat(host.calls).containsExactly("start");
+  }
+
+  @Test
   void shrinksWhenDataWasFreedWithoutWork() {
     host.spareBytes = IdleMemory.LEAST_BYTES - 1;
     memory.step();
