@@ -43,15 +43,14 @@ def measure(settings: argparse.Namespace, node: processes.Node) -> tuple[str, li
 
     corpus = data.Corpus(settings.rows, settings.model)
     indexes = INDEXES if settings.index == "both" else [settings.index]
-    ours = [engines.Vicinal(node, index, collection=index) for index in indexes]
-    for own in ours:
-        own.storage = "mapped" if settings.mapped else "auto"
+    storage = "mapped" if settings.mapped else "auto"
+    ours = [engines.Vicinal(node, index, collection=index, storage=storage) for index in indexes]
     peers = [] if settings.no_peers else [engines.Lance(WORK / "lance")]
     systems: list[engines.Engine] = [*peers, *ours]
     loaded = [(engine, corpus) for engine in systems]
     if settings.growth:
         tenth = data.Corpus(max(1, settings.rows // 10), settings.model)
-        loaded.append((engines.Vicinal(node, indexes[-1], collection="tenth"), tenth))
+        loaded.append((engines.Vicinal(node, indexes[-1], "tenth", storage), tenth))
     loads = []
     for engine, table in loaded:
         say(f"{engine.name}: loading {table.rows:,} rows")

@@ -102,11 +102,13 @@ def resident(folder: pathlib.Path) -> Iterator[None]:
 class Vicinal:
     name = "Vicinal"
 
-    def __init__(self, node: processes.Node, index: str, collection: str = "blends") -> None:
+    def __init__(
+        self, node: processes.Node, index: str, collection: str = "blends", storage: str = "auto"
+    ) -> None:
         self.node, self.index, self.collection = node, index, collection
         self.path = f"/v1/collections/{collection}"
         self.fields = ["text"]
-        self.storage = "auto"
+        self.storage = storage
         self.folder: pathlib.Path = node.data
         self._searches = http.client.HTTPConnection(
             "127.0.0.1", node.rest, timeout=processes.PATIENCE_SECONDS
