@@ -2,7 +2,7 @@ package io.vicinal.core.hnsw.search;
 
 import java.util.Arrays;
 
-/** Records the ranks of the nodes that a filtered walk expands, accepted or not. One thread. */
+/** Records the ranks of some nodes, such as all that a filtered walk expands. One thread. */
 final class ExpandedRanks {
   private float[] ranks = new float[64];
   private int size;

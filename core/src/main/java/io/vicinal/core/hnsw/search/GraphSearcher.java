@@ -28,12 +28,6 @@ public final class GraphSearcher {
 
   private static final int LEAST_EXPANDED = 64;
 
-  /** The first probe for matches tests so many nodes. */
-  private static final int FIRST_PROBED = 8;
-
-  /** A probe passes over the k nearest nodes, but no more than these, to stay short. */
-  private static final int MOST_PASSED = 10;
-
   private final HnswGraph graph;
   private final IndexVectors vectors;
 
@@ -150,7 +144,8 @@ public final class GraphSearcher {
     frontier.clear();
     begin(scratch, start);
     scratch.batch[0] = start;
-    int count = 1;
+    // Two hops from the start may not reach the matches that the guard has found.
+    int count = hops.isGuarded() ? scratch.gaps.addUnseenMatches(scratch, 1) : 1;
     ExpandedRanks expanded = scratch.expanded;
     expanded.clear();
     float kth = Float.POSITIVE_INFINITY;
@@ -194,27 +189,47 @@ public final class GraphSearcher {
   }
 
   /**
-   * Whether a filter has matches around the first node, and among the nodes that short unfiltered
-   * walks find. In many dimensions, the former lie far beyond the rows nearest to the query.
-   *
-   * <p>The very nearest nodes do not count. They may be the query's own rows, alone among rejected
-   * ones.
+   * Whether a filter has matches around the first node, and all along the nodes that a short
+   * unfiltered walk compares. In many dimensions, the former lie far beyond the rows nearest to the
+   * query.
    */
   private boolean hasNearMatches(
       QueryRanks query, int start, int k, IntPredicate accept, Scratch scratch) {
-    boolean isPossible = scratch.twoHops.hasMatchesAround(graph, start, accept, scratch);
-    int passed = Math.min(k, MOST_PASSED);
-    for (int probed = FIRST_PROBED; isPossible; probed *= 2) {
-      scratch.pool.reset(passed + probed);
-      expand(query, start, 0, scratch);
-      for (int i = passed; i < scratch.pool.size(); i++) {
-        if (accept.test(scratch.pool.node(i))) {
-          return true;
-        }
-      }
-      isPossible = scratch.twoHops.mayAllMiss(probed);
+    if (!scratch.twoHops.hasMatchesAround(graph, start, accept, scratch)) {
+      return false;
     }
-    return false;
+    MatchGaps gaps = scratch.gaps;
+    double share = scratch.twoHops.share();
+    for (int ef = MatchGaps.firstEf(k, share); ; ef *= 2) {
+      gaps.begin(k, share);
+      probe(query, start, ef, accept, scratch);
+      if (!gaps.areByChance()) {
+        return false;
+      }
+      if (gaps.hasEnoughMatches() || scratch.pool.size() < ef) {
+        return gaps.hasEnoughMatches();
+      }
+    }
+  }
+
+  /** Walks without a filter, and gives each node that it compares to the {@link MatchGaps}. */
+  private void probe(QueryRanks query, int start, int ef, IntPredicate accept, Scratch scratch) {
+    CandidatePool pool = scratch.pool;
+    MatchGaps gaps = scratch.gaps;
+    pool.reset(ef);
+    begin(scratch, start);
+    pool.offer(Candidates.of(rank(query, start, scratch), start));
+    gaps.add(pool.sorted()[0], accept);
+    for (int node = pool.expandNearest(); node != IntTable.NONE; node = pool.expandNearest()) {
+      int count = unseenNeighbors(node, 0, scratch);
+      touchList(pool.nearestUnexpanded(), 0, scratch);
+      rankBatch(query, count, scratch);
+      for (int i = 0; i < count; i++) {
+        long candidate = Candidates.of(scratch.ranks[i], scratch.batch[i]);
+        pool.offer(candidate);
+        gaps.add(candidate, accept);
+      }
+    }
   }
 
   /** Whether a node has copies, and k of them and itself are accepted. */

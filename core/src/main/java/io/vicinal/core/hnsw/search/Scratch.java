@@ -37,6 +37,7 @@ public final class Scratch {
   final NearestSelection selection;
   final CandidateHeap frontier = new CandidateHeap();
   final ExpandedRanks expanded = new ExpandedRanks();
+  final MatchGaps gaps = new MatchGaps();
 
   /** The query that is compared with full vectors. */
   public final VectorQuery vectorQuery;

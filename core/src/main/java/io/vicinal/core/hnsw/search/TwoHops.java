@@ -19,9 +19,6 @@ final class TwoHops {
   /** The share of matches around a query must be above this part of their share of all rows. */
   private static final double LEAST_PART = 0.1;
 
-  /** Where so many matches are expected, chance leaves none for under 1 % of the queries. */
-  private static final int MOST_MISSING = 5;
-
   private final int[] near;
   private int[] whole;
 
@@ -60,9 +57,9 @@ final class TwoHops {
     return share > 0;
   }
 
-  /** Whether chance can explain that none of so many nodes matches. */
-  boolean mayAllMiss(int nodes) {
-    return nodes * share < MOST_MISSING;
+  /** The share of all rows that match, in a guarded walk. */
+  double share() {
+    return share;
   }
 
   /**

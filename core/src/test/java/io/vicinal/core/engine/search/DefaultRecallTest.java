@@ -33,6 +33,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -137,13 +138,20 @@ class DefaultRecallTest {
                   Float.POSITIVE_INFINITY);
       twoHops += search.apply(even).plan() == SearchPlan.TWO_HOP_WALK ? 1 : 0;
       // Two hops from the query reach beyond so few rejected rows.
-      float near = index.exact().nearest(query, 50, null).distance(49);
+      float near = index.exact().nearest(query, 70, null).distance(69);
       IntPredicate narrow =
           even.and(row -> ClusteredVectors.distance(Metric.EUCLIDEAN, query, rows[row]) > near);
       assertThat(search.apply(narrow).plan()).isNotEqualTo(SearchPlan.TWO_HOP_WALK);
       int own = index.exact().nearest(query, 1, null).ordinal(0);
       assertThat(search.apply(narrow.or(row -> row == own)).plan())
           .isNotEqualTo(SearchPlan.TWO_HOP_WALK);
+      int[] nearest = index.exact().nearest(query, 30, null).ordinals();
+      for (Set<Integer> strays :
+          List.of(Set.of(nearest[14]), Set.of(nearest[11], nearest[20], nearest[29]))) {
+        assertThat(search.apply(hostile.or(strays::contains)).plan())
+            .as("matches deep inside the rejected rows")
+            .isNotEqualTo(SearchPlan.TWO_HOP_WALK);
+      }
       IndexResult truth = index.exact().nearest(query, K, hostile);
       recall += HnswFixture.recall(search.apply(hostile), truth);
       unguarded +=
