@@ -10,6 +10,7 @@ import io.vicinal.cluster.collection.OpenCollection;
 import io.vicinal.cluster.job.Jobs;
 import io.vicinal.cluster.job.Purges;
 import io.vicinal.cluster.metadata.Aliases;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.peer.FeatureGate;
 import io.vicinal.cluster.raft.LogMember;
 import io.vicinal.cluster.rebalance.BalancePolicy;
@@ -66,6 +67,14 @@ public final class ClusterAdmin {
   /** Tells which features the nodes have agreed to use. */
   public FeatureGate features() {
     return parts.lifecycle().peers().features();
+  }
+
+  /**
+   * Has a standalone node use the newest format version, which ends its way back to a former
+   * release. A cluster does that by itself, so there the call only refuses while a node is behind.
+   */
+  public void finalizeUpgrade() {
+    features().require(Feature.newest(), "finalizing the upgrade");
   }
 
   /** As {@link ShardedCollection#uuid}, by this node's catalog; empty for an unknown name. */

@@ -1,6 +1,7 @@
 package io.vicinal.cluster.peer;
 
 import java.util.Arrays;
+import java.util.Comparator;
 
 /**
  * Lists what nodes may log or ask of each other, with the format version that introduced each
@@ -107,13 +108,17 @@ public enum Feature {
   RECALL_TIMES(17);
 
   /** The newest format version that this release supports. */
-  public static final int NEWEST_VERSION =
-      Arrays.stream(values()).mapToInt(Feature::version).max().orElseThrow();
+  public static final int NEWEST_VERSION = newest().version();
 
   private final int version;
 
   Feature(int version) {
     this.version = version;
+  }
+
+  /** A feature of the newest format version. */
+  public static Feature newest() {
+    return Arrays.stream(values()).max(Comparator.comparingInt(Feature::version)).orElseThrow();
   }
 
   /** The format version that introduced this feature. */

@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ReadLevel;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.ClusterAdmin;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.raft.LogMember;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.Role;
@@ -14,8 +15,11 @@ import io.vicinal.protocol.cluster.NewNode;
 import io.vicinal.protocol.cluster.NodeReference;
 import io.vicinal.protocol.cluster.ReplicasDocument;
 import io.vicinal.protocol.cluster.SplitDocument;
+import io.vicinal.protocol.cluster.VersionsDocument;
 import io.vicinal.server.config.MemberList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -42,6 +46,7 @@ final class ClusterRoutes {
         Route.post(CLUSTER + "/balance", this::balance),
         Route.post(CLUSTER + "/splits", this::split),
         Route.post(CLUSTER + "/replicas", this::setReplicas),
+        Route.post(CLUSTER + "/finalize-upgrade", this::finalizeUpgrade),
         Route.post(NODES, this::add),
         Route.delete(NODE, this::remove),
         Route.post(NODE + "/drain", this::drain),
@@ -88,6 +93,17 @@ final class ClusterRoutes {
     SplitDocument wanted = exchange.body(SplitDocument.class);
     cluster.split(wanted.collection(), wanted.shards());
     exchange.answer(200, wanted);
+  }
+
+  private void finalizeUpgrade(Exchange exchange) {
+    exchange.allowParameters();
+    changes(exchange).finalizeUpgrade();
+    // The status of a standalone node has no versions.
+    exchange.answer(
+        200,
+        Objects.requireNonNullElse(
+            status.apply(ReadLevel.ANY).versions(),
+            new VersionsDocument(Feature.NEWEST_VERSION, Map.of())));
   }
 
   private void add(Exchange exchange) {

@@ -50,6 +50,7 @@ import picocli.CommandLine.Parameters;
       ClusterCommand.Maintenance.class,
       ClusterCommand.Add.class,
       ClusterCommand.Remove.class,
+      ClusterCommand.FinalizeUpgrade.class,
       RecoverCommand.class
     })
 public final class ClusterCommand extends CommandGroup {
@@ -366,6 +367,30 @@ public final class ClusterCommand extends CommandGroup {
     public void run() {
       NodeReference answer = target.client().delete(path(node), NodeReference.class);
       format.print(target, answer, List.of("node " + node + " is removed: stop it"));
+    }
+  }
+
+  /** Moves a standalone node to the newest format version. */
+  @Command(
+      name = "finalize-upgrade",
+      description = {
+        "Moves an upgraded standalone node to the newest format version.",
+        "The node cannot return to its former release afterwards. A cluster raises its version by"
+            + " itself, so there the command only fails while a node is not upgraded."
+      },
+      mixinStandardHelpOptions = true,
+      versionProvider = VersionProvider.class,
+      footerHeading = "%nExample:%n",
+      footer = {"  vicinal cluster finalize-upgrade"})
+  static final class FinalizeUpgrade implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final AnswerFormat format = new AnswerFormat();
+
+    @Override
+    public void run() {
+      VersionsDocument versions =
+          target.client().post(CLUSTER + "/finalize-upgrade", Map.of(), VersionsDocument.class);
+      format.print(target, versions, List.of(line(versions)));
     }
   }
 

@@ -1,8 +1,10 @@
 package io.vicinal.server.cli.cluster;
 
+import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
@@ -12,6 +14,9 @@ import io.vicinal.client.BatchWriter;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.client.ScanEndpoint;
+import io.vicinal.cluster.peer.Feature;
+import io.vicinal.cluster.upgrade.MembersFile;
+import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.protocol.cluster.ClusterDocument;
 import io.vicinal.protocol.cluster.ClusterDocument.LogDocument;
 import io.vicinal.protocol.cluster.ClusterDocument.MemberDocument;
@@ -21,6 +26,8 @@ import io.vicinal.protocol.cluster.VersionsDocument;
 import io.vicinal.server.TestNode;
 import io.vicinal.server.cli.Outcome;
 import io.vicinal.testkit.TestPorts;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +52,31 @@ class ClusterCommandTest {
       assertThat(Outcome.of("cluster", "status", "--json", at).out())
           .contains("\"nodes\" : [ ]", "\"name\" : \"the cluster's metadata\"");
     }
+  }
+
+  @Test
+  void finalizesTheUpgradeOfAStandaloneNode(@TempDir Path data) throws IOException {
+    TestNode.start(data).close();
+    Files.delete(data.resolve(MembersFile.FILE));
+    MembersFile.create(FileSystemDirectory.open(data), 16);
+
+    try (TestNode node = TestNode.start(data);
+        RemoteDatabase database = node.connect()) {
+      String at = "--node=" + node.node().restUri();
+      Outcome.of("collections", "create", "books", at, "--vector=v:3:dot");
+      assertThat(database.collection("books").usesIvfCells()).isFalse();
+
+      for (int time = 0; time < 2; time++) {
+        assertThat(Outcome.of("cluster", "finalize-upgrade", at).out().lines())
+            .containsExactly("format version " + Feature.NEWEST_VERSION + " in use");
+      }
+
+      assertThat(database.collection("books").usesIvfCells()).isTrue();
+    }
+    assertRefused(
+        ErrorCode.FORMAT_TOO_NEW,
+        () -> MembersFile.open(FileSystemDirectory.open(data), 16),
+        "version " + Feature.NEWEST_VERSION);
   }
 
   @Test
