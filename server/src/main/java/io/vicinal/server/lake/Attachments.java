@@ -14,6 +14,7 @@ import io.vicinal.core.catalog.ExternalEntry;
 import io.vicinal.core.engine.CloseReason;
 import io.vicinal.core.engine.collection.DirectoryVersion;
 import io.vicinal.core.engine.recall.CheckedRecall;
+import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.remote.RangeCache;
 import io.vicinal.server.config.NodeConfiguration;
@@ -33,6 +34,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Serves the attached directories of the catalog on one node, and polls them for new versions.
@@ -129,7 +131,8 @@ public final class Attachments implements AutoCloseable {
       // Refuses an illegal name, and that of a staged collection.
       CollectionSpec unused =
           AttachedCollection.of(directory, embedder, searchers).spec().named(name);
-      requireReadableByAllNodes(entry.location());
+      requireReadableByAllNodes(
+          database.admin().features(), entry.location(), () -> storage.list(entry.location()));
       database.externals().create(entry);
     } catch (RuntimeException | Error e) {
       directory.close(CloseReason.DROPPED);
@@ -139,10 +142,19 @@ public final class Attachments implements AutoCloseable {
     return collection(entry);
   }
 
-  private void requireReadableByAllNodes(String location) {
-    FeatureGate features = database.admin().features();
-    if (!features.isInUse(Feature.IVF_CELLS)
-        && DirectoryVersion.needsCells(storage.list(location))) {
+  /**
+   * Refuses a directory that an older node of the cluster cannot read, now or after the first
+   * write. That node would go on serving the empty version. A standalone node gives up its rollback
+   * only for cells that are sure to come.
+   */
+  static void requireReadableByAllNodes(
+      FeatureGate features, String location, Supplier<StorageDirectory> listing) {
+    if (features.isInUse(Feature.IVF_CELLS)) {
+      return;
+    }
+    StorageDirectory root = listing.get();
+    if (DirectoryVersion.needsCells(root)
+        || (!features.allows(Feature.IVF_CELLS) && DirectoryVersion.mayNeedCells(root))) {
       features.require(Feature.IVF_CELLS, "directory " + location + " with 'ivf-version' 2");
     }
   }

@@ -4,6 +4,7 @@ import static io.vicinal.server.lake.TestDirectory.books;
 import static io.vicinal.server.lake.TestDirectory.vector;
 import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -152,6 +153,9 @@ class AttachmentTest {
     try (TestNode upgraded = start("upgraded");
         RemoteDatabase database = upgraded.connect()) {
       database.createCollection(CollectionSpec.of("own", BOOKS));
+      TestDirectory empty = new TestDirectory(lake.resolve("gated_empty"), books(IndexType.AUTO));
+      empty.publishEmpty(IndexRevision.CELLS);
+      database.attachCollection("empty", empty.location());
       for (IndexType index : List.of(IndexType.HNSW, IndexType.IVF)) {
         TestDirectory directory = new TestDirectory(lake.resolve("gated_" + index), books(index));
         directory.publish(directory.segment(books(0, 10)));
@@ -176,6 +180,25 @@ class AttachmentTest {
 
     assertThat(DirectoryVersion.needsCells(FileSystemDirectory.openReadOnly(root)))
         .isEqualTo(needsCells);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"AUTO, CELLS, true", "AUTO, INITIAL, false", "HNSW, CELLS, false"})
+  void aClusterWithOlderNodesRefusesAnEmptyDirectoryWhoseFirstWriteMayHaveCells(
+      IndexType index, IndexRevision revision, boolean isRefused, @TempDir Path root) {
+    new TestDirectory(root, books(index)).publishEmpty(revision);
+    Runnable attach =
+        () ->
+            Attachments.requireReadableByAllNodes(
+                feature -> feature.version() <= 16,
+                "books",
+                () -> FileSystemDirectory.openReadOnly(root));
+
+    if (isRefused) {
+      assertRefused(ErrorCode.INVALID_ARGUMENT, attach::run, "needs format version 17");
+    } else {
+      assertThatCode(attach::run).doesNotThrowAnyException();
+    }
   }
 
   @Test

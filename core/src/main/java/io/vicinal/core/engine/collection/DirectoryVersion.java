@@ -82,15 +82,25 @@ public final class DirectoryVersion implements AutoCloseable {
         .isPresent();
   }
 
+  /** Whether a directory is empty, and its first write gets cells if that write is large. */
+  public static boolean mayNeedCells(StorageDirectory root) {
+    return latest(root)
+        .map(versionId -> manifest(root, versionId))
+        .filter(manifest -> manifest.segments().isEmpty() && addsCells(manifest, IndexType.AUTO))
+        .isPresent();
+  }
+
   private static boolean needsCells(StorageDirectory root, DirectoryManifest manifest) {
-    boolean addsCells =
-        manifest.revision() == IndexRevision.CELLS
-            && manifest.spec().schema().vectorFields().stream()
-                .anyMatch(field -> field.index() == IndexType.IVF);
-    return addsCells
+    return addsCells(manifest, IndexType.IVF)
         || manifest.segments().stream()
             .map(segment -> DirectorySegments.folder(root, segment))
             .anyMatch(folder -> SegmentCopies.hasInvertedFile(folder, IndexRevision.CELLS));
+  }
+
+  private static boolean addsCells(DirectoryManifest manifest, IndexType index) {
+    return manifest.revision() == IndexRevision.CELLS
+        && manifest.spec().schema().vectorFields().stream()
+            .anyMatch(field -> field.index() == index);
   }
 
   static Optional<VersionId> latest(StorageDirectory root) {
