@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -96,9 +97,9 @@ final class MergeMemory {
           sources.size() == 1
               ? fitOptionalRewrite(
                   sources, target, reservation, "keeps the space of its deleted rows")
-              : fitMerge(sources, target, reservation);
-      if (!fitting.isEmpty()
-          && (sources.size() == 1 || Compaction.pays(fitting, target.policy()))) {
+              : fitMerge(
+                  sources, some -> Compaction.pays(some, target.policy()), target, reservation);
+      if (!fitting.isEmpty()) {
         return new Compaction(fitting);
       }
       candidates.removeIf(each -> each.segment() == sources.get(0).segment());
@@ -126,7 +127,7 @@ final class MergeMemory {
       List<SegmentView> outdated, MergeTarget target, Reservation reservation) {
     List<SegmentView> together = Compaction.oldestThatFit(outdated, target.policy());
     List<SegmentView> fitting =
-        together.size() < 2 ? List.of() : fitMerge(together, target, reservation);
+        together.size() < 2 ? List.of() : fitMerge(together, some -> true, target, reservation);
     for (int i = 0; fitting.isEmpty() && i < outdated.size(); i++) {
       fitting =
           fitOptionalRewrite(
@@ -135,18 +136,29 @@ final class MergeMemory {
     return fitting;
   }
 
-  /** As many of the first segments as fit; none rather than one, which would gain nothing. */
+  /**
+   * As many of the first segments as pay and fit; none rather than one, which would gain nothing.
+   * The memory is asked for last, since that may cancel a merge at rest.
+   */
   private List<SegmentView> fitMerge(
-      List<SegmentView> sources, MergeTarget target, Reservation reservation) {
+      List<SegmentView> sources,
+      Predicate<List<SegmentView>> pays,
+      MergeTarget target,
+      Reservation reservation) {
     quantizes = true;
+    List<SegmentView> fewest = sources;
     for (int count = sources.size(); count >= 2; count--) {
-      if ((!target.policy().isOptional() || disk.isAmpleFor(sources.subList(0, count)))
-          && disk.admits(sources.subList(0, count))
-          && reserve(reservation, bytes(sources.subList(0, count), target, true), target)) {
-        return sources.subList(0, count);
+      List<SegmentView> first = sources.subList(0, count);
+      if (pays.test(first)) {
+        fewest = first;
+        if ((!target.policy().isOptional() || disk.isAmpleFor(first))
+            && disk.admits(first)
+            && reserve(reservation, bytes(first, target, true), target)) {
+          return first;
+        }
       }
     }
-    isPutOff |= bytes(sources.subList(0, 2), target, true) <= budget.limit(MemoryPart.MERGES);
+    isPutOff |= bytes(fewest, target, true) <= budget.limit(MemoryPart.MERGES);
     return List.of();
   }
 
