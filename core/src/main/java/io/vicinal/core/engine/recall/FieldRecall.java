@@ -64,6 +64,9 @@ final class FieldRecall {
   private @Nullable QueryDistribution lastChecked;
   private boolean needsFullSample;
 
+  /** The searches that the present check has begun. */
+  private int searchesOfCheck;
+
   /** The sample that waits for its check, or is being checked. */
   private volatile @Nullable Sample due;
 
@@ -211,16 +214,25 @@ final class FieldRecall {
     } finally {
       long nanos = clock.getAsLong() - start;
       if (found.isEmpty()) {
-        abandon(nanos);
+        abandon(sample, nanos);
       } else {
         publish(sample, found, nanos);
       }
     }
   }
 
-  /** The precaution and the prepaid queries stay. The time is charged, which limits the retries. */
-  private synchronized void abandon(long nanos) {
-    budget.checked(0, nanos);
+  /** Notes that the present check begins a search, which may download. */
+  synchronized void countSearchOfCheck() {
+    searchesOfCheck++;
+  }
+
+  /**
+   * The precaution stays. The check is charged for its time and for a query for each search that it
+   * has begun, which limits the retries. A failure at the start thus spends few prepaid queries.
+   */
+  private synchronized void abandon(Sample sample, long nanos) {
+    budget.checked(Math.min(searchesOfCheck, sample.queries().size()), nanos);
+    searchesOfCheck = 0;
     due = null;
   }
 
@@ -258,6 +270,7 @@ final class FieldRecall {
     needsFullSample =
         sample.isFull() ? hasLeapt : found.values().stream().anyMatch(each -> each.widening() > 1);
     budget.checked(sample.queries().size(), nanos);
+    searchesOfCheck = 0;
     due = null;
     if (lastChecked == null) {
       // The queries have changed since the sample was taken.

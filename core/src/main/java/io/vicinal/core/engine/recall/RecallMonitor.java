@@ -166,9 +166,14 @@ public final class RecallMonitor {
 
   private Map<RecallGoal, ObservedRecall> check(
       SchemaVersion schema, String field, FieldRecall.Sample sample) {
-
+    FieldRecall recall = of(schema, field);
+    Runnable beforeSearch =
+        () -> {
+          beforeQuery.run();
+          recall.countSearchOfCheck();
+        };
     try (CheckedShard search = searches.apply(schema)) {
-      return new RecallCheck(search, field, sample, of(schema, field).observed(), beforeQuery)
+      return new RecallCheck(search, field, sample, recall.observed(), beforeSearch)
           .run(clock.instant().truncatedTo(ChronoUnit.MILLIS));
     } catch (VicinalException e) {
       if (e.code() != ErrorCode.UNAVAILABLE) {

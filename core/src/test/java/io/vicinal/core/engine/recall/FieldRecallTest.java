@@ -125,6 +125,25 @@ class FieldRecallTest {
     assertThat(queriesUntilCheck(GOAL)).hasValue(FieldRecall.WINDOW);
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, 32", "10, 320", "500, 1024"})
+  void aFailedCheckPaysForTheDownloadsOfItsSearches(int searches, int paying) {
+    downloads = true;
+    for (int failure = 0; failure < 2; failure++) {
+      queriesUntilCheck(GOAL);
+      failAfter(FieldRecall.WINDOW);
+    }
+    // The credit is spent, so searches must pay for all of the next check.
+    assertThat(queriesUntilCheck(GOAL)).isEmpty();
+    assertThat(queriesUntilCheck(GOAL)).isPresent();
+
+    failAfter(searches);
+
+    int first = queriesUntilCheck(GOAL).orElse(MOST_QUERIES);
+    assertThat(first < MOST_QUERIES ? first : first + queriesUntilCheck(GOAL).orElseThrow())
+        .isEqualTo(paying);
+  }
+
   @Test
   void comparesFilteredQueriesByTheirCentroidAlone() {
     queriesUntilCheck(GOAL);
@@ -209,6 +228,16 @@ class FieldRecallTest {
       }
     }
     return OptionalInt.empty();
+  }
+
+  private void failAfter(int searches) {
+    field.check(
+        sample -> {
+          for (int i = 0; i < searches; i++) {
+            field.countSearchOfCheck();
+          }
+          return Map.of();
+        });
   }
 
   private void check(double widening) {
