@@ -26,6 +26,8 @@ public record LocalSearch(Map<Integer, ShardSearcher> shards, Executor pool, int
   /** Distances for each thread, about a quarter of a millisecond. */
   private static final long LEAST_WORK = 5000;
 
+  private static final long[] NO_COSTS = {};
+
   private record Task(int number, ShardSearcher shard, QueryBatch batch, int firstQuery) {
     Task slice(int from, int to) {
       return new Task(
@@ -67,13 +69,17 @@ public record LocalSearch(Map<Integer, ShardSearcher> shards, Executor pool, int
     }
     RequestMeter meter = RequestMeter.current();
     boolean isDivisible = mostThreads > 1 && (tasks.size() > 1 || firstQuery > 1);
-    long cost = isDivisible ? cost(tasks) : 0;
+    long[] costs = isDivisible ? costsOfAQuery(tasks) : NO_COSTS;
+    long cost = 0;
+    for (int i = 0; i < costs.length; i++) {
+      cost += tasks.get(i).batch().size() * costs[i];
+    }
     int threads = threadsFor(cost);
     if (threads <= 1) {
       tasks.forEach(task -> run(task, merge, meter, mostThreads));
       return;
     }
-    List<Task> slices = slices(tasks, (cost + threads - 1) / threads);
+    List<Task> slices = slices(tasks, costs, (cost + threads - 1) / threads);
     int used = Math.min(threads, slices.size());
     new SharedWork("a search", pool, used)
         .each(0, slices.size(), i -> run(slices.get(i), merge, meter, mostThreads / used));
@@ -107,12 +113,8 @@ public record LocalSearch(Map<Integer, ShardSearcher> shards, Executor pool, int
     }
   }
 
-  private static long cost(List<Task> tasks) {
-    long cost = 0;
-    for (Task task : tasks) {
-      cost += task.batch().size() * task.shard().cost(task.batch());
-    }
-    return cost;
+  private static long[] costsOfAQuery(List<Task> tasks) {
+    return tasks.stream().mapToLong(task -> task.shard().cost(task.batch())).toArray();
   }
 
   private int threadsFor(long cost) {
@@ -120,15 +122,12 @@ public record LocalSearch(Map<Integer, ShardSearcher> shards, Executor pool, int
   }
 
   /** Divides no more than it must: the queries of a task share scans and the processor's cache. */
-  private static List<Task> slices(List<Task> tasks, long costOfThread) {
+  private static List<Task> slices(List<Task> tasks, long[] costsOfAQuery, long costOfThread) {
     List<Task> slices = new ArrayList<>();
-    for (Task task : tasks) {
+    for (int i = 0; i < tasks.size(); i++) {
+      Task task = tasks.get(i);
       int size = task.batch().size();
-      int step =
-          size == 1
-              ? 1
-              : (int)
-                  Math.min(size, 1 + costOfThread / Math.max(1, task.shard().cost(task.batch())));
+      int step = (int) Math.min(size, 1 + costOfThread / Math.max(1, costsOfAQuery[i]));
       for (int from = 0; from < size; from += step) {
         slices.add(task.slice(from, Math.min(size, from + step)));
       }
