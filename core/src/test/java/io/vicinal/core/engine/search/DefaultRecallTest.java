@@ -30,6 +30,7 @@ import io.vicinal.core.vector.ClusteredVectors;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.SearchPlan;
 import java.util.ArrayDeque;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -120,6 +121,7 @@ class DefaultRecallTest {
     int twoHops = 0;
     double recall = 0;
     double unguarded = 0;
+    DoubleSummaryStatistics withStrays = new DoubleSummaryStatistics();
     for (int i = 0; i < QUERIES; i++) {
       float[] query = EngineFixture.vector(4, random).toArray();
       IntPredicate even = row -> row % 5 == 0;
@@ -148,9 +150,12 @@ class DefaultRecallTest {
       int[] nearest = index.exact().nearest(query, 30, null).ordinals();
       for (Set<Integer> strays :
           List.of(Set.of(nearest[14]), Set.of(nearest[11], nearest[20], nearest[29]))) {
-        assertThat(search.apply(hostile.or(strays::contains)).plan())
+        IntPredicate filter = hostile.or(strays::contains);
+        IndexResult found = search.apply(filter);
+        assertThat(found.plan())
             .as("matches deep inside the rejected rows")
             .isNotEqualTo(SearchPlan.TWO_HOP_WALK);
+        withStrays.accept(HnswFixture.recall(found, index.exact().nearest(query, K, filter)));
       }
       IndexResult truth = index.exact().nearest(query, K, hostile);
       recall += HnswFixture.recall(search.apply(hostile), truth);
@@ -159,6 +164,7 @@ class DefaultRecallTest {
     }
     assertThat(twoHops).isGreaterThan(QUERIES / 2);
     assertThat(recall / QUERIES).isGreaterThan(0.95);
+    assertThat(withStrays.getAverage()).isGreaterThan(0.95);
     assertThat(unguarded / QUERIES).isLessThan(0.95);
   }
 
