@@ -111,7 +111,7 @@ final class FieldRecall {
         observed.entrySet().stream()
             .filter(each -> each.getKey().target().recall() <= goal.target().recall())
             .mapToDouble(each -> each.getValue().widening())
-            .filter(Double::isFinite)
+            .map(widening -> Double.isFinite(widening) ? widening : RecallCheck.MOST_WIDENING)
             .max()
             .orElse(1);
     return new ObservedRecall(widest, Optional.empty());

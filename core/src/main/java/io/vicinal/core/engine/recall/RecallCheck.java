@@ -36,7 +36,7 @@ final class RecallCheck {
   private static final double STEP = 1.5;
 
   /** Where more than this is needed, searches become exact. */
-  private static final double MOST_WIDENING = 200;
+  static final double MOST_WIDENING = 200;
 
   /** So much may a sample's recall, less its standard error, be below the target. */
   private static final double TOLERANCE = 0.005;

@@ -99,6 +99,15 @@ class FieldRecallTest {
   }
 
   @Test
+  void lendsTheGreatestWideningWhereAGoalNeedsExactSearches() {
+    queriesUntilCheck(GOAL);
+    check(Double.POSITIVE_INFINITY);
+
+    assertThat(field.observed(new RecallGoal(GOAL.target(), 20, 0)).widening())
+        .isEqualTo(RecallCheck.MOST_WIDENING);
+  }
+
+  @Test
   void checksTheNextWindowAfterAFailure() {
     queriesUntilCheck(GOAL);
     assertThatThrownBy(
