@@ -143,9 +143,9 @@ public final class Attachments implements AutoCloseable {
   }
 
   /**
-   * Refuses a directory that an older node of the cluster cannot read, now or after the first
-   * write. That node would go on serving the empty version. A standalone node gives up its rollback
-   * only for cells that are sure to come.
+   * Refuses a directory that an older node of the cluster cannot read, now or after an ordinary
+   * write. That node would go on serving the former version. A standalone node gives up its
+   * rollback only for cells that are sure to come.
    */
   static void requireReadableByAllNodes(
       FeatureGate features, String location, Supplier<StorageDirectory> listing) {

@@ -154,7 +154,7 @@ class AttachmentTest {
         RemoteDatabase database = upgraded.connect()) {
       database.createCollection(CollectionSpec.of("own", BOOKS));
       TestDirectory empty = new TestDirectory(lake.resolve("gated_empty"), books(IndexType.AUTO));
-      empty.publishEmpty(IndexRevision.CELLS);
+      empty.publishWith(IndexRevision.CELLS);
       database.attachCollection("empty", empty.location());
       for (IndexType index : List.of(IndexType.HNSW, IndexType.IVF)) {
         TestDirectory directory = new TestDirectory(lake.resolve("gated_" + index), books(index));
@@ -176,7 +176,7 @@ class AttachmentTest {
   })
   void anEmptyDirectoryNeedsCellsOnlyIfItsNextSegmentIsSureToHaveThem(
       IndexType index, IndexRevision revision, boolean needsCells, @TempDir Path root) {
-    new TestDirectory(root, books(index)).publishEmpty(revision);
+    new TestDirectory(root, books(index)).publishWith(revision);
 
     assertThat(DirectoryVersion.needsCells(FileSystemDirectory.openReadOnly(root)))
         .isEqualTo(needsCells);
@@ -186,7 +186,7 @@ class AttachmentTest {
   @CsvSource({"AUTO, CELLS, true", "AUTO, INITIAL, false", "HNSW, CELLS, false"})
   void aClusterWithOlderNodesRefusesAnEmptyDirectoryWhoseFirstWriteMayHaveCells(
       IndexType index, IndexRevision revision, boolean isRefused, @TempDir Path root) {
-    new TestDirectory(root, books(index)).publishEmpty(revision);
+    new TestDirectory(root, books(index)).publishWith(revision);
     Runnable attach =
         () ->
             Attachments.requireReadableByAllNodes(
@@ -199,6 +199,21 @@ class AttachmentTest {
     } else {
       assertThatCode(attach::run).doesNotThrowAnyException();
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void aSmallDirectoryMayGetCellsOnlyIfItHasATextIndex(boolean hasText, @TempDir Path folder) {
+    CollectionSchema plain = books(IndexType.AUTO);
+    Path root = folder.resolve("books");
+    TestDirectory directory =
+        new TestDirectory(
+            root,
+            hasText ? plain.withTextField(TextField.of("text", TextAnalyzer.ENGLISH)) : plain);
+    directory.publishWith(IndexRevision.CELLS, directory.segment(books(0, 10)));
+
+    assertThat(DirectoryVersion.mayNeedCells(FileSystemDirectory.openReadOnly(root)))
+        .isEqualTo(hasText);
   }
 
   @Test

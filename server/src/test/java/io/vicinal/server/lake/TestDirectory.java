@@ -118,10 +118,10 @@ public final class TestDirectory {
     return publishAs(++version, segments);
   }
 
-  /** Publishes a version without segments, whose jobs will add indexes of a revision. */
-  void publishEmpty(IndexRevision revision) {
+  /** Publishes a version whose jobs will add indexes of a revision. */
+  void publishWith(IndexRevision revision, ShippedSegment... segments) {
     DirectoryManifest manifest =
-        new DirectoryManifest(CollectionSpec.of("directory", schema), List.of());
+        new DirectoryManifest(CollectionSpec.of("directory", schema), List.of(segments));
     write(new VersionId(++version, UUID.randomUUID()).manifest(), manifest.with(revision).encode());
   }
 

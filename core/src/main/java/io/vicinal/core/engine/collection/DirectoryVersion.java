@@ -16,6 +16,7 @@ import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.SegmentCopies;
+import io.vicinal.core.text.TextIndexes;
 import io.vicinal.core.vector.SharedWork;
 import java.util.HashMap;
 import java.util.Map;
@@ -82,11 +83,18 @@ public final class DirectoryVersion implements AutoCloseable {
         .isPresent();
   }
 
-  /** Whether a directory is empty, and its first write gets cells if that write is large. */
+  /**
+   * Whether a large write to a directory gets cells without any option. The first write chooses the
+   * directory's layout, and a directory with a text index is always read by range.
+   */
   public static boolean mayNeedCells(StorageDirectory root) {
     return latest(root)
         .map(versionId -> manifest(root, versionId))
-        .filter(manifest -> manifest.segments().isEmpty() && addsCells(manifest, IndexType.AUTO))
+        .filter(manifest -> addsCells(manifest, IndexType.AUTO))
+        .filter(
+            manifest ->
+                manifest.segments().isEmpty()
+                    || !TextIndexes.Key.of(manifest.spec().schema()).isEmpty())
         .isPresent();
   }
 
