@@ -31,6 +31,9 @@ public final class MetricDistance {
   /** The unit roundoff of float32. */
   private static final float ROUNDING = 0x1p-24f;
 
+  /** A factor that is nearer to 1 changes no float32. About half of all unit vectors have one. */
+  private static final double NO_CHANGE = 0x1p-25;
+
   private final Metric metric;
   private final DistanceKernels kernels;
 
@@ -164,6 +167,9 @@ public final class MetricDistance {
 
   /** Multiplies a vector with a factor, in place; each product is rounded once, from float64. */
   public void scale(float[] vector, int offset, int d, double factor) {
+    if (Math.abs(factor - 1) < NO_CHANGE) {
+      return;
+    }
     // The signs cancel. Widened straight from memory, each component waits for the one before on
     // Intel processors, and the loop takes four times as long.
     double negated = -factor;

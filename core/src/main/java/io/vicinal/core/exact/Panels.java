@@ -50,10 +50,22 @@ public final class Panels {
    * @param middle taken away from each; near them, so that their products keep their digits
    */
   public Panels fill(Source source, int[] all, int from, int to, float[] middle) {
-    centre = middle;
-    size = to - from;
-    longest = 0;
+    reset(to - from, middle);
     numbers = Arrays.copyOfRange(all, from, to);
+    for (int panel = 0; panel * lanes < size; panel++) {
+      pack(source, panel);
+    }
+    return this;
+  }
+
+  /**
+   * Replaces the vectors by so many that are not packed. Once the caller has {@linkplain #measure
+   * measured} each of them, their penalties and the longest length are known.
+   */
+  void reset(int count, float[] middle) {
+    centre = middle;
+    size = count;
+    longest = 0;
     int panels = (size + lanes - 1) / lanes;
     int had = packed.length;
     if (had < panels) {
@@ -65,20 +77,23 @@ public final class Panels {
       }
     }
     for (int panel = 0; panel < panels; panel++) {
-      pack(source, panel);
+      Arrays.fill(penalties[panel], Float.POSITIVE_INFINITY);
     }
-    return this;
+  }
+
+  /** Notes the squared length of the vector at an index, less the centre. */
+  void measure(int index, float squares) {
+    penalties[index / lanes][index % lanes] = -bounds.bias(squares);
+    longest = Math.max(longest, bounds.length(squares));
   }
 
   private void pack(Source source, int panel) {
     int stride = centre.length + GAP;
     int count = Math.min(lanes, size - panel * lanes);
-    Arrays.fill(penalties[panel], Float.POSITIVE_INFINITY);
     for (int lane = 0; lane < count; lane++) {
       source.locate(numbers[panel * lanes + lane], place);
       float squares = tiles.centre(place.array(), place.offset(), centre, stage, lane * stride);
-      penalties[panel][lane] = -bounds.bias(squares);
-      longest = Math.max(longest, bounds.length(squares));
+      measure(panel * lanes + lane, squares);
     }
     for (int lane = 0; lane < count; lane += 4) {
       transposeFour(stage, lane * stride, stride, packed[panel], lane, lanes);

@@ -49,6 +49,7 @@ final class ScanTiles {
   private boolean mayCode;
   private int size;
   private boolean rowsAreCoded;
+  private boolean rowsArePacked;
   private boolean coded;
   private double credit = MOST_CREDIT;
 
@@ -84,11 +85,17 @@ final class ScanTiles {
     if (bounds.usesCentre()) {
       findCentre();
     }
-    panels.fill((row, place) -> place.set(rows[row], 0), places, 0, size, centre);
     rowsAreCoded = mayCode && Math.min(size, queries) >= LEAST_CODED_PAIRS;
     if (rowsAreCoded) {
       encodeRows();
+    } else {
+      packRows();
     }
+  }
+
+  private void packRows() {
+    panels.fill((row, place) -> place.set(rows[row], 0), places, 0, size, centre);
+    rowsArePacked = true;
   }
 
   /** As {@link Centre}, but cheap enough for a run of a few rows. */
@@ -113,12 +120,15 @@ final class ScanTiles {
     block.centreOn(centre);
   }
 
+  /** Leaves the floats unpacked, since most runs never compare them. */
   private void encodeRows() {
     int lanes = tiles.panelQueries();
+    panels.reset(size, centre);
+    rowsArePacked = false;
     codeBlock.clear();
     for (int panel = 0; panel * lanes < size; panel++) {
       for (int row = panel * lanes; row < Math.min(size, (panel + 1) * lanes); row++) {
-        encode(rows[row]);
+        panels.measure(row, encode(rows[row]));
       }
       if (panel == codePanels.size()) {
         codePanels.add(codeBlock.newPanel());
@@ -137,6 +147,9 @@ final class ScanTiles {
   /** Takes so many queries as the block. */
   void setQueries(float[][] queries, int count) {
     coded = rowsAreCoded && credit >= 0;
+    if (!coded && !rowsArePacked) {
+      packRows();
+    }
     double earned = (double) size * count / (coded ? PAIRS_OF_A_MISS : FLOAT_PAIRS_OF_A_MISS);
     credit = Math.min(MOST_CREDIT, credit + earned);
     codeBlock.clear();

@@ -35,6 +35,23 @@ class MetricDistanceTest {
   }
 
   @Test
+  void aFactorNearOneRoundsEachProductOnce() {
+    float[] given = {1, -2, Math.nextDown(2f), 1.5f, Float.MIN_VALUE, Float.MIN_NORMAL, -0f};
+    for (int step = -20; step <= 20; step++) {
+      double factor = 1 + step * 0x1p-28;
+      float[] scaled = given.clone();
+
+      MetricDistance.of(Metric.COSINE).scale(scaled, 0, scaled.length, factor);
+
+      for (int i = 0; i < given.length; i++) {
+        assertThat(scaled[i])
+            .as("%s times %s", given[i], factor)
+            .isEqualTo((float) (given[i] * factor));
+      }
+    }
+  }
+
+  @Test
   void theZeroVectorIsRefusedUnderCosineOnly() {
     assertThat(distance(Metric.EUCLIDEAN, 0, 0, 3, 4)).isEqualTo(5);
     assertThatThrownBy(() -> distance(Metric.COSINE, 0, 0, 3, 4))
