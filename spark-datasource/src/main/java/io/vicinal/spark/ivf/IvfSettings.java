@@ -11,7 +11,8 @@ import java.util.OptionalLong;
  * @param hint the plan to take, if it meets the recall target, even where another is cheaper
  */
 public record IvfSettings(double recallTarget, int tasks, OptionalLong shardBytes, Hint hint) {
-  private static final long USUAL_SHARD_BYTES = 1 << 30;
+  /** The size of a shard unless the session sets one. */
+  public static final int USUAL_SHARD_MEGABYTES = 1024;
 
   /** A plan that is asked for. */
   public enum Hint {
@@ -23,8 +24,8 @@ public record IvfSettings(double recallTarget, int tasks, OptionalLong shardByte
 
   /** The number of shards into which so many bytes of targets can be divided. */
   int shards(long targetBytes) {
-    return (int)
-        Math.max(1, Math.ceil((double) targetBytes / shardBytes.orElse(USUAL_SHARD_BYTES)));
+    long bytes = shardBytes.orElse((long) USUAL_SHARD_MEGABYTES << 20);
+    return (int) Math.max(1, Math.ceil((double) targetBytes / bytes));
   }
 
   boolean forced() {

@@ -11,6 +11,7 @@ import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.interop.Spark40;
 import io.vicinal.spark.interop.TaskSlots;
+import io.vicinal.spark.ivf.IvfSettings;
 import io.vicinal.spark.neighbors.NearestSpec;
 import io.vicinal.spark.neighbors.index.IndexSettings;
 import java.util.Objects;
@@ -82,7 +83,7 @@ public final class NearestSettings {
   }
 
   static long broadcastBytes(SQLConf session) {
-    return (long) positive(session, BROADCAST, 1024) << 20;
+    return (long) positive(session, BROADCAST, IvfSettings.USUAL_SHARD_MEGABYTES) << 20;
   }
 
   /**
