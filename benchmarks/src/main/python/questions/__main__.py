@@ -62,12 +62,16 @@ def measure(settings: argparse.Namespace, node: processes.Node) -> tuple[str, li
     with engines.resident(WORK):
         defaults = trials.defaults(ours, corpus)
         changes = [trials.changes(engine, corpus) for engine in ours]
+        rejected = [
+            trials.rejected_surroundings(engine, corpus) for engine in ours if not corpus.is_blended
+        ]
         equal = trials.at_equal_recall(loaded)
     names = [peer.name for peer in peers]
     names += [f"`{engine.index}`, {engine.segments()} segments" for engine in ours]
     names += [f"`{indexes[-1]}`, a tenth of the rows"] if settings.growth else []
     rows = "blends of definitions" if corpus.is_blended else "definitions"
     rows += f" with {corpus.queries['questions'].shape[1]} dimensions"
+    shares = [f"{100 * share:g} %" for share in trials.REJECTED_SHARES]
     return f"{corpus.rows:,} {rows}. The node has {settings.heap} MiB of heap.", [
         *tables.table(
             ["nothing set", "queries", f"recall of the first {trials.FIRST}", "later", "CPU, ms"],
@@ -76,6 +80,7 @@ def measure(settings: argparse.Namespace, node: processes.Node) -> tuple[str, li
         "",
         *tables.table(["words after rows", *(f"target {each}" for each in TARGETS)], changes),
         "",
+        *([*tables.table(["nearest rows rejected", *shares], rejected), ""] if rejected else []),
         *tables.table(
             ["questions", "effort", "recall", "CPU, ms", "against the first", "CPU to load, s"],
             [[name, *line, load] for name, line, load in zip(names, equal, loads, strict=True)],

@@ -67,6 +67,10 @@ class Corpus:
         parts = numpy.split(numpy.load(file), len(self.queries))
         return {kind: part[:JUDGED] for kind, part in zip(self.queries, parts, strict=True)}
 
+    def by_distance(self, query: Any) -> Any:
+        """The ids of all rows, nearest first. The rows must not be blended."""
+        return numpy.argsort(-(self._definitions @ query))
+
     def _vectors(self, batch: int) -> Any:
         if self.is_blended:
             return blend(self._definitions, batch)

@@ -1,6 +1,7 @@
 """The measurements for each kind of query."""
 
-from scale import trials
+import numpy
+from scale import data, trials
 from scale.engines import Engine, Vicinal
 
 from questions.data import JUDGED, Corpus
@@ -12,6 +13,7 @@ LEAD = 200
 EFS = [round(10 * 1.2**step) for step in range(34)]
 PROBES = [round(4 * 1.2**step) for step in range(36)]
 REFINE_FACTORS = (3, 5, 10)
+REJECTED_SHARES = (0.01, 0.1, 0.5, 0.9)
 
 
 def _forget_queries(engine: Vicinal) -> None:
@@ -52,6 +54,21 @@ def changes(engine: Vicinal, corpus: Corpus) -> list[str]:
         recall, _ = trials.run(engine, words[:JUDGED], effort, truth)
         line.append(f"{recall:.3f}")
     engine.await_idle()
+    return line
+
+
+def rejected_surroundings(engine: Vicinal, corpus: Corpus) -> list[str]:
+    """For each share, the recall of default searches whose filter rejects the nearest rows."""
+    line = [f"`{engine.index}`"]
+    queries = [*corpus.queries["questions"][:FIRST], *corpus.queries["single words"][:FIRST]]
+    orders = numpy.array([corpus.by_distance(query) for query in queries])
+    for share in REJECTED_SHARES:
+        count = int(share * corpus.rows)
+        found = [
+            engine.search(query, {"filter": f"id NOT IN ({','.join(map(str, order[:count]))})"})
+            for query, order in zip(queries, orders, strict=True)
+        ]
+        line.append(f"{data.recall(found, orders[:, count : count + data.K]):.3f}")
     return line
 
 
