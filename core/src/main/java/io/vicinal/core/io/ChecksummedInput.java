@@ -17,7 +17,8 @@ import java.util.zip.CRC32C;
  * <p>For one thread.
  */
 public final class ChecksummedInput implements AutoCloseable {
-  private static final int BUFFER_LENGTH = 1 << 16;
+  /** An input reads up to so many bytes beyond its position. */
+  public static final int BUFFER_LENGTH = 1 << 16;
 
   private final ReadableFile file;
   private final FileHeader header;

@@ -128,13 +128,18 @@ final class IvfFile {
     float[] centre = new float[field.dimension()];
     head.getFloats(centre, 0, centre.length);
     CodeSpace space = new CodeSpace(field.metric(), centre, seed);
+    long codeBytes = (long) column.size() * RowCode.longs(space.bits()) * Long.BYTES;
+    long slotBytes = (long) column.size() * Integer.BYTES;
+    // The lists and the cells of a remote file come in one round.
+    long listsEnd = head.position() + ListTable.storedBytes(lists, space.bits());
+    file.prefetch(head.position(), listsEnd + ChecksummedInput.BUFFER_LENGTH);
+    file.prefetch(listsEnd + codeBytes + slotBytes, file.length());
     ListTable table = ListTable.read(head, lists, space.bits(), column.size());
     head.align(ALIGNMENT);
-    long codes = head.pass((long) column.size() * RowCode.longs(space.bits()) * Long.BYTES);
-    long slots = head.pass((long) column.size() * Integer.BYTES);
+    long codes = head.pass(codeBytes);
+    long slots = head.pass(slotBytes);
     CellTable cells = null;
     if (head.header().version() != WITHOUT_CELLS) {
-      file.prefetch(head.position(), file.length());
       int count = read(head, "cells", 0, lists + column.size() / LEAST_MEAN_CELL_ROWS);
       cells = CellTable.read(head, count, table, RowCode.longs(space.bits()));
     }

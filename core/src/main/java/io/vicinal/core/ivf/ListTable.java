@@ -37,13 +37,18 @@ final class ListTable {
     return (PackedMatrix.ints(bits, lists) + 3L * lists) * Integer.BYTES;
   }
 
+  /** The bytes that {@link #writeTo} writes. */
+  static long storedBytes(int lists, int bits) {
+    return (PackedMatrix.ints(bits, lists) + 2L * lists) * Integer.BYTES;
+  }
+
   /**
    * The inverse of {@link #writeTo}.
    *
    * @throws DamagedFileException unless the lists have so many rows together
    */
   static ListTable read(ChecksummedInput input, int lists, int bits, int rows) {
-    input.requireRemaining((PackedMatrix.ints(bits, lists) + 2L * lists) * Integer.BYTES);
+    input.requireRemaining(storedBytes(lists, bits));
     long start = input.position();
     int[] sizes = new int[lists];
     input.getInts(sizes, 0, lists);

@@ -105,6 +105,10 @@ public record SegmentDescriptor(
     return file + CHECKSUMS;
   }
 
+  static boolean isChecksumsFile(String file) {
+    return file.endsWith(CHECKSUMS);
+  }
+
   /** The name of the directory of a segment. */
   public static String directory(long segmentId) {
     return "segment-" + segmentId;

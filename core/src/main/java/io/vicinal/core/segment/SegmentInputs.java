@@ -29,6 +29,9 @@ final class SegmentInputs implements AutoCloseable {
   /** Of each end of a file: its header and its footer, or all of a small file. */
   private static final long END_BYTES = 64 << 10;
 
+  /** A file of checksums is read whole. So much of it covers 4 GiB; read-ahead gets the rest. */
+  private static final long CHECKSUM_BYTES = 4 << 20;
+
   private final StorageDirectory directory;
   private final SegmentDescriptor descriptor;
   private final boolean hasDiskIndex;
@@ -100,7 +103,7 @@ final class SegmentInputs implements AutoCloseable {
     }
     for (String name : names) {
       try (ReadableFile file = directory.open(name)) {
-        file.prefetch(0, END_BYTES);
+        file.prefetch(0, SegmentDescriptor.isChecksumsFile(name) ? CHECKSUM_BYTES : END_BYTES);
         file.prefetch(Math.max(0, file.length() - END_BYTES), file.length());
       }
     }

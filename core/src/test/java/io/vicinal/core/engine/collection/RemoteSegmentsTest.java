@@ -260,6 +260,33 @@ class RemoteSegmentsTest {
   }
 
   @Test
+  void opensLargeCentroidsAndCellsInOneMoreRound() throws IOException {
+    int dimension = 2048;
+    CollectionSchema schema =
+        new CollectionSchema(
+            IdType.STRING,
+            List.of(VectorField.of("v", dimension, Metric.COSINE).with(IndexType.IVF)),
+            List.of());
+    SplittableRandom random = new SplittableRandom(1);
+    Path wide =
+        write(
+            "wide",
+            schema,
+            1,
+            6000,
+            id ->
+                new VectorRecord(
+                    RecordId.of("book-" + id),
+                    Map.of("v", EngineFixture.vector(dimension, random)),
+                    Map.of()));
+    try (RangeCache cache = cache(64 << 20);
+        Opened remote = new Opened(wide, cache.directory(RemoteFiles.of(wide)), schema)) {
+      assertThat(remote.view.liveRows()).isPositive();
+      assertThat(cache.statistics().rounds()).isLessThanOrEqualTo(3);
+    }
+  }
+
+  @Test
   void aScanOfMoreCodesThanCanBeAnnouncedStillFetchesThemTogether() {
     try (RangeCache cache = cache(RangeCache.LEAST_BYTES);
         Opened remote = remote(cache, RemoteFiles.of(books))) {
