@@ -120,7 +120,8 @@ final class IvfCalibration {
             .toArray();
     BitSet missing = new BitSet();
     Arrays.stream(cells).forEach(missing::set);
-    ProbeOrder order = new ProbeOrder(file, new RankEstimates(file, query.vector(), 0));
+    ProbeOrder order =
+        new ProbeOrder(file, new RankEstimates(file, query.vector(), 0), ProbeOrder.CHOICE);
     int[] before = new int[table.count()];
     for (int place = 0, rows = 0; !missing.isEmpty(); place++) {
       int cell = order.cell(place);

@@ -134,12 +134,12 @@ final class IvfIndex implements VectorIndex {
   /** A search of whole lists scans all those among which the trials chose their cells. */
   private IvfSearch.Breadth breadth(int ef, IndexEffort effort, int k) {
     int factor = file.cells().dividesLists() ? ProbeOrder.CHOICE : 1;
-
+    int choice = file.isRemote() ? curves.remoteChoice(effort, k) : ProbeOrder.CHOICE;
     float targetRank =
         effort.hasTarget()
             ? vectors.metric().greatestRank(effort.maxDistance())
             : Float.NEGATIVE_INFINITY;
-    return new IvfSearch.Breadth(ef, curves.ef(effort, k, factor), targetRank);
+    return new IvfSearch.Breadth(ef, curves.ef(effort, k, factor), choice, targetRank);
   }
 
   @Override

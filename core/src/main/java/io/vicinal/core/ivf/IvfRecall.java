@@ -61,6 +61,19 @@ record IvfRecall(RecallCurves ofRows, RecallCurves ofForeign) {
   }
 
   /**
+   * The choice of the {@link ProbeOrder} in a remote file, where each list costs a request. If the
+   * least ef already finds nearly all neighbors, a small ef stays in the nearest lists. No ef could
+   * otherwise trade recall for requests. A recall target always takes the calibrated order.
+   */
+  int remoteChoice(IndexEffort effort, int k) {
+    int tried = Math.max(k, USUAL_K);
+    boolean isClustered = ofRows.recall(tried, tried).orElse(0) >= 1 - LEAST_MISSED;
+    return isClustered && !effort.hasTarget()
+        ? Math.min(ProbeOrder.CHOICE, ef(effort, k, 1) / k)
+        : ProbeOrder.CHOICE;
+  }
+
+  /**
    * An ef is widened on data whose neighbors lie in many lists, as those of texts do. The same ef
    * then finds about as much as in a graph, and a field that changes its index keeps its recall.
    */

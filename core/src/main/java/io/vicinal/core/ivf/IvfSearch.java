@@ -74,10 +74,11 @@ final class IvfSearch implements StagedSearch {
   /**
    * The ef of a search that scans cells, and that of a search that scans whole lists.
    *
+   * @param choice that of the {@link ProbeOrder} of a search that accepts every row
    * @param targetRank up to which the search may read more vectors than its ef allows; negative
    *     infinity without a recall target
    */
-  record Breadth(int ofCells, int ofLists, float targetRank) {
+  record Breadth(int ofCells, int ofLists, int choice, float targetRank) {
     int ef(IvfFile probed) {
       return probed.cells().dividesLists() ? ofCells : ofLists;
     }
@@ -167,7 +168,9 @@ final class IvfSearch implements StagedSearch {
     if (isSecond) {
       scan.keepAll(this::charge);
     }
-    return new ListProbe(probed, estimates, scan, filter, ef, of.accepted());
+    int choice = filter.acceptsAll() ? of.breadth().choice() : ProbeOrder.CHOICE;
+    ProbeOrder order = new ProbeOrder(probed, estimates, choice);
+    return new ListProbe(probed, estimates, scan, filter, order, ef, of.accepted());
   }
 
   private void charge(long needed) {

@@ -52,6 +52,7 @@ final class ListProbe {
       RankEstimates estimates,
       ListScan scan,
       ListFilter filter,
+      ProbeOrder order,
       int ef,
       int accepted) {
 
@@ -60,7 +61,7 @@ final class ListProbe {
     this.estimates = estimates;
     this.scan = scan;
     this.filter = filter;
-    this.order = new ProbeOrder(file, estimates);
+    this.order = order;
     this.usual = IvfSearch.scannedRows(ef, rows);
 
     this.sampled = filter.acceptsAll() ? 0 : cellsOf(usual / SAMPLED_PART);

@@ -8,7 +8,7 @@ import java.util.Objects;
  * used, so one order calibrates every ef. For one thread.
  */
 final class ProbeOrder {
-  /** It chooses cells among at least so many times as many. */
+  /** The calibrated order chooses its cells among at least so many times as many. */
   static final int CHOICE = 6;
 
   private final CellTable table;
@@ -16,10 +16,13 @@ final class ProbeOrder {
   private final int codeLongs;
   private final LazyOrder lists;
   private final LazyOrder cells;
+  private final int choice;
   private int estimatedLists;
 
-  ProbeOrder(IvfFile file, RankEstimates estimates) {
+  /** The choice is 1 to {@link #CHOICE}. A smaller choice keeps the cells in fewer lists. */
+  ProbeOrder(IvfFile file, RankEstimates estimates, int choice) {
     int count = file.table().lists();
+    this.choice = choice;
     this.table = file.cells();
     this.estimates = estimates;
     this.codeLongs = file.codeLongs();
@@ -59,7 +62,7 @@ final class ProbeOrder {
   private void sortThrough(int place) {
     Objects.checkIndex(place, size());
     while (place >= cells.sorted()) {
-      long wanted = Math.min(size(), (long) CHOICE * cells.nextSorted());
+      long wanted = Math.min(size(), (long) choice * cells.nextSorted());
       while (cells.size() < wanted) {
         estimateCells(lists.number(estimatedLists++));
       }

@@ -1,0 +1,37 @@
+package io.vicinal.core.ivf;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vicinal.api.SearchEffort;
+import io.vicinal.core.index.IndexEffort;
+import io.vicinal.core.index.RecallCurve;
+import io.vicinal.core.index.RecallCurves;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class IvfRecallTest {
+  private static final int K = 10;
+
+  @ParameterizedTest
+  @CsvSource({"0.998, 1, 1", "0.998, 10, 1", "0.998, 32, 3", "0.998, 64, 6", "0.9, 10, 6"})
+  void narrowsTheChoiceOfCellsOnlyForASmallEfOnClusteredRows(double recall, int ef, int choice) {
+    IndexEffort effort = IndexEffort.of(new SearchEffort.Width(ef));
+
+    assertThat(withLeastRecall(recall).remoteChoice(effort, K)).isEqualTo(choice);
+  }
+
+  @Test
+  void keepsTheCalibratedChoiceForARecallTarget() {
+    IndexEffort effort = IndexEffort.of(new SearchEffort.RecallTarget(0.5));
+
+    assertThat(withLeastRecall(1).remoteChoice(effort, K)).isEqualTo(ProbeOrder.CHOICE);
+  }
+
+  private static IvfRecall withLeastRecall(double recall) {
+    RecallCurve curve = new RecallCurve(K, List.of(new RecallCurve.Point(K, 256, recall, 0)));
+    RecallCurves curves = new RecallCurves(List.of(curve));
+    return new IvfRecall(curves, curves);
+  }
+}
