@@ -30,6 +30,12 @@ public enum SegmentLayout {
    */
   RANGED;
 
+  /** Whether a schema has an index that only {@link #RANGED} segments can store. */
+  public static boolean needsRanges(CollectionSchema schema) {
+    return schema.vectorFields().stream().anyMatch(field -> field.index() == IndexType.IVF)
+        || !TextIndexes.Key.of(schema).isEmpty();
+  }
+
   /** Whether a build holds a graph on the heap, so that memory limits the size of a segment. */
   public boolean buildsGraph(CollectionSchema schema) {
     return schema.vectorFields().stream().anyMatch(field -> index(field) != IndexType.IVF);

@@ -1,11 +1,9 @@
 package io.vicinal.spark.directory;
 
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.api.IndexType;
 import io.vicinal.core.bulk.SegmentLayout;
 import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.ShippedSegment;
-import io.vicinal.core.text.TextIndexes;
 import io.vicinal.spark.connection.SerialSpec;
 import io.vicinal.spark.write.SegmentSizes;
 import java.util.Optional;
@@ -34,7 +32,7 @@ record DirectoryLayout(SegmentSizes sizes, SegmentSizes bySize) {
   static DirectoryLayout of(
       SegmentSizes bySize, CollectionSchema schema, Supplier<Optional<SegmentLayout>> present) {
     Optional<SegmentLayout> fixed;
-    if (needsRanges(schema)) {
+    if (SegmentLayout.needsRanges(schema)) {
       fixed = Optional.of(SegmentLayout.RANGED);
     } else if (bySize.isChosen()) {
       fixed = Optional.empty();
@@ -59,13 +57,8 @@ record DirectoryLayout(SegmentSizes sizes, SegmentSizes bySize) {
       return Optional.empty();
     }
     // A small segment has no block checksums, even with IVF.
-    boolean isRanged = !ranged.isEmpty() || needsRanges(manifest.spec().schema());
+    boolean isRanged = !ranged.isEmpty() || SegmentLayout.needsRanges(manifest.spec().schema());
     return Optional.of(isRanged ? SegmentLayout.RANGED : SegmentLayout.WHOLE);
-  }
-
-  private static boolean needsRanges(CollectionSchema schema) {
-    return schema.vectorFields().stream().anyMatch(field -> field.index() == IndexType.IVF)
-        || !TextIndexes.Key.of(schema).isEmpty();
   }
 
   /** Warns if only the directory's layout keeps a job of so many bytes from being large. */

@@ -3,6 +3,7 @@ package io.vicinal.core.engine.collection;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IndexType;
+import io.vicinal.core.bulk.SegmentLayout;
 import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.directory.VersionId;
@@ -16,7 +17,6 @@ import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.SegmentCopies;
-import io.vicinal.core.text.TextIndexes;
 import io.vicinal.core.vector.SharedWork;
 import java.util.HashMap;
 import java.util.Map;
@@ -94,7 +94,7 @@ public final class DirectoryVersion implements AutoCloseable {
         .filter(
             manifest ->
                 manifest.segments().isEmpty()
-                    || !TextIndexes.Key.of(manifest.spec().schema()).isEmpty())
+                    || SegmentLayout.needsRanges(manifest.spec().schema()))
         .isPresent();
   }
 
