@@ -121,6 +121,7 @@ class DefaultRecallTest {
     int twoHops = 0;
     double recall = 0;
     double unguarded = 0;
+    DoubleSummaryStatistics behindSmallGap = new DoubleSummaryStatistics();
     DoubleSummaryStatistics withStrays = new DoubleSummaryStatistics();
     for (int i = 0; i < QUERIES; i++) {
       float[] query = EngineFixture.vector(4, random).toArray();
@@ -144,6 +145,12 @@ class DefaultRecallTest {
       IntPredicate narrow =
           even.and(row -> ClusteredVectors.distance(Metric.EUCLIDEAN, query, rows[row]) > near);
       assertThat(search.apply(narrow).plan()).isNotEqualTo(SearchPlan.TWO_HOP_WALK);
+      // Chance can explain a gap this small, so the recall must hold under either plan.
+      float gap = index.exact().nearest(query, 50, null).distance(49);
+      IntPredicate small =
+          even.and(row -> ClusteredVectors.distance(Metric.EUCLIDEAN, query, rows[row]) > gap);
+      behindSmallGap.accept(
+          HnswFixture.recall(search.apply(small), index.exact().nearest(query, K, small)));
       int own = index.exact().nearest(query, 1, null).ordinal(0);
       assertThat(search.apply(narrow.or(row -> row == own)).plan())
           .isNotEqualTo(SearchPlan.TWO_HOP_WALK);
@@ -164,6 +171,7 @@ class DefaultRecallTest {
     }
     assertThat(twoHops).isGreaterThan(QUERIES / 2);
     assertThat(recall / QUERIES).isGreaterThan(0.95);
+    assertThat(behindSmallGap.getAverage()).isGreaterThan(0.95);
     assertThat(withStrays.getAverage()).isGreaterThan(0.95);
     assertThat(unguarded / QUERIES).isLessThan(0.95);
   }
