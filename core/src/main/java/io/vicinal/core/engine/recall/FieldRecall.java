@@ -207,6 +207,9 @@ final class FieldRecall {
     if (sample == null) {
       return;
     }
+    synchronized (this) {
+      searchesOfCheck = 0;
+    }
     long start = clock.getAsLong();
     Map<RecallGoal, ObservedRecall> found = Map.of();
     try {
@@ -232,7 +235,6 @@ final class FieldRecall {
    */
   private synchronized void abandon(Sample sample, long nanos) {
     budget.checked(Math.min(searchesOfCheck, sample.queries().size()), nanos);
-    searchesOfCheck = 0;
     due = null;
   }
 
@@ -270,7 +272,6 @@ final class FieldRecall {
     needsFullSample =
         sample.isFull() ? hasLeapt : found.values().stream().anyMatch(each -> each.widening() > 1);
     budget.checked(sample.queries().size(), nanos);
-    searchesOfCheck = 0;
     due = null;
     if (lastChecked == null) {
       // The queries have changed since the sample was taken.
