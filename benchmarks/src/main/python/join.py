@@ -296,7 +296,6 @@ def main():
     command = commandline.command(parser(), settings, [*options.PLACES, "json"])
     if settings.growth:
         command = command.replace(str(settings.growth), settings.growth.name)
-    if settings.growth:
         return join_growth.main(settings, connector, command)
     if settings.data:
         return join_frames.main(settings, connector, command)

@@ -31,7 +31,7 @@ public final class MetricDistance {
   /** The unit roundoff of float32. */
   private static final float ROUNDING = 0x1p-24f;
 
-  /** A factor that is nearer to 1 changes no float32. About half of all unit vectors have one. */
+  /** A factor that is nearer to 1 changes no float32. */
   private static final double NO_CHANGE = 0x1p-25;
 
   private final Metric metric;
