@@ -103,8 +103,14 @@ final class SegmentInputs implements AutoCloseable {
     }
     for (String name : names) {
       try (ReadableFile file = directory.open(name)) {
-        file.prefetch(0, SegmentDescriptor.isChecksumsFile(name) ? CHECKSUM_BYTES : END_BYTES);
+        file.prefetch(0, END_BYTES);
         file.prefetch(Math.max(0, file.length() - END_BYTES), file.length());
+      }
+    }
+    // These come last, since a small cache ignores what does not fit into one round.
+    for (String name : names.stream().filter(SegmentDescriptor::isChecksumsFile).toList()) {
+      try (ReadableFile file = directory.open(name)) {
+        file.prefetch(0, CHECKSUM_BYTES);
       }
     }
   }

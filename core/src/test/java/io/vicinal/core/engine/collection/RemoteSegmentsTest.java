@@ -140,7 +140,7 @@ class RemoteSegmentsTest {
     }
   }
 
-  /** One view of all segments in a folder, of which every seventh row is deleted. */
+  /** One view of all segments in a folder, of which every seventh row is usually deleted. */
   private static final class Opened implements AutoCloseable {
     final BufferAllocator allocator = new RootAllocator();
     final EngineView view;
@@ -150,6 +150,10 @@ class RemoteSegmentsTest {
     final FilterCache.RowSets filters = new FilterCache(8 << 20).open();
 
     Opened(Path segments, StorageDirectory root, CollectionSchema schema) {
+      this(segments, root, schema, true);
+    }
+
+    Opened(Path segments, StorageDirectory root, CollectionSchema schema, boolean deletes) {
       List<SegmentView> views = new ArrayList<>();
       for (String name : FileSystemDirectory.openReadOnly(segments).subdirectories()) {
         StorageDirectory own = root.subdirectory(name);
@@ -164,7 +168,8 @@ class RemoteSegmentsTest {
           SealedSegment segment = SealedSegment.openMapped(files, checksum, allocator);
           schema.vectorFields().forEach(field -> segment.index(field.name()));
           RoaringBitmap deleted = new RoaringBitmap();
-          IntStream.range(0, segment.rows().count() / 7).forEach(i -> deleted.add(7 * i));
+          IntStream.range(0, deletes ? segment.rows().count() / 7 : 0)
+              .forEach(i -> deleted.add(7 * i));
           views.add(new SegmentView(segment, segment.rows(), deleted));
         }
       }
@@ -257,6 +262,28 @@ class RemoteSegmentsTest {
 
     assertThat(single.get(2)).isBetween(1L, 4L);
     assertThat(coldRounds(0, 16)).isLessThan(16);
+  }
+
+  @Test
+  void theLeastEfFindsClusteredNeighborsWithoutFetchingMostLists() {
+    long found = 0;
+    long bytes = 0;
+    try (Opened local = new Opened(books, FileSystemDirectory.openReadOnly(books), SCHEMA, false)) {
+      for (int seed = 0; seed < 10; seed++) {
+        SearchRequest request = nearest(seed).returning(Projection.ID_ONLY);
+        List<Neighbor> truth = local.search(request.in(SearchMode.EXACT));
+        try (RangeCache cache = cache(64 << 20);
+            Opened remote =
+                new Opened(books, cache.directory(RemoteFiles.of(books)), SCHEMA, false)) {
+          long before = cache.statistics().fetchedBytes();
+          found += remote.search(request.withEf(10)).stream().filter(truth::contains).count();
+          bytes += cache.statistics().fetchedBytes() - before;
+        }
+      }
+    }
+    assertThat(found).isGreaterThan(95);
+    // A choice among six times as many lists fetches 1.3 MB.
+    assertThat(bytes / 10).isLessThan(1_100_000);
   }
 
   @Test
