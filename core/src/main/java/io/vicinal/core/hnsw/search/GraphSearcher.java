@@ -17,6 +17,12 @@ import java.util.function.IntPredicate;
  * the loads of the lists do not wait for the arithmetic.
  */
 public final class GraphSearcher {
+  /**
+   * The widest ef that has a slack of its own. A wider search keeps its whole ef, and also all that
+   * this ef would keep. Otherwise a hard query would find less at the wider ef.
+   */
+  static final int MOST_ADAPTIVE_EF = 512;
+
   /** The most that a walk within a multiple keeps for a hard query, as a multiple of ef. */
   private static final int MOST_TIMES_EF = 4;
 
@@ -94,8 +100,10 @@ public final class GraphSearcher {
     if (slack == Float.POSITIVE_INFINITY) {
       pool.reset(ef);
     } else {
-      pool.reset(Math.min(MOST_TIMES_EF * ef, vectors.size()));
-      pool.within(slack, query.origin(), k, Math.max(k, ef / LEAST_SHARE));
+      int most = Math.max(ef, MOST_TIMES_EF * Math.min(ef, MOST_ADAPTIVE_EF));
+      int least = ef > MOST_ADAPTIVE_EF ? ef : Math.max(k, ef / LEAST_SHARE);
+      pool.reset(Math.min(most, vectors.size()));
+      pool.within(slack, query.origin(), k, least);
     }
   }
 

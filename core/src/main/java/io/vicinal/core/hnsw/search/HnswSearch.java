@@ -357,7 +357,7 @@ public final class HnswSearch {
   private void walk(
       QueryRanks query, int k, int ef, @Nullable IntPredicate accept, Scratch scratch) {
     int start = walk.descend(query, graph.entry(), 0, scratch);
-    float slack = index.slack(k, ef);
+    float slack = index.slack(k, Math.min(ef, GraphSearcher.MOST_ADAPTIVE_EF));
     if (accept == null) {
       walk.walkWithin(query, start, k, ef, slack, scratch);
     } else {
