@@ -1,21 +1,17 @@
 package io.vicinal.core.ivf;
 
-import io.vicinal.core.distance.MetricDistance;
 import io.vicinal.core.exact.ExactSearch;
 import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.index.RecallCurves;
 import io.vicinal.core.index.SampleMean;
-import io.vicinal.core.kmeans.KMeans;
+import io.vicinal.core.index.TrialQuery;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.IndexVectors;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.function.IntPredicate;
 
 /**
@@ -31,24 +27,19 @@ final class IvfCalibration {
   private static final int QUERIES = 256;
   private static final double STEP = 1.25;
 
-  /** A foreign query is made of so many rows. */
-  private static final int MIXED_ROWS = 8;
-
-  /** A prepared query, and the rows that it was made of, which do not count as its neighbors. */
-  @SuppressWarnings("ArrayRecordComponent") // Never compared or printed.
-  private record Query(float[] vector, Set<Integer> origins) {}
-
   private IvfCalibration() {}
 
   static IvfRecall run(IvfFile file, IndexVectors vectors, Runnable beforeRow) {
     int rows = vectors.size();
     Random random = new Random(file.space().seed());
-    List<Query> queries = new ArrayList<>();
+    List<TrialQuery> queries = new ArrayList<>();
     for (int i = 0; i < QUERIES; i++) {
-      queries.add(ofRow(vectors, IndexVectors.spread(i, QUERIES, rows)));
+      queries.add(TrialQuery.ofRow(vectors, IndexVectors.spread(i, QUERIES, rows)));
     }
     for (int i = 0; i < QUERIES; i++) {
-      queries.add(foreign(file.space(), vectors, random).orElse(queries.get(i)));
+      queries.add(
+          TrialQuery.foreign(vectors, () -> random.nextInt(rows), file.space().centre(), random)
+              .orElse(queries.get(i)));
     }
     IntPredicate all =
         row -> {
@@ -58,8 +49,8 @@ final class IvfCalibration {
     List<IndexResult> nearest =
         new ExactSearch(vectors, null)
             .nearest(
-                queries.stream().map(Query::vector).toList(),
-                KS[KS.length - 1] + MIXED_ROWS,
+                queries.stream().map(TrialQuery::vector).toList(),
+                KS[KS.length - 1] + TrialQuery.MIXED_ROWS,
                 all,
                 Runnable::run,
                 1);
@@ -73,45 +64,8 @@ final class IvfCalibration {
         curves(trials.subList(QUERIES, trials.size()), rows));
   }
 
-  private static Query ofRow(IndexVectors vectors, int ordinal) {
-    float[] vector = new float[vectors.dimension()];
-    vectors.copy(ordinal, vector);
-    return new Query(vector, Set.of(ordinal));
-  }
-
-  /**
-   * A random point among the rows. Half of its variance comes from a sum of rows with alternating
-   * signs, which has the covariance of the rows but none of their clusters. The other half is the
-   * same in all directions. Empty if the point is no valid query.
-   */
-  private static Optional<Query> foreign(CodeSpace space, IndexVectors vectors, Random random) {
-    float[] sum = new float[vectors.dimension()];
-    Set<Integer> origins = new HashSet<>();
-    float weight = (float) Math.sqrt(0.5 / MIXED_ROWS);
-    for (int i = 0; i < MIXED_ROWS; i++) {
-      Query row = ofRow(vectors, random.nextInt(vectors.size()));
-      KMeans.addTo(sum, row.vector(), i % 2 == 0 ? weight : -weight);
-      origins.addAll(row.origins());
-    }
-    // Texts on other topics lack the direction that all rows share. They point anywhere instead.
-    double shared = MetricDistance.squaredLength(space.centre(), 0, sum.length);
-    double varying = MetricDistance.squaredLength(sum, 0, sum.length);
-    double replaced = Math.min(shared, varying);
-    KMeans.addTo(sum, space.centre(), shared == 0 ? 0 : (float) (1 - Math.sqrt(replaced / shared)));
-    double deviation = Math.sqrt((varying + replaced) / sum.length);
-    for (int i = 0; i < sum.length; i++) {
-      sum[i] += (float) (deviation * random.nextGaussian());
-    }
-    double squares = MetricDistance.squaredLength(sum, 0, sum.length);
-    if (squares == 0 || !Double.isFinite(squares)) {
-      return Optional.empty();
-    }
-    space.metric().prepare(sum, 0, sum.length);
-    return Optional.of(new Query(sum, origins));
-  }
-
   /** For each neighbor of a query, the rows of the cells that are probed before its own. */
-  private static int[] rowsBefore(IvfFile file, Query query, IndexResult nearest) {
+  private static int[] rowsBefore(IvfFile file, TrialQuery query, IndexResult nearest) {
     CellTable table = file.cells();
     int[] cells =
         Arrays.stream(nearest.ordinals())

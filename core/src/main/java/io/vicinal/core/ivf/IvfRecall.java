@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
  * Turns the effort of a search into the ef of one inverted file.
  *
  * @param ofRows the recall of queries that resemble the rows
- * @param ofForeign the recall of {@linkplain IvfCalibration foreign queries}; release 0.3.0 did not
- *     measure it
+ * @param ofForeign the recall of {@linkplain io.vicinal.core.index.TrialQuery#foreign foreign
+ *     queries}; release 0.3.0 did not measure it
  */
 record IvfRecall(RecallCurves ofRows, RecallCurves ofForeign) {
   static final IvfRecall NONE = new IvfRecall(RecallCurves.NONE, RecallCurves.NONE);
@@ -62,8 +62,8 @@ record IvfRecall(RecallCurves ofRows, RecallCurves ofForeign) {
 
   /**
    * The choice of the {@link ProbeOrder} in a remote file, where each list costs a request. If the
-   * least ef already finds nearly all neighbors, a small ef stays in the nearest lists. No ef could
-   * otherwise trade recall for requests. A recall target always takes the calibrated order.
+   * least ef already finds nearly all neighbors, a small ef stays in the nearest lists, and so
+   * trades recall for requests. A recall target always takes the calibrated order.
    */
   int remoteChoice(IndexEffort effort, int k) {
     int tried = Math.max(k, USUAL_K);
