@@ -9,6 +9,8 @@ import io.vicinal.core.io.StoredJson;
 
 /** Writes and reads a {@link RecallCalibration} as the metadata of a stored index. */
 public final class CalibrationJson {
+  private static final String FOREIGN = "foreign";
+
   private CalibrationJson() {}
 
   /** Returns the document that a segment's descriptor stores. */
@@ -17,6 +19,7 @@ public final class CalibrationJson {
     ArrayNode logarithms = json.putArray("rankLogarithms");
     calibration.profile().logarithms().forEach(logarithms::add);
     new RecallCurves(calibration.recall()).writeTo(json);
+    calibration.foreign().curves().writeTo(json.putObject(FOREIGN));
     return json;
   }
 
@@ -30,7 +33,9 @@ public final class CalibrationJson {
       return new RecallCalibration(
           vectors,
           RankProfile.of(json.decimals("rankLogarithms")),
-          RecallCurves.read(json).recall());
+          RecallCurves.read(json).recall(),
+          new ForeignRecall(
+              json.findObject(FOREIGN).map(RecallCurves::read).orElse(RecallCurves.NONE)));
     } catch (IllegalArgumentException e) {
       throw json.damaged(
           "a recall calibration of '" + field.name() + "'", String.valueOf(e.getMessage()));

@@ -1,5 +1,6 @@
 package io.vicinal.core.hnsw.calibration;
 
+import io.vicinal.core.exact.Centre;
 import io.vicinal.core.exact.ExactSearch;
 import io.vicinal.core.hnsw.graph.HnswGraph;
 import io.vicinal.core.hnsw.search.CandidatePool;
@@ -7,6 +8,7 @@ import io.vicinal.core.hnsw.search.HnswSearch;
 import io.vicinal.core.hnsw.search.IndexView;
 import io.vicinal.core.hnsw.search.Scratch;
 import io.vicinal.core.index.RecallCurve;
+import io.vicinal.core.index.TrialQuery;
 import io.vicinal.core.vector.Candidates;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.IndexVectors;
@@ -15,8 +17,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.Random;
 import java.util.function.IntPredicate;
+import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Searches for rows that are held out of the graph, to measure the recall at each ef.
@@ -30,6 +37,10 @@ import java.util.stream.IntStream;
  * <p>Queries may be rows, too, as when duplicates are looked for. Their own row is found easily, as
  * a rule; not where most others are equally far, so that none leads there. So for one neighbour the
  * rows are also searched for as they are, and what is found less counts.
+ *
+ * <p>A held-out row lies inside a cluster, so its search cannot end in the wrong one. {@linkplain
+ * TrialQuery#foreign Foreign queries} measure that risk, which is greatest among large groups of
+ * near duplicates.
  *
  * <p>Rows may be added after those that are tried. One thread.
  */
@@ -66,6 +77,9 @@ final class HeldOutQueries {
 
   /** The rank of the next row is so many times that of the farthest twin, or more. */
   private static final int TWIN_GAP = 9;
+
+  /** With a smaller share of distinct vectors in a sample, some vectors are frequent. */
+  private static final double LEAST_DISTINCT = 0.98;
 
   private final HnswSearch search;
   private final ExactSearch exact;
@@ -108,48 +122,104 @@ final class HeldOutQueries {
 
   /** Measures on a few rows, with an ever larger ef until a recall or the widest ef is reached. */
   RecallCurve sample(int count, int k, double recall, int widest, Scratch scratch) {
-    List<Trial> trials = heldOut(count, k, scratch).stream().map(row -> row.trial(k)).toList();
+    return widen(
+        heldOut(count, k, scratch), k, curve -> curve.triedEf(recall).isPresent(), widest, scratch);
+  }
+
+  /**
+   * Measures foreign queries with an ever larger ef, until they vouch for a recall or miss nothing.
+   */
+  RecallCurve sampleForeign(int count, int k, double recall, Scratch scratch) {
+    Predicate<RecallCurve> isEnough =
+        curve -> curve.ef(recall).isPresent() || curve.triedEf(ENOUGH).isPresent();
+    return widen(foreign(count, k, scratch), k, isEnough, Math.min(WIDEST, rows), scratch);
+  }
+
+  /** Whether a sample of the rows has a noticeable share of duplicate vectors. */
+  boolean hasFrequentVectors() {
+    return sampleRows(MOST).length < LEAST_DISTINCT * Math.min(MOST, rows);
+  }
+
+  private RecallCurve widen(
+      List<HeldOut> held, int k, Predicate<RecallCurve> isEnough, int widest, Scratch scratch) {
+    List<Trial> trials = held.stream().map(each -> each.trial(k)).toList();
     List<RecallCurve.Point> points = new ArrayList<>();
-    double found = 0;
-    for (double ef = k; ef <= widest && found < recall && !trials.isEmpty(); ef *= STEP) {
-      RecallCurve.Point point = point((int) Math.ceil(ef), trials, scratch);
-      points.add(point);
-      found = point.recall();
+    for (double ef = k; ef <= widest && !trials.isEmpty(); ef *= STEP) {
+      points.add(point((int) Math.ceil(ef), trials, scratch));
+      if (isEnough.test(new RecallCurve(k, points))) {
+        break;
+      }
     }
     return new RecallCurve(k, points);
   }
 
-  /** Rows all over the index, and so are the first of them; none that cannot be hidden. */
-  private List<HeldOut> heldOut(int count, int k, Scratch scratch) {
+  /** Distinct originals from all over the index; the first of them are spread as widely. */
+  private int[] sampleRows(int count) {
     // An odd number steps through a power of two of places in an irregular order.
-    int[] sample =
-        IntStream.range(0, count)
-            .map(i -> graph.original(IndexVectors.spread(i * ODD % MOST, MOST, rows)))
-            .distinct()
-            .toArray();
-    List<float[]> queries = Arrays.stream(sample).mapToObj(this::vector).toList();
+    return IntStream.range(0, count)
+        .map(i -> graph.original(IndexVectors.spread(i * ODD % MOST, MOST, rows)))
+        .distinct()
+        .toArray();
+  }
+
+  /** Leaves out the sampled rows that cannot be hidden. */
+  private List<HeldOut> heldOut(int count, int k, Scratch scratch) {
+    int[] sample = sampleRows(count);
+    List<float[]> queries =
+        Arrays.stream(sample).mapToObj(row -> TrialQuery.ofRow(vectors, row).vector()).toList();
     List<IndexResult> found = exact.nearest(queries, k + MOST_TWINS, accept, Runnable::run, 1);
-    int entry = HnswGraph.entryNode(graph.entry());
     return IntStream.range(0, sample.length)
-        .mapToObj(i -> heldOut(sample[i], found.get(i).ordinals(), scratch))
-        .filter(row -> !row.isTwin(entry) && row.twins.length < row.nearest.length)
+        .mapToObj(i -> heldOut(sample[i], queries.get(i), found.get(i), scratch))
+        .filter(this::canHide)
         .toList();
   }
 
-  private float[] vector(int row) {
-    float[] vector = new float[vectors.dimension()];
-    vectors.copy(row, vector);
-    return vector;
+  /** The rows that a query was made of are hidden. */
+  private List<HeldOut> foreign(int count, int k, Scratch scratch) {
+    float[] centre = Centre.median(vectors.dimension(), rows, vectors::copy);
+    Random random = new Random(graph.seed());
+    int[] sample = sampleRows(MOST);
+    IntSupplier draw = () -> sample[random.nextInt(sample.length)];
+    List<TrialQuery> queries =
+        Stream.generate(() -> TrialQuery.foreign(vectors, draw, centre, random))
+            .limit(count)
+            .flatMap(Optional::stream)
+            .toList();
+    List<float[]> points = queries.stream().map(TrialQuery::vector).toList();
+    List<IndexResult> found =
+        exact.nearest(points, k + TrialQuery.MIXED_ROWS, accept, Runnable::run, 1);
+    return IntStream.range(0, queries.size())
+        .mapToObj(
+            i ->
+                new HeldOut(
+                    points.get(i),
+                    queries.get(i).origins().stream().mapToInt(row -> row).toArray(),
+                    ranked(load(points.get(i), scratch), found.get(i))))
+        .filter(this::canHide)
+        .toList();
   }
 
-  private HeldOut heldOut(int row, int[] neighbors, Scratch scratch) {
-    vectors.copy(row, scratch.prepared);
-    VectorQuery query = scratch.vectorQuery.set(scratch.prepared, 0);
-    long[] nearest =
-        Arrays.stream(neighbors)
-            .mapToLong(each -> Candidates.of(query.rank(each), each))
-            .sorted()
-            .toArray();
+  private boolean canHide(HeldOut held) {
+    return !held.hides(HnswGraph.entryNode(graph.entry()))
+        && held.hidden.length < held.nearest.length;
+  }
+
+  /** Makes a prepared vector the query of a scratch. */
+  private static VectorQuery load(float[] vector, Scratch scratch) {
+    System.arraycopy(vector, 0, scratch.prepared, 0, vector.length);
+    return scratch.vectorQuery.set(scratch.prepared, 0);
+  }
+
+  private static long[] ranked(VectorQuery query, IndexResult neighbors) {
+    return Arrays.stream(neighbors.ordinals())
+        .mapToLong(each -> Candidates.of(query.rank(each), each))
+        .sorted()
+        .toArray();
+  }
+
+  private HeldOut heldOut(int row, float[] vector, IndexResult neighbors, Scratch scratch) {
+    VectorQuery query = load(vector, scratch);
+    long[] nearest = ranked(query, neighbors);
     // Inner products have no 0 that others are near to; the row's own rank stands for it.
     float own = query.rank(row);
     int twins = 0;
@@ -161,7 +231,7 @@ final class HeldOutQueries {
     // It need not be one of the nearest: longer rows may displace it by their inner product.
     IntStream others = Arrays.stream(nearest, 0, twins).mapToInt(Candidates::node);
     return new HeldOut(
-        row, IntStream.concat(IntStream.of(row), others).distinct().toArray(), nearest);
+        vector, IntStream.concat(IntStream.of(row), others).distinct().toArray(), nearest);
   }
 
   private RecallCurve curve(int k, List<HeldOut> held, Scratch scratch) {
@@ -212,8 +282,8 @@ final class HeldOutQueries {
 
   private double recall(Trial trial, int ef, Scratch scratch) {
     int k = trial.nearest.count();
-    vectors.copy(trial.held.row, scratch.prepared);
-    scratch.hidden = trial.held.twins;
+    load(trial.held.query, scratch);
+    scratch.hidden = trial.held.hidden;
     CandidatePool found;
     try {
       found = search.walkOriginals(k, ef, null, scratch);
@@ -223,35 +293,35 @@ final class HeldOutQueries {
     return trial.nearest.foundIn(found.sorted(), found.size()) / (double) k;
   }
 
-  /** A row that is searched for, those that are hidden meanwhile, and the nearest of all. */
+  /** A query, the rows that are hidden from its search, and the nearest of all rows. */
   private static final class HeldOut {
-    final int row;
-    final int[] twins;
+    final float[] query;
+    final int[] hidden;
     final long[] nearest;
 
-    HeldOut(int row, int[] twins, long[] nearest) {
-      this.row = row;
-      this.twins = twins;
+    HeldOut(float[] query, int[] hidden, long[] nearest) {
+      this.query = query;
+      this.hidden = hidden;
       this.nearest = nearest;
     }
 
-    boolean isTwin(int node) {
-      return Arrays.stream(twins).anyMatch(twin -> twin == node);
+    boolean hides(int node) {
+      return Arrays.stream(hidden).anyMatch(each -> each == node);
     }
 
-    /** The same row, with nothing hidden. */
+    /** The same query, with nothing hidden. */
     HeldOut present() {
-      return new HeldOut(row, Scratch.NO_NODES, nearest);
+      return new HeldOut(query, Scratch.NO_NODES, nearest);
     }
 
     Trial trial(int k) {
       long[] others =
-          Arrays.stream(nearest).filter(each -> !isTwin(Candidates.node(each))).limit(k).toArray();
+          Arrays.stream(nearest).filter(each -> !hides(Candidates.node(each))).limit(k).toArray();
       return new Trial(this, TrueNeighbors.of(others));
     }
   }
 
-  /** A search for a row, and what it is to find. */
+  /** A search for a query, and what it is to find. */
   private static final class Trial {
     final HeldOut held;
     final TrueNeighbors nearest;

@@ -1,5 +1,6 @@
 package io.vicinal.core.hnsw.calibration;
 
+import io.vicinal.api.SearchEffort.RecallTarget;
 import io.vicinal.core.hnsw.search.HnswSearch;
 import io.vicinal.core.hnsw.search.IndexView;
 import io.vicinal.core.hnsw.search.Scratch;
@@ -9,9 +10,9 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Estimates how wide the default search of an uncalibrated graph must be. It runs on the thread of
- * a search, once for each doubling of the graph, and costs about as much as ten exact searches. A
- * full calibration would come too late for the first queries, and would slow the writes of a
- * growing segment. Thread safe.
+ * a search, once for each doubling of the graph, and costs two batches of exact searches and
+ * several hundred graph searches. A full calibration would come too late for the first queries, and
+ * would slow the writes of a growing segment. Thread safe.
  */
 final class QuickCalibration {
   /** A smaller graph is scanned, or searched almost in full. */
@@ -30,7 +31,7 @@ final class QuickCalibration {
 
   private static final double POWER_ABOVE = 2 / 3.0;
 
-  private static final Estimate NONE = new Estimate(LEAST_ROWS / 2, 1);
+  private static final Estimate NONE = new Estimate(LEAST_ROWS / 2, 1, ForeignRecall.NONE);
 
   private final IndexView index;
   private final HnswSearch search;
@@ -38,7 +39,13 @@ final class QuickCalibration {
   private final Lock measuring = new ReentrantLock();
   private volatile Estimate last = NONE;
 
-  private record Estimate(int rows, double ef) {}
+  /** What a graph of so many rows needed: an ef for held-out rows, and more for foreign queries. */
+  record Estimate(int rows, double ef, ForeignRecall foreign) {
+    /** The ef of held-out rows for k neighbors; infinite if none that was tried is enough. */
+    double ef(int k) {
+      return ef * Math.pow(k / (double) K, k < K ? POWER_BELOW : POWER_ABOVE);
+    }
+  }
 
   QuickCalibration(IndexView index, HnswSearch search, Scratch.Pool scratches) {
     this.index = index;
@@ -46,8 +53,8 @@ final class QuickCalibration {
     this.scratches = scratches;
   }
 
-  /** The ef that held-out rows need for k neighbors; infinite if none that was tried is enough. */
-  double ef(int k) {
+  /** Returns the latest estimate, and first measures if that is due. */
+  Estimate estimate() {
     if (isDue() && lock()) {
       try {
         measure();
@@ -55,7 +62,7 @@ final class QuickCalibration {
         measuring.unlock();
       }
     }
-    return last.ef() * Math.pow(k / (double) K, k < K ? POWER_BELOW : POWER_ABOVE);
+    return last;
   }
 
   /** Waits for another thread's measurement only if there is no earlier estimate to use. */
@@ -77,15 +84,17 @@ final class QuickCalibration {
     }
     int rows = index.linked();
     Scratch scratch = scratches.borrow();
-    RecallCurve curve =
-        new HeldOutQueries(index, search, rows, () -> {})
-            .sample(QUERIES, K, ENOUGH, WIDEST, scratch);
-    scratches.giveBack(scratch);
+    HeldOutQueries trials = new HeldOutQueries(index, search, rows, () -> {});
+    RecallCurve curve = trials.sample(QUERIES, K, ENOUGH, WIDEST, scratch);
     // No row can be held out where almost all are duplicates of the entry, which every search
     // finds.
-    last =
-        new Estimate(
-            rows,
-            curve.points().isEmpty() ? K : curve.triedEf(ENOUGH).orElse(Double.POSITIVE_INFINITY));
+    double ef =
+        curve.points().isEmpty() ? K : curve.triedEf(ENOUGH).orElse(Double.POSITIVE_INFINITY);
+    ForeignRecall foreign =
+        Double.isFinite(ef)
+            ? ForeignRecall.measure(trials, QUERIES, RecallTarget.DEFAULT.recall(), scratch)
+            : ForeignRecall.NONE;
+    scratches.giveBack(scratch);
+    last = new Estimate(rows, ef, foreign);
   }
 }

@@ -17,12 +17,14 @@ import java.util.OptionalInt;
  * @param rows rows of the index then; 0 if searches were not tried
  * @param profile how far neighbours are
  * @param recall curves by growing k; empty if not known
+ * @param foreign the recall of queries that lie between the rows
  */
-public record RecallCalibration(int rows, RankProfile profile, List<RecallCurve> recall) {
+public record RecallCalibration(
+    int rows, RankProfile profile, List<RecallCurve> recall, ForeignRecall foreign) {
 
   /** No trials. */
   public static final RecallCalibration NONE =
-      new RecallCalibration(0, RankProfile.UNKNOWN, List.of());
+      new RecallCalibration(0, RankProfile.UNKNOWN, List.of(), ForeignRecall.NONE);
 
   /** Copies the list, and refuses one that is not by growing k. */
   public RecallCalibration {
@@ -31,7 +33,7 @@ public record RecallCalibration(int rows, RankProfile profile, List<RecallCurve>
 
   /** These with another profile. */
   RecallCalibration with(RankProfile other) {
-    return new RecallCalibration(rows, other, recall);
+    return new RecallCalibration(rows, other, recall, foreign);
   }
 
   /** See {@link RankProfile#slack}. */

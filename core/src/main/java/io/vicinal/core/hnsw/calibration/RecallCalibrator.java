@@ -53,6 +53,8 @@ public final class RecallCalibrator {
   /** With a lower recall in the widest of those trials, that ef would miss the default target. */
   private static final double ALMOST_ENOUGH = 0.92;
 
+  private static final int FOREIGN_QUERIES = 128;
+
   private final IndexView index;
   private final HnswSearch search;
   private final IndexVectors vectors;
@@ -111,9 +113,14 @@ public final class RecallCalibrator {
     // The trials go by it, as later searches will.
     publish(before, learnt.with(profile));
     Scratch scratch = scratches.borrow();
-    List<RecallCurve> recall = new HeldOutQueries(index, search, rows, beforeRow).run(scratch);
+    HeldOutQueries trials = new HeldOutQueries(index, search, rows, beforeRow);
+    List<RecallCurve> recall = trials.run(scratch);
+    ForeignRecall foreign =
+        recall.isEmpty()
+            ? ForeignRecall.NONE
+            : ForeignRecall.measure(trials, FOREIGN_QUERIES, 1 - LEAST_MISSED, scratch);
     scratches.giveBack(scratch);
-    publish(before, new RecallCalibration(rows, profile, recall));
+    publish(before, new RecallCalibration(rows, profile, recall, foreign));
   }
 
   /** Whether no search was tried, or when there were less than two thirds as many rows. */
@@ -138,8 +145,11 @@ public final class RecallCalibrator {
       return OptionalInt.empty();
     }
     // A graph that is scanned at the least ef is scanned whatever a calibration would find.
-    boolean isScanned = search.plan(effort.leastEf(), null, 0) == SearchPlan.EXACT_SCAN;
-    return forQueries(isScanned ? 1 : quick.ef(k), index.linked(), learnt, effort, k);
+    if (search.plan(effort.leastEf(), null, 0) == SearchPlan.EXACT_SCAN) {
+      return forQueries(1, ForeignRecall.NONE, index.linked(), learnt, effort, k);
+    }
+    QuickCalibration.Estimate found = quick.estimate();
+    return forQueries(found.ef(k), found.foreign(), index.linked(), learnt, effort, k);
   }
 
   /** The recall of searches that try so hard; 1 where they compare all rows. */
@@ -179,17 +189,23 @@ public final class RecallCalibrator {
     }
     return ofRows.isEmpty()
         ? ofRows
-        : forQueries(ofRows.getAsInt(), known.rows(), known, effort, k);
+        : forQueries(ofRows.getAsInt(), known.foreign(), known.rows(), known, effort, k);
   }
 
   /** The ef for real queries under a recall target, given the one that held-out rows need. */
   private static OptionalInt forQueries(
-      double ofRows, int rows, RecallCalibration known, IndexEffort effort, int k) {
+      double ofRows,
+      ForeignRecall foreign,
+      int rows,
+      RecallCalibration known,
+      IndexEffort effort,
+      int k) {
     double ef = ofRows * effort.widening();
     if (effort.hasMargin() && effort.asked() instanceof SearchEffort.RecallTarget target) {
       double weight = Math.min(1, Math.sqrt(rows / FULL_MARGIN_ROWS));
       ef *= 1 + weight * margin(target, k);
       ef *= Float.isFinite(known.slack(k, (int) Math.ceil(ef))) ? 1 : 1 + weight * FIXED_EF_MARGIN;
+      ef = Math.max(ef, foreign.ef(k, target.recall()) * effort.widening());
     }
     return rounded(Math.max(effort.leastEf(), ef));
   }

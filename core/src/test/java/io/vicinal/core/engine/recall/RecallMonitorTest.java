@@ -25,6 +25,10 @@ import io.vicinal.core.engine.collection.CollectionEngine;
 import io.vicinal.core.engine.collection.EngineExecutors;
 import io.vicinal.core.engine.collection.EngineFixture;
 import io.vicinal.core.engine.collection.EngineOptions;
+import io.vicinal.core.hnsw.HnswFixture;
+import io.vicinal.core.hnsw.HnswIndex;
+import io.vicinal.core.hnsw.calibration.ForeignRecall;
+import io.vicinal.core.hnsw.calibration.RecallCalibration;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.testkit.Seed;
@@ -188,6 +192,7 @@ class RecallMonitorTest {
     try (BufferAllocator allocator = new RootAllocator();
         CollectionEngine engine = CollectionEngine.open(directory, schemas, options, allocator)) {
       load(engine, allocator);
+      forgetForeignTrials(engine);
 
       for (int i = 0; i < FieldRecall.WINDOW; i++) {
         assertThat(background).isEmpty();
@@ -219,13 +224,26 @@ class RecallMonitorTest {
       assertThat(engine.reader().observedRecall())
           .hasEntrySatisfying(
               "v", stored -> assertThat(stored.checkedAt()).isBeforeOrEqualTo(checked.checkedAt()));
+      forgetForeignTrials(engine);
       assertThat(recall(engine, 100)).as("after a restart").isGreaterThan(TARGET - 0.04);
     }
     directory.writeAtomically(RecallFile.FILE, ByteBuffer.allocate(10));
     try (BufferAllocator allocator = new RootAllocator();
         CollectionEngine engine = CollectionEngine.open(directory, schemas, options, allocator)) {
       assertThat(engine.reader().observedRecall()).as("with a damaged file").isEmpty();
+      forgetForeignTrials(engine);
       assertThat(recall(engine, 100)).isLessThan(TARGET - 0.02);
+    }
+  }
+
+  /** Leaves the graph with the calibration of release 0.3.0, which foreign queries defeat. */
+  private static void forgetForeignTrials(CollectionEngine engine) {
+    try (CheckedShard shard = engine.reader().openSearcher()) {
+      HnswIndex index = (HnswIndex) shard.segments().get(0).segment().index("v");
+      RecallCalibration known = index.calibration();
+      HnswFixture.readCalibration(
+          index,
+          new RecallCalibration(known.rows(), known.profile(), known.recall(), ForeignRecall.NONE));
     }
   }
 }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.Metric;
 import io.vicinal.api.VectorField;
 import io.vicinal.core.index.RecallCurve;
+import io.vicinal.core.index.RecallCurves;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.StoredJson;
 import java.util.Collections;
@@ -26,7 +27,11 @@ class CalibrationJsonTest {
                   10,
                   List.of(
                       new RecallCurve.Point(10, 512, 0.75, 0.01),
-                      new RecallCurve.Point(15, 512, 1, 0)))));
+                      new RecallCurve.Point(15, 512, 1, 0)))),
+          new ForeignRecall(
+              new RecallCurves(
+                  List.of(
+                      new RecallCurve(10, List.of(new RecallCurve.Point(10, 128, 0.5, 0.04)))))));
 
   private static final VectorField FIELD = VectorField.of("v", 2, Metric.EUCLIDEAN);
 
@@ -35,6 +40,14 @@ class CalibrationJsonTest {
     ObjectNode json = CalibrationJson.write(TRIALS);
     assertThat(CalibrationJson.read(StoredJson.of(json, "segment.json"), FIELD, 3000))
         .isEqualTo(TRIALS);
+  }
+
+  @Test
+  void aCalibrationOfAnEarlierReleaseHasNoForeignQueries() {
+    ObjectNode json = CalibrationJson.write(TRIALS).without("foreign");
+    assertThat(CalibrationJson.read(StoredJson.of(json, "segment.json"), FIELD, 3000))
+        .isEqualTo(
+            new RecallCalibration(3000, TRIALS.profile(), TRIALS.recall(), ForeignRecall.NONE));
   }
 
   @ParameterizedTest
@@ -47,6 +60,7 @@ class CalibrationJsonTest {
         "[], 'recall': [{'k': 1, 'points': [{'ef': 1, 'trials': 0, 'recall': 1, 'error': 0}]}]",
         "[], 'recall': [{'k': 1, 'points': [{'ef': 1, 'trials': 1, 'recall': 1, 'error': 1e999}]}]",
         "[], 'recall': [{'k': 1, 'points': [{'ef': 1, 'recall': 1, 'error': 0}]}]",
+        "[], 'recall': [], 'foreign': {'recall': 7}",
         "[], 'recall': 7"
       })
   void whatNoTrialsFindIsDamage(String rest) {

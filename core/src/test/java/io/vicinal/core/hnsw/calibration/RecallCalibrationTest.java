@@ -130,7 +130,7 @@ class RecallCalibrationTest {
     HnswFixture.quantize(index, Quantization.of(Quantization.Scheme.SQ8));
     RecallCurve low = curve(K, point(10, 0.5, 0), point(1600, 0.6, 0));
     HnswFixture.readCalibration(
-        index, new RecallCalibration(2000, RankProfile.UNKNOWN, List.of(low)));
+        index, new RecallCalibration(2000, RankProfile.UNKNOWN, List.of(low), ForeignRecall.NONE));
     float[] query = ClusteredVectors.of(SEED, 1024, 20).next();
     RecallTarget target = new RecallTarget(0.9);
     assertThat(index.search(query, K, target, null).plan()).isEqualTo(SearchPlan.EXACT_SCAN);
@@ -146,13 +146,15 @@ class RecallCalibrationTest {
     HnswIndex index = HnswFixture.indexOf(PARAMETERS, Metric.EUCLIDEAN, source.next(100));
     List<RecallCurve> curves =
         List.of(curve(1, point(195, 0.95, 0)), curve(K, point(385, 0.97, 0)));
-    HnswFixture.readCalibration(index, new RecallCalibration(100, RankProfile.UNKNOWN, curves));
+    HnswFixture.readCalibration(
+        index, new RecallCalibration(100, RankProfile.UNKNOWN, curves, ForeignRecall.NONE));
     IndexEffort effort = new IndexEffort(RecallTarget.DEFAULT, 1, 64, false);
     assertThat(index.ef(effort, 3)).hasValue(385);
     assertThat(index.ef(effort, 1)).hasValue(400);
 
     List<RecallCurve> poor = List.of(curve(1, point(195, 0.8, 0)), curves.get(1));
-    HnswFixture.readCalibration(index, new RecallCalibration(100, RankProfile.UNKNOWN, poor));
+    HnswFixture.readCalibration(
+        index, new RecallCalibration(100, RankProfile.UNKNOWN, poor, ForeignRecall.NONE));
     assertThat(index.ef(effort, 1)).isEmpty();
   }
 
@@ -266,7 +268,8 @@ class RecallCalibrationTest {
             RankProfile.UNKNOWN,
             List.of(
                 curve(1, point(1, 0.5, 0), point(4, 0.9, 0)),
-                curve(100, point(100, 0.7, 0), point(400, 0.9, 0))));
+                curve(100, point(100, 0.7, 0), point(400, 0.9, 0))),
+            ForeignRecall.NONE);
     assertThat(trials.ef(1, 0.4999)).hasValue(1);
     assertThat(trials.ef(1, 0.6999)).hasValue(2);
     assertThat(trials.ef(1, 0.95)).isEmpty();

@@ -1,0 +1,163 @@
+package io.vicinal.core.engine.search;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.HnswParameters;
+import io.vicinal.api.IdType;
+import io.vicinal.api.IndexType;
+import io.vicinal.api.Metric;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.SearchMode;
+import io.vicinal.api.SearchRequest;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.core.engine.StorageOptions;
+import io.vicinal.core.engine.collection.CollectionEngine;
+import io.vicinal.core.engine.collection.EngineExecutors;
+import io.vicinal.core.engine.collection.EngineFixture;
+import io.vicinal.core.engine.collection.EngineOptions;
+import io.vicinal.core.hnsw.HnswFixture;
+import io.vicinal.core.hnsw.HnswIndex;
+import io.vicinal.core.io.FaultyDirectory;
+import io.vicinal.core.vector.SearchPlan;
+import io.vicinal.testkit.FullRunSource;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.memory.RootAllocator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Sends queries that lie between the clusters of the rows, before any check of real queries. */
+class ForeignQueriesTest {
+  private static final int DIMENSION = 48;
+  private static final int ROWS = 16_000;
+  private static final int QUERIES = 150;
+
+  private final SplittableRandom random = new SplittableRandom(5);
+  private final BufferAllocator allocator = new RootAllocator();
+  private final float[][] centres =
+      Stream.generate(this::anywhere).limit(80).toArray(float[][]::new);
+
+  enum Rows {
+    NEAR_DUPLICATES,
+    A_THIRD_ZEROS,
+    FAR_FROM_THE_ORIGIN
+  }
+
+  @AfterEach
+  void closeAllocator() {
+    allocator.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "NEAR_DUPLICATES, COSINE, HNSW",
+    "A_THIRD_ZEROS, EUCLIDEAN, HNSW",
+    "FAR_FROM_THE_ORIGIN, DOT, IVF"
+  })
+  @FullRunSource({
+    "NEAR_DUPLICATES, COSINE, IVF",
+    "A_THIRD_ZEROS, EUCLIDEAN, IVF",
+    "FAR_FROM_THE_ORIGIN, DOT, HNSW"
+  })
+  void theFirstQueriesReachTheirTarget(Rows rows, Metric metric, IndexType index) {
+    try (CollectionEngine engine = filled(rows, metric, index)) {
+      assertThat(recall(engine, 10, request -> request)).as("growing").isGreaterThan(0.93);
+      engine.checkpoint();
+      DoubleSummaryStatistics byK =
+          IntStream.of(1, 10, 100)
+              .mapToDouble(k -> recall(engine, k, request -> request))
+              .summaryStatistics();
+      assertThat(byK.getAverage()).isGreaterThan(0.94);
+      // A query finds all of a group or none, so the standard error for one k is about 0.02.
+      assertThat(byK.getMin()).isGreaterThan(0.91);
+      assertThat(recall(engine, 10, request -> request.withRecallTarget(0.99))).isGreaterThan(0.97);
+      assertThat(engine.reader().observedRecall()).isEmpty();
+    }
+  }
+
+  @Test
+  void anEfAboveTheWidestAdaptiveOneFindsNoLess() {
+    float[][] rows =
+        IntStream.range(0, ROWS)
+            .mapToObj(id -> row(Rows.NEAR_DUPLICATES, id))
+            .toArray(float[][]::new);
+    HnswIndex index = HnswFixture.indexOf(HnswParameters.of(8, 24, 64), Metric.COSINE, rows);
+    index.profile();
+    for (int i = 0; i < QUERIES; i++) {
+      float[] query = anywhere();
+      assertThat(index.search(query, 10, 513, null, SearchPlan.GRAPH_WALK).distance(9))
+          .isLessThanOrEqualTo(
+              index.search(query, 10, 512, null, SearchPlan.GRAPH_WALK).distance(9));
+    }
+  }
+
+  private float[] anywhere() {
+    return around(new float[DIMENSION], 0, 3);
+  }
+
+  private float[] around(float[] centre, float offset, double deviation) {
+    float[] vector = new float[DIMENSION];
+    for (int i = 0; i < DIMENSION; i++) {
+      vector[i] = centre[i] + offset + (float) (deviation * random.nextGaussian());
+    }
+    return vector;
+  }
+
+  private float[] row(Rows rows, int id) {
+    float[] centre = centres[random.nextInt(centres.length)];
+    return switch (rows) {
+      case NEAR_DUPLICATES -> around(centre, 0, 0.01);
+      case A_THIRD_ZEROS -> id % 3 == 0 ? new float[DIMENSION] : around(centre, 0, 1);
+      case FAR_FROM_THE_ORIGIN -> around(centre, 100, 1);
+    };
+  }
+
+  /** Hits count by their distance, since rows tie. */
+  private double recall(CollectionEngine engine, int k, UnaryOperator<SearchRequest> effort) {
+    long found = 0;
+    for (int i = 0; i < QUERIES; i++) {
+      SearchRequest request = SearchRequest.nearest("v", DenseVector.of(anywhere()), k);
+      double last =
+          engine.reader().search(request.in(SearchMode.EXACT)).neighbors().get(k - 1).distance();
+      found +=
+          engine.reader().search(effort.apply(request)).neighbors().stream()
+              .filter(hit -> hit.distance() <= last + 1e-6 * Math.abs(last))
+              .count();
+    }
+    return found / (double) (k * QUERIES);
+  }
+
+  private CollectionEngine filled(Rows rows, Metric metric, IndexType index) {
+    VectorField field = VectorField.of("v", DIMENSION, metric).with(index);
+    Executor never = task -> {};
+    CollectionEngine engine =
+        CollectionEngine.open(
+            FaultyDirectory.create(),
+            SchemaHistory.of(new CollectionSchema(IdType.INT64, List.of(field), List.of())),
+            EngineOptions.of(
+                StorageOptions.DEFAULT,
+                1,
+                new EngineExecutors(Runnable::run, Runnable::run, never, never, never)),
+            allocator);
+    List<Mutation> records =
+        IntStream.range(0, ROWS)
+            .mapToObj(id -> VectorRecord.of(RecordId.of(id), "v", DenseVector.of(row(rows, id))))
+            .map(EngineFixture::upsert)
+            .toList();
+    EngineFixture.apply(engine, 1, records, allocator);
+    return engine;
+  }
+}
