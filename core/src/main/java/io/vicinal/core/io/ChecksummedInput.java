@@ -17,9 +17,7 @@ import java.util.zip.CRC32C;
  * <p>For one thread.
  */
 public final class ChecksummedInput implements AutoCloseable {
-  /** An input reads up to so many bytes beyond its position. */
-  public static final int BUFFER_LENGTH = 1 << 16;
-
+  private static final int BUFFER_LENGTH = 1 << 16;
   private final ReadableFile file;
   private final FileHeader header;
   private final FileFooter footer;
@@ -197,6 +195,11 @@ public final class ChecksummedInput implements AutoCloseable {
     buffer.limit(0);
     hasPassed = true;
     return start;
+  }
+
+  /** About how far an input has read its file when it reaches a position, since it reads ahead. */
+  public static long readEnd(long position) {
+    return (position / BUFFER_LENGTH + 1) * BUFFER_LENGTH;
   }
 
   /** Passes over bytes, which count for the checksum all the same. */

@@ -132,7 +132,7 @@ final class IvfFile {
     long slotBytes = (long) column.size() * Integer.BYTES;
     // The lists and the cells of a remote file come in one round.
     long listsEnd = head.position() + ListTable.storedBytes(lists, space.bits());
-    file.prefetch(head.position(), listsEnd + ChecksummedInput.BUFFER_LENGTH);
+    file.prefetch(head.position(), ChecksummedInput.readEnd(listsEnd));
     file.prefetch(listsEnd + codeBytes + slotBytes, file.length());
     ListTable table = ListTable.read(head, lists, space.bits(), column.size());
     head.align(ALIGNMENT);

@@ -297,7 +297,7 @@ class RemoteSegmentsTest {
     SplittableRandom random = new SplittableRandom(1);
     Path wide =
         write(
-            "wide",
+            "long_vectors",
             schema,
             1,
             6000,
