@@ -1,5 +1,6 @@
 """Searches of the same rows on a distant S3 store: an attached directory, and LanceDB's table."""
 
+import dataclasses
 import shutil
 import statistics
 import time
@@ -19,31 +20,44 @@ LEAD = 5
 WARM_ROUNDS = 7
 
 
-def _cold(
-    s3: Store, engine: Engine, reopen: Callable[[], None], queries: Any, effort: Effort
-) -> dict[str, str]:
-    """Medians of trials that each begin with empty caches."""
-    firsts, seconds = [], []
-    for trial in range(LEAD + COLD_SEARCHES):
-        began = time.perf_counter()
-        reopen()
-        engine.search(queries[2 * trial], effort)
-        firsts.append(time.perf_counter() - began)
-        s3.exchanges.clear()
-        began = time.perf_counter()
-        engine.search(queries[2 * trial + 1], effort)
-        took, seen = time.perf_counter() - began, list(s3.exchanges)
-        read = sum(each.answer_bytes for each in seen)
-        seconds.append((took, store.rounds(seen), len(seen), read))
-    took, rounds, requests, read = map(statistics.median, zip(*seconds[LEAD:], strict=True))
-    column = {
-        "opening and a first search": f"{1000 * statistics.median(firsts[LEAD:]):,.0f} ms",
-        "the next search": f"{1000 * took:,.0f} ms",
-        "its requests": f"{requests:.0f}, with {read / trials.MB:.1f} MB",
-        "their longest chain": f"{rounds:.0f}",
-    }
-    say(f"{engine.name}: {column}")
-    return column
+@dataclasses.dataclass
+class Reader:
+    """An engine on the store, and the function that opens its data with empty caches."""
+
+    engine: Engine
+    reopen: Callable[[], None]
+    effort: Effort
+
+
+def _trial(s3: Store, reader: Reader, queries: Any) -> tuple[float, ...]:
+    """The seconds of opening with a first search, and then the figures of the next search."""
+    began = time.perf_counter()
+    reader.reopen()
+    reader.engine.search(queries[0], reader.effort)
+    first = time.perf_counter() - began
+    s3.exchanges.clear()
+    began = time.perf_counter()
+    reader.engine.search(queries[1], reader.effort)
+    took, seen = time.perf_counter() - began, list(s3.exchanges)
+    return first, took, store.rounds(seen), len(seen), sum(each.answer_bytes for each in seen)
+
+
+def _cold(s3: Store, readers: list[Reader], queries: Any) -> dict[str, dict[str, str]]:
+    """The column of each reader: medians of trials in which the readers take turns."""
+    turns = [
+        [_trial(s3, reader, queries[2 * trial :]) for reader in readers]
+        for trial in range(LEAD + COLD_SEARCHES)
+    ][LEAD:]
+    columns = {}
+    for reader, own in zip(readers, zip(*turns, strict=True), strict=True):
+        first, took, rounds, requests, read = map(statistics.median, zip(*own, strict=True))
+        columns[reader.engine.name] = {
+            "opening and a first search": f"{1000 * first:,.0f} ms",
+            "the next search": f"{1000 * took:,.0f} ms",
+            "its requests": f"{requests:.0f}, with {read / trials.MB:.1f} MB",
+            "their longest chain": f"{rounds:.0f}",
+        }
+    return columns
 
 
 def _rounds(attached: Vicinal, blends: Blends, effort: Effort) -> float:
@@ -87,25 +101,20 @@ def compare(
 
     effort, recall = trials.cheapest(attached, blends.queries, blends.truth["all"])
     warm = _warm(attached, effort, local, efforts[local.name], blends)
-    column = {
-        "CPU of Spark to build": f"{seconds:.0f} s, {attached.segments()} segments",
-        "effort and recall@10": f"ef {effort['ef']}, {recall:.3f}",
-        **_cold(s3, attached, attach_again, blends.cold_queries, effort),
-    }
+    readers = [Reader(attached, attach_again, effort)]
+    if lance:
+        table, options = s3.upload(lance.folder), s3.lance_options()
+        readers.append(Reader(lance, lambda: lance.open(table, options), efforts[lance.name]))
+    columns = _cold(s3, readers, blends.cold_queries)
     attach_again()
     rounds = _rounds(attached, blends, effort)
-    column["rounds of a cold search, by the node's count"] = f"{rounds:.1f}"
-    column["CPU of a warm search, against the local collection"] = f"{warm:.2f}"
-    columns = {local.name: column}
+    columns[attached.name] = {
+        "CPU of Spark to build": f"{seconds:.0f} s, {attached.segments()} segments",
+        "effort and recall@10": f"ef {effort['ef']}, {recall:.3f}",
+        **columns[attached.name],
+        "rounds of a cold search, by the node's count": f"{rounds:.1f}",
+        "CPU of a warm search, against the local collection": f"{warm:.2f}",
+    }
     say(f"{columns}")
     attached.drop()
-    if lance:
-        table = s3.upload(lance.folder)
-        columns[lance.name] = _cold(
-            s3,
-            lance,
-            lambda: lance.open(table, s3.lance_options()),
-            blends.cold_queries,
-            efforts[lance.name],
-        )
     return columns
