@@ -30,7 +30,7 @@ public enum SegmentLayout {
    */
   RANGED;
 
-  /** Whether a schema has an index that only {@link #RANGED} segments can store. */
+  /** Whether a directory takes {@link #RANGED} for a schema, however few rows it has. */
   public static boolean needsRanges(CollectionSchema schema) {
     return schema.vectorFields().stream().anyMatch(field -> field.index() == IndexType.IVF)
         || !TextIndexes.Key.of(schema).isEmpty();

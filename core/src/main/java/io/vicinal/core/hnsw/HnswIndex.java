@@ -16,6 +16,7 @@ import io.vicinal.core.hnsw.calibration.QuantizationChoice;
 import io.vicinal.core.hnsw.calibration.RankProfile;
 import io.vicinal.core.hnsw.calibration.RecallCalibration;
 import io.vicinal.core.hnsw.calibration.RecallCalibrator;
+import io.vicinal.core.hnsw.calibration.SearchWidth;
 import io.vicinal.core.hnsw.graph.HnswGraph;
 import io.vicinal.core.hnsw.search.GraphSearcher;
 import io.vicinal.core.hnsw.search.HnswSearch;
@@ -355,7 +356,10 @@ public final class HnswIndex implements VectorIndex, IndexView {
 
   @Override
   public OptionalInt ef(IndexEffort effort, int k) {
-    return calibrator.ef(effort, k);
+    return calibrator
+        .width(effort, k)
+        .map(width -> OptionalInt.of(width.ef()))
+        .orElse(OptionalInt.empty());
   }
 
   /** Reads the quantized vectors of a stored index, which are of the field's scheme or better. */
@@ -432,13 +436,20 @@ public final class HnswIndex implements VectorIndex, IndexView {
       @Nullable IntPredicate accept,
       int estimatedAccepted,
       float farthest) {
-    OptionalInt calibrated = ef(effort, k);
+    Optional<SearchWidth> calibrated = calibrator.width(effort, k);
     if (calibrated.isEmpty()) {
       return exact.nearest(query, k, ties, accept);
     }
     vectors.checkSearch(query, k);
-    return search.withEffort(
-        effort, query, k, ties, calibrated.getAsInt(), accept, estimatedAccepted);
+    SearchWidth width = calibrated.get();
+    IndexResult first =
+        search.withEffort(effort, query, k, ties, width.ef(), accept, estimatedAccepted);
+    if (!width.needsSecondSearch(first, farthest)) {
+      return first;
+    }
+    return search
+        .withEffort(effort, query, k, ties, width.foreignEf(), accept, estimatedAccepted)
+        .plusWorkOf(first);
   }
 
   @Override

@@ -51,6 +51,11 @@ public record RecallCurve(int k, List<Point> points) {
     }
   }
 
+  /** The largest ef that was tried; 0 if none was. */
+  public int widestEf() {
+    return points.isEmpty() ? 0 : points.get(points.size() - 1).ef();
+  }
+
   /** What the recall of queries of the kind is above with a confidence of about 95 %. */
   public double safe(Point point) {
     double most = Math.max(CONFIDENCE * point.error(), NONE_MISSED / point.trials() / k);

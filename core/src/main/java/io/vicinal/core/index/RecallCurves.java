@@ -17,6 +17,8 @@ public record RecallCurves(List<RecallCurve> recall) {
   /** Those of an index that was not calibrated. */
   public static final RecallCurves NONE = new RecallCurves(List.of());
 
+  private static final String FOREIGN = "foreign";
+
   /** More than products of float64 are off. */
   private static final double ROUNDING = 1e-9;
 
@@ -142,6 +144,16 @@ public record RecallCurves(List<RecallCurve> recall) {
    */
   public static RecallCurves read(StoredJson json) {
     return new RecallCurves(json.list("recall").stream().map(RecallCurves::readCurve).toList());
+  }
+
+  /** Adds the curves to that metadata as those of {@linkplain ForeignQueries foreign queries}. */
+  public void writeForeignTo(ObjectNode json) {
+    writeTo(json.putObject(FOREIGN));
+  }
+
+  /** The inverse of {@link #writeForeignTo}. Releases up to 0.3.0 stored no such curves. */
+  public static RecallCurves readForeign(StoredJson json) {
+    return json.findObject(FOREIGN).map(RecallCurves::read).orElse(NONE);
   }
 
   private static RecallCurve readCurve(StoredJson json) {

@@ -1,18 +1,18 @@
 package io.vicinal.core.ivf;
 
 import io.vicinal.core.exact.ExactSearch;
+import io.vicinal.core.index.ForeignQueries;
 import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.index.RecallCurves;
 import io.vicinal.core.index.SampleMean;
-import io.vicinal.core.index.TrialQuery;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.IndexVectors;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Random;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * Measures the recall of each ef. No search is run: a true neighbor is found once the search scans
@@ -31,16 +31,13 @@ final class IvfCalibration {
 
   static IvfRecall run(IvfFile file, IndexVectors vectors, Runnable beforeRow) {
     int rows = vectors.size();
-    Random random = new Random(file.space().seed());
-    List<TrialQuery> queries = new ArrayList<>();
+    List<float[]> queries = new ArrayList<>();
     for (int i = 0; i < QUERIES; i++) {
-      queries.add(TrialQuery.ofRow(vectors, IndexVectors.spread(i, QUERIES, rows)));
+      queries.add(vectors.copy(IndexVectors.spread(i, QUERIES, rows)));
     }
-    for (int i = 0; i < QUERIES; i++) {
-      queries.add(
-          TrialQuery.foreign(vectors, () -> random.nextInt(rows), file.space().centre(), random)
-              .orElse(queries.get(i)));
-    }
+    queries.addAll(
+        new ForeignQueries(vectors, file.space().centre(), file.space().seed())
+            .draw(QUERIES, ForeignQueries.sample(rows).toArray()));
     IntPredicate all =
         row -> {
           beforeRow.run();
@@ -48,34 +45,26 @@ final class IvfCalibration {
         };
     List<IndexResult> nearest =
         new ExactSearch(vectors, null)
-            .nearest(
-                queries.stream().map(TrialQuery::vector).toList(),
-                KS[KS.length - 1] + TrialQuery.MIXED_ROWS,
-                all,
-                Runnable::run,
-                1);
+            .nearest(queries, KS[KS.length - 1] + 1, all, Runnable::run, 1);
     List<int[]> trials = new ArrayList<>();
     for (int i = 0; i < queries.size(); i++) {
       beforeRow.run();
-      trials.add(rowsBefore(file, queries.get(i), nearest.get(i)));
+      int own = i < QUERIES ? IndexVectors.spread(i, QUERIES, rows) : -1;
+      IntStream neighbors = Arrays.stream(nearest.get(i).ordinals()).filter(row -> row != own);
+      trials.add(rowsBefore(file, queries.get(i), neighbors));
     }
-    return new IvfRecall(
-        curves(trials.subList(0, QUERIES), rows),
-        curves(trials.subList(QUERIES, trials.size()), rows));
+    RecallCurves ofRows = curves(trials.subList(0, QUERIES), rows);
+    List<int[]> foreign = trials.subList(QUERIES, trials.size());
+    return new IvfRecall(ofRows, foreign.isEmpty() ? ofRows : curves(foreign, rows));
   }
 
   /** For each neighbor of a query, the rows of the cells that are probed before its own. */
-  private static int[] rowsBefore(IvfFile file, TrialQuery query, IndexResult nearest) {
+  private static int[] rowsBefore(IvfFile file, float[] query, IntStream neighbors) {
     CellTable table = file.cells();
-    int[] cells =
-        Arrays.stream(nearest.ordinals())
-            .filter(ordinal -> !query.origins().contains(ordinal))
-            .map(ordinal -> table.cellOf(file.slot(ordinal)))
-            .toArray();
+    int[] cells = neighbors.map(ordinal -> table.cellOf(file.slot(ordinal))).toArray();
     BitSet missing = new BitSet();
     Arrays.stream(cells).forEach(missing::set);
-    ProbeOrder order =
-        new ProbeOrder(file, new RankEstimates(file, query.vector(), 0), ProbeOrder.CHOICE);
+    ProbeOrder order = new ProbeOrder(file, new RankEstimates(file, query, 0), ProbeOrder.CHOICE);
     int[] before = new int[table.count()];
     for (int place = 0, rows = 0; !missing.isEmpty(); place++) {
       int cell = order.cell(place);

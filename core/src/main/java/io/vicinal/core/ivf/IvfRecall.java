@@ -13,15 +13,13 @@ import java.util.stream.IntStream;
  * Turns the effort of a search into the ef of one inverted file.
  *
  * @param ofRows the recall of queries that resemble the rows
- * @param ofForeign the recall of {@linkplain io.vicinal.core.index.TrialQuery#foreign foreign
- *     queries}; release 0.3.0 did not measure it
+ * @param ofForeign the recall of {@linkplain io.vicinal.core.index.ForeignQueries foreign queries};
+ *     release 0.3.0 did not measure it
  */
 record IvfRecall(RecallCurves ofRows, RecallCurves ofForeign) {
   static final IvfRecall NONE = new IvfRecall(RecallCurves.NONE, RecallCurves.NONE);
 
   static final int USUAL_K = 10;
-
-  private static final String FOREIGN = "foreign";
 
   /** The share of what a search may miss that a trial may miss, since rescoring loses some too. */
   private static final double MISSED = 0.7;
@@ -41,14 +39,12 @@ record IvfRecall(RecallCurves ofRows, RecallCurves ofForeign) {
    * @throws IllegalArgumentException if no trials find such curves
    */
   static IvfRecall read(StoredJson json) {
-    return new IvfRecall(
-        RecallCurves.read(json),
-        json.findObject(FOREIGN).map(RecallCurves::read).orElse(RecallCurves.NONE));
+    return new IvfRecall(RecallCurves.read(json), RecallCurves.readForeign(json));
   }
 
   void writeTo(ObjectNode json) {
     ofRows.writeTo(json);
-    ofForeign.writeTo(json.putObject(FOREIGN));
+    ofForeign.writeForeignTo(json);
   }
 
   /** The ef of a search for k neighbors that needs so many times the ef of the trials. */
@@ -67,8 +63,7 @@ record IvfRecall(RecallCurves ofRows, RecallCurves ofForeign) {
    */
   int remoteChoice(IndexEffort effort, int k) {
     int tried = Math.max(k, USUAL_K);
-    boolean isClustered = ofRows.recall(tried, tried).orElse(0) >= 1 - LEAST_MISSED;
-    return isClustered && !effort.hasTarget()
+    return !effort.hasTarget() && ofRows.recall(tried, tried).orElse(0) >= 1 - LEAST_MISSED
         ? Math.min(ProbeOrder.CHOICE, ef(effort, k, 1) / k)
         : ProbeOrder.CHOICE;
   }

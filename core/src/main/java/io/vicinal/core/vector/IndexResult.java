@@ -50,6 +50,16 @@ public final class IndexResult {
     return new IndexResult(ordinals, distances, computations, computations - ofCodes, plan);
   }
 
+  /** The same rows, with the distances that an earlier search of the query has computed too. */
+  public IndexResult plusWorkOf(IndexResult earlier) {
+    return new IndexResult(
+        ordinals,
+        distances,
+        distanceComputations + earlier.distanceComputations,
+        vectorComparisons + earlier.vectorComparisons,
+        plan);
+  }
+
   /** Rows found. */
   public int size() {
     return ordinals.length;

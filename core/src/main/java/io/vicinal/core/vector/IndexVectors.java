@@ -40,6 +40,13 @@ public abstract sealed class IndexVectors permits HeapVectors, MappedVectors, Lo
   /** Copies a prepared vector without its padding. */
   public abstract void copy(int row, float[] into);
 
+  /** Returns a copy of a prepared vector without its padding. */
+  public float[] copy(int row) {
+    float[] vector = new float[dimension()];
+    copy(row, vector);
+    return vector;
+  }
+
   /** A query to be compared with rows, for one thread. */
   public abstract VectorQuery newQuery();
 

@@ -9,7 +9,7 @@ import io.vicinal.core.io.StoredJson;
 
 /** Writes and reads a {@link RecallCalibration} as the metadata of a stored index. */
 public final class CalibrationJson {
-  private static final String FOREIGN = "foreign";
+  private static final String RADIUS = "clusterRadius";
 
   private CalibrationJson() {}
 
@@ -19,7 +19,8 @@ public final class CalibrationJson {
     ArrayNode logarithms = json.putArray("rankLogarithms");
     calibration.profile().logarithms().forEach(logarithms::add);
     new RecallCurves(calibration.recall()).writeTo(json);
-    calibration.foreign().curves().writeTo(json.putObject(FOREIGN));
+    calibration.foreign().curves().writeForeignTo(json);
+    json.put(RADIUS, (double) calibration.foreign().radius());
     return json;
   }
 
@@ -35,7 +36,8 @@ public final class CalibrationJson {
           RankProfile.of(json.decimals("rankLogarithms")),
           RecallCurves.read(json).recall(),
           new ForeignRecall(
-              json.findObject(FOREIGN).map(RecallCurves::read).orElse(RecallCurves.NONE)));
+              RecallCurves.readForeign(json),
+              json.node().has(RADIUS) ? (float) json.decimal(RADIUS) : 0));
     } catch (IllegalArgumentException e) {
       throw json.damaged(
           "a recall calibration of '" + field.name() + "'", String.valueOf(e.getMessage()));

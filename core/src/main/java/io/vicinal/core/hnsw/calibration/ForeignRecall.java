@@ -1,36 +1,79 @@
 package io.vicinal.core.hnsw.calibration;
 
-import io.vicinal.core.hnsw.search.Scratch;
+import io.vicinal.api.Metric;
+import io.vicinal.core.distance.MetricDistance;
 import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.index.RecallCurves;
+import io.vicinal.core.vector.IndexResult;
 import java.util.List;
 
 /**
- * Says how wide a graph search must be for {@linkplain io.vicinal.core.index.TrialQuery#foreign
- * foreign queries}. Such a search fails when it ends in the wrong cluster. The ef that leads out of
- * a cluster hardly depends on k, so one curve serves every k. Immutable.
+ * Says how wide a graph search must be for {@linkplain io.vicinal.core.index.ForeignQueries foreign
+ * queries}. Such a search fails when it ends in the wrong cluster. The ef that leads out of a
+ * cluster hardly depends on k, so one curve serves every k. Immutable.
  *
  * @param curves has that curve; empty if it was not measured, as in releases up to 0.3.0
+ * @param radius a query whose hits lie within this distance is inside a cluster, as the rows are,
+ *     and so is not foreign; 0 if distances do not tell
  */
-public record ForeignRecall(RecallCurves curves) {
+public record ForeignRecall(RecallCurves curves, float radius) {
   /** Asks for no width. */
-  public static final ForeignRecall NONE = new ForeignRecall(RecallCurves.NONE);
+  public static final ForeignRecall NONE = new ForeignRecall(RecallCurves.NONE, 0);
 
   private static final int K = 10;
 
   /**
-   * Where the trials do not vouch for a target, a search gets so many times their widest ef. The
-   * planner then scans a graph of up to a few hundred thousand rows. A scan of a larger graph would
-   * cost too much for queries that may never come.
+   * Where the trials do not vouch for a target, a search gets so many times their widest ef. Trials
+   * with a low recall end only at an ef for which the planner scans, so this search is a scan, even
+   * if the graph has doubled since.
    */
   private static final int BEYOND_TRIALS = 2;
 
-  /** Tries so many queries with an ever larger ef, for targets up to a recall. */
-  static ForeignRecall measure(HeldOutQueries trials, int queries, double recall, Scratch scratch) {
+  /** The radius is a little more than the rank within which most rows have their neighbors. */
+  private static final double MOST_ROWS = 0.9;
+
+  private static final double BEYOND_ROWS = 1.25;
+
+  /** It stays well below the rank of any neighbor of a foreign query. */
+  private static final double BELOW_FOREIGN = 0.8;
+
+  /** Refuses a radius that no trials find. */
+  public ForeignRecall {
+    if (!(radius >= 0 && Float.isFinite(radius))) {
+      throw new IllegalArgumentException("a radius of " + radius + "; expected 0 or more");
+    }
+  }
+
+  /** Tries the foreign queries with an ever larger ef, for targets up to a recall. */
+  static ForeignRecall measure(HeldOutQueries trials, MetricDistance metric, double recall) {
     // A frequent vector can be all neighbors of a query, and a search that misses it finds none.
     int k = trials.hasFrequentVectors() ? 1 : K;
-    RecallCurve curve = trials.sampleForeign(queries, k, recall, scratch);
-    return curve.points().isEmpty() ? NONE : new ForeignRecall(new RecallCurves(List.of(curve)));
+    RecallCurve curve = trials.sampleForeign(k, recall);
+    return curve.points().isEmpty()
+        ? NONE
+        : new ForeignRecall(new RecallCurves(List.of(curve)), radius(trials, metric));
+  }
+
+  private static float radius(HeldOutQueries trials, MetricDistance metric) {
+    double[] ranks = trials.ranksOfRows(K);
+    // An inner product grows with the length of the query, wherever the query lies.
+    if (ranks.length == 0 || metric.metric() == Metric.DOT) {
+      return 0;
+    }
+    double ofRows = BEYOND_ROWS * ranks[(int) (MOST_ROWS * ranks.length)];
+    float radius =
+        metric.toDistance((float) Math.min(ofRows, BELOW_FOREIGN * trials.leastForeignRank()));
+    return Float.isFinite(radius) ? radius : 0;
+  }
+
+  /**
+   * Whether the hits of a search show that its query may be foreign.
+   *
+   * @param farthest the distance beyond which no hit is wanted
+   */
+  boolean isForeign(IndexResult found, float farthest) {
+    int hits = Math.min(K, found.size());
+    return hits > 0 && Math.min(found.distance(hits - 1), farthest) > radius;
   }
 
   /** The ef for k neighbors at a recall; 0 if nothing was measured. */
@@ -39,7 +82,6 @@ public record ForeignRecall(RecallCurves curves) {
   }
 
   private static double ef(RecallCurve curve, int k, double recall) {
-    double widest = curve.points().stream().mapToInt(RecallCurve.Point::ef).max().orElse(0);
-    return curve.ef(recall).orElse(BEYOND_TRIALS * widest) + k - curve.k();
+    return curve.ef(recall).orElse(BEYOND_TRIALS * curve.widestEf()) + k - curve.k();
   }
 }

@@ -1,26 +1,23 @@
 package io.vicinal.core.hnsw.calibration;
 
 import io.vicinal.core.exact.Centre;
-import io.vicinal.core.exact.ExactSearch;
 import io.vicinal.core.hnsw.graph.HnswGraph;
 import io.vicinal.core.hnsw.search.CandidatePool;
 import io.vicinal.core.hnsw.search.HnswSearch;
 import io.vicinal.core.hnsw.search.IndexView;
 import io.vicinal.core.hnsw.search.Scratch;
+import io.vicinal.core.index.ForeignQueries;
 import io.vicinal.core.index.RecallCurve;
-import io.vicinal.core.index.TrialQuery;
 import io.vicinal.core.vector.Candidates;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.IndexVectors;
+import io.vicinal.core.vector.SearchPlan;
 import io.vicinal.core.vector.VectorQuery;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import java.util.Random;
 import java.util.function.IntPredicate;
-import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -39,8 +36,8 @@ import java.util.stream.Stream;
  * rows are also searched for as they are, and what is found less counts.
  *
  * <p>A held-out row lies inside a cluster, so its search cannot end in the wrong one. {@linkplain
- * TrialQuery#foreign Foreign queries} measure that risk, which is greatest among large groups of
- * near duplicates.
+ * ForeignQueries Foreign queries} measure that risk, which is greatest among large groups of near
+ * duplicates.
  *
  * <p>Rows may be added after those that are tried. One thread.
  */
@@ -82,57 +79,96 @@ final class HeldOutQueries {
   private static final double LEAST_DISTINCT = 0.98;
 
   private final HnswSearch search;
-  private final ExactSearch exact;
   private final IndexVectors vectors;
   private final HnswGraph graph;
   private final int rows;
-  private final IntPredicate accept;
+  private final Scratch scratch;
+  private final List<HeldOut> held;
+  private final List<HeldOut> foreign;
 
   /**
-   * Trials of an index.
+   * How much is tried.
+   *
+   * @param k the most neighbors that a trial looks for
+   */
+  record Size(int rows, int foreignQueries, int k) {
+    /** What {@link #run} needs. */
+    static final Size FULL = new Size(MOST, 128, KS[KS.length - 1]);
+  }
+
+  /**
+   * Draws the queries, and finds their true neighbors in one scan.
    *
    * @param rows the first so many rows count, all of which are inserted
    * @param beforeRow is called before a row is looked at; what it throws ends the trials
    */
-  HeldOutQueries(IndexView index, HnswSearch search, int rows, Runnable beforeRow) {
+  HeldOutQueries(
+      IndexView index,
+      HnswSearch search,
+      int rows,
+      Size size,
+      Scratch scratch,
+      Runnable beforeRow) {
     this.search = search;
-    this.exact = index.exact();
     this.vectors = index.vectors();
     this.graph = index.graph();
     this.rows = rows;
-    this.accept =
+    this.scratch = scratch;
+    IntPredicate accept =
         row -> {
           beforeRow.run();
           return row < rows && (!graph.hasCopies() || graph.original(row) == row);
         };
+    int[] sample = sampleRows(size.rows());
+    List<float[]> queries =
+        Stream.concat(Arrays.stream(sample).mapToObj(vectors::copy), drawForeign(size)).toList();
+    List<IndexResult> found =
+        index.exact().nearest(queries, size.k() + MOST_TWINS, accept, Runnable::run, 1);
+    this.held =
+        IntStream.range(0, sample.length)
+            .mapToObj(i -> heldOut(sample[i], queries.get(i), found.get(i)))
+            .filter(this::canHide)
+            .toList();
+    this.foreign =
+        IntStream.range(sample.length, queries.size())
+            .mapToObj(i -> unhidden(queries.get(i), found.get(i)))
+            .toList();
   }
 
-  /** A curve for each number of neighbours that the index has enough rows for; none if small. */
-  List<RecallCurve> run(Scratch scratch) {
-    List<RecallCurve> curves = new ArrayList<>();
-    if (rows < QuantizationChoice.LEAST_ROWS) {
-      return curves;
-    }
-    List<HeldOut> held = heldOut(MOST, KS[KS.length - 1], scratch);
-    for (int i = 0; i < KS.length && !held.isEmpty(); i++) {
-      curves.add(curve(KS[i], held, scratch));
-    }
-    return curves;
+  /** A curve for each number of neighbours; none if no row can be held out. */
+  List<RecallCurve> run() {
+    return held.isEmpty() ? List.of() : Arrays.stream(KS).mapToObj(this::curve).toList();
   }
 
-  /** Measures on a few rows, with an ever larger ef until a recall or the widest ef is reached. */
-  RecallCurve sample(int count, int k, double recall, int widest, Scratch scratch) {
-    return widen(
-        heldOut(count, k, scratch), k, curve -> curve.triedEf(recall).isPresent(), widest, scratch);
+  /** The rank of the k-th true neighbor of each held-out row, ascending. */
+  double[] ranksOfRows(int k) {
+    return held.stream().mapToDouble(each -> each.rank(k)).sorted().toArray();
+  }
+
+  /** The rank of the nearest row that any foreign query has; 0 without such queries. */
+  double leastForeignRank() {
+    return foreign.stream().mapToDouble(each -> each.rank(1)).min().orElse(0);
   }
 
   /**
-   * Measures foreign queries with an ever larger ef, until they vouch for a recall or miss nothing.
+   * Measures the held-out rows with an ever larger ef until a recall or the widest ef is reached.
    */
-  RecallCurve sampleForeign(int count, int k, double recall, Scratch scratch) {
+  RecallCurve sample(int k, double recall, int widest) {
+    return widen(
+        held, k, curve -> curve.triedEf(recall).isPresent() || curve.widestEf() * STEP > widest);
+  }
+
+  /**
+   * Measures foreign queries with an ever larger ef, until they vouch for a recall, miss nothing,
+   * or cost as much as a scan.
+   */
+  RecallCurve sampleForeign(int k, double recall) {
     Predicate<RecallCurve> isEnough =
-        curve -> curve.ef(recall).isPresent() || curve.triedEf(ENOUGH).isPresent();
-    return widen(foreign(count, k, scratch), k, isEnough, Math.min(WIDEST, rows), scratch);
+        curve ->
+            curve.ef(recall).isPresent()
+                || curve.triedEf(ENOUGH).isPresent()
+                || search.plan(curve.widestEf(), null, 0) == SearchPlan.EXACT_SCAN;
+    return widen(foreign, k, isEnough);
   }
 
   /** Whether a sample of the rows has a noticeable share of duplicate vectors. */
@@ -140,12 +176,11 @@ final class HeldOutQueries {
     return sampleRows(MOST).length < LEAST_DISTINCT * Math.min(MOST, rows);
   }
 
-  private RecallCurve widen(
-      List<HeldOut> held, int k, Predicate<RecallCurve> isEnough, int widest, Scratch scratch) {
-    List<Trial> trials = held.stream().map(each -> each.trial(k)).toList();
+  private RecallCurve widen(List<HeldOut> queries, int k, Predicate<RecallCurve> isEnough) {
+    List<Trial> trials = queries.stream().map(each -> each.trial(k)).toList();
     List<RecallCurve.Point> points = new ArrayList<>();
-    for (double ef = k; ef <= widest && !trials.isEmpty(); ef *= STEP) {
-      points.add(point((int) Math.ceil(ef), trials, scratch));
+    for (double ef = k; !trials.isEmpty(); ef *= STEP) {
+      points.add(point((int) Math.ceil(ef), trials));
       if (isEnough.test(new RecallCurve(k, points))) {
         break;
       }
@@ -162,50 +197,23 @@ final class HeldOutQueries {
         .toArray();
   }
 
-  /** Leaves out the sampled rows that cannot be hidden. */
-  private List<HeldOut> heldOut(int count, int k, Scratch scratch) {
-    int[] sample = sampleRows(count);
-    List<float[]> queries =
-        Arrays.stream(sample).mapToObj(row -> TrialQuery.ofRow(vectors, row).vector()).toList();
-    List<IndexResult> found = exact.nearest(queries, k + MOST_TWINS, accept, Runnable::run, 1);
-    return IntStream.range(0, sample.length)
-        .mapToObj(i -> heldOut(sample[i], queries.get(i), found.get(i), scratch))
-        .filter(this::canHide)
-        .toList();
-  }
-
-  /** The rows that a query was made of are hidden. */
-  private List<HeldOut> foreign(int count, int k, Scratch scratch) {
+  private Stream<float[]> drawForeign(Size size) {
     float[] centre = Centre.median(vectors.dimension(), rows, vectors::copy);
-    Random random = new Random(graph.seed());
-    int[] sample = sampleRows(MOST);
-    IntSupplier draw = () -> sample[random.nextInt(sample.length)];
-    List<TrialQuery> queries =
-        Stream.generate(() -> TrialQuery.foreign(vectors, draw, centre, random))
-            .limit(count)
-            .flatMap(Optional::stream)
-            .toList();
-    List<float[]> points = queries.stream().map(TrialQuery::vector).toList();
-    List<IndexResult> found =
-        exact.nearest(points, k + TrialQuery.MIXED_ROWS, accept, Runnable::run, 1);
-    return IntStream.range(0, queries.size())
-        .mapToObj(
-            i ->
-                new HeldOut(
-                    points.get(i),
-                    queries.get(i).origins().stream().mapToInt(row -> row).toArray(),
-                    ranked(load(points.get(i), scratch), found.get(i))))
-        .filter(this::canHide)
-        .toList();
+    int[] mixed = ForeignQueries.sample(rows).map(graph::original).distinct().toArray();
+    return new ForeignQueries(vectors, centre, graph.seed())
+        .draw(size.foreignQueries(), mixed).stream();
   }
 
-  private boolean canHide(HeldOut held) {
-    return !held.hides(HnswGraph.entryNode(graph.entry()))
-        && held.hidden.length < held.nearest.length;
+  private HeldOut unhidden(float[] vector, IndexResult neighbors) {
+    return new HeldOut(vector, Scratch.NO_NODES, ranked(load(vector), neighbors));
   }
 
-  /** Makes a prepared vector the query of a scratch. */
-  private static VectorQuery load(float[] vector, Scratch scratch) {
+  private boolean canHide(HeldOut row) {
+    return !row.hides(HnswGraph.entryNode(graph.entry())) && row.hidden.length < row.nearest.length;
+  }
+
+  /** Makes a prepared vector the query of the scratch. */
+  private VectorQuery load(float[] vector) {
     System.arraycopy(vector, 0, scratch.prepared, 0, vector.length);
     return scratch.vectorQuery.set(scratch.prepared, 0);
   }
@@ -217,8 +225,8 @@ final class HeldOutQueries {
         .toArray();
   }
 
-  private HeldOut heldOut(int row, float[] vector, IndexResult neighbors, Scratch scratch) {
-    VectorQuery query = load(vector, scratch);
+  private HeldOut heldOut(int row, float[] vector, IndexResult neighbors) {
+    VectorQuery query = load(vector);
     long[] nearest = ranked(query, neighbors);
     // Inner products have no 0 that others are near to; the row's own rank stands for it.
     float own = query.rank(row);
@@ -234,7 +242,7 @@ final class HeldOutQueries {
         vector, IntStream.concat(IntStream.of(row), others).distinct().toArray(), nearest);
   }
 
-  private RecallCurve curve(int k, List<HeldOut> held, Scratch scratch) {
+  private RecallCurve curve(int k) {
     List<List<Trial>> kinds = new ArrayList<>();
     kinds.add(held.stream().map(row -> row.trial(k)).toList());
     if (k == 1) {
@@ -244,10 +252,10 @@ final class HeldOutQueries {
     int widest = Math.min(Math.min(WIDEST, WIDEST_OF_ONE * k), rows);
     for (double next = k; next <= widest; next *= STEP) {
       int ef = (int) Math.ceil(next);
-      int tried = count(k, ef, held);
+      int tried = count(k, ef);
       RecallCurve.Point point =
           kinds.stream()
-              .map(trials -> point(ef, trials.subList(0, tried), scratch))
+              .map(trials -> point(ef, trials.subList(0, tried)))
               .min(Comparator.comparingDouble(RecallCurve.Point::recall))
               .orElseThrow();
       points.add(point);
@@ -259,17 +267,17 @@ final class HeldOutQueries {
   }
 
   /** How many trials an ef has. */
-  private static int count(int k, int ef, List<HeldOut> held) {
+  private int count(int k, int ef) {
     int least = Math.max(LEAST, LEAST_NEIGHBORS / k);
     return Math.min(held.size(), Math.max(least, Math.min(MOST, EF_BUDGET / ef)));
   }
 
-  private RecallCurve.Point point(int ef, List<Trial> trials, Scratch scratch) {
+  private RecallCurve.Point point(int ef, List<Trial> trials) {
     double sum = 0;
     double squares = 0;
     for (Trial trial : trials) {
       // A wider search hardly ever loses a neighbor, and most trials are complete at a small ef.
-      double recall = trial.isComplete ? 1 : recall(trial, ef, scratch);
+      double recall = trial.isComplete ? 1 : recall(trial, ef);
       trial.isComplete = recall == 1;
       sum += recall;
       squares += recall * recall;
@@ -280,9 +288,9 @@ final class HeldOutQueries {
         ef, trials.size(), Math.min(1, mean), Math.sqrt(variance / trials.size()));
   }
 
-  private double recall(Trial trial, int ef, Scratch scratch) {
+  private double recall(Trial trial, int ef) {
     int k = trial.nearest.count();
-    load(trial.held.query, scratch);
+    load(trial.held.query);
     scratch.hidden = trial.held.hidden;
     CandidatePool found;
     try {
@@ -315,9 +323,20 @@ final class HeldOutQueries {
     }
 
     Trial trial(int k) {
-      long[] others =
-          Arrays.stream(nearest).filter(each -> !hides(Candidates.node(each))).limit(k).toArray();
-      return new Trial(this, TrueNeighbors.of(others));
+      return new Trial(this, TrueNeighbors.of(visible(k)));
+    }
+
+    /** The rank of its k-th neighbor, or of its last. */
+    float rank(int k) {
+      long[] others = visible(k);
+      return Candidates.rank(others[others.length - 1]);
+    }
+
+    private long[] visible(int k) {
+      return Arrays.stream(nearest)
+          .filter(each -> !hides(Candidates.node(each)))
+          .limit(k)
+          .toArray();
     }
   }
 

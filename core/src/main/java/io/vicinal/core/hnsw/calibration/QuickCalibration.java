@@ -10,16 +10,16 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Estimates how wide the default search of an uncalibrated graph must be. It runs on the thread of
- * a search, once for each doubling of the graph, and costs two batches of exact searches and
- * several hundred graph searches. A full calibration would come too late for the first queries, and
- * would slow the writes of a growing segment. Thread safe.
+ * a search, once for each doubling of the graph, and costs one batch of exact searches and several
+ * hundred graph searches. A full calibration would come too late for the first queries, and would
+ * slow the writes of a growing segment. Thread safe.
  */
 final class QuickCalibration {
   /** A smaller graph is scanned, or searched almost in full. */
   private static final int LEAST_ROWS = 512;
 
-  private static final int QUERIES = 64;
   static final int K = 10;
+  private static final HeldOutQueries.Size TRIALS = new HeldOutQueries.Size(64, 64, K);
 
   /** The recall that held-out rows must have. */
   private static final double ENOUGH = 0.97;
@@ -84,15 +84,15 @@ final class QuickCalibration {
     }
     int rows = index.linked();
     Scratch scratch = scratches.borrow();
-    HeldOutQueries trials = new HeldOutQueries(index, search, rows, () -> {});
-    RecallCurve curve = trials.sample(QUERIES, K, ENOUGH, WIDEST, scratch);
+    HeldOutQueries trials = new HeldOutQueries(index, search, rows, TRIALS, scratch, () -> {});
+    RecallCurve curve = trials.sample(K, ENOUGH, WIDEST);
     // No row can be held out where almost all are duplicates of the entry, which every search
     // finds.
     double ef =
         curve.points().isEmpty() ? K : curve.triedEf(ENOUGH).orElse(Double.POSITIVE_INFINITY);
     ForeignRecall foreign =
         Double.isFinite(ef)
-            ? ForeignRecall.measure(trials, QUERIES, RecallTarget.DEFAULT.recall(), scratch)
+            ? ForeignRecall.measure(trials, index.vectors().metric(), RecallTarget.DEFAULT.recall())
             : ForeignRecall.NONE;
     scratches.giveBack(scratch);
     last = new Estimate(rows, ef, foreign);

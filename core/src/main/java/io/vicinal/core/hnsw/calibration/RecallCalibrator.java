@@ -2,7 +2,6 @@ package io.vicinal.core.hnsw.calibration;
 
 import io.vicinal.api.Metric;
 import io.vicinal.api.SearchEffort;
-import io.vicinal.api.SearchRequest;
 import io.vicinal.core.hnsw.graph.HnswGraph;
 import io.vicinal.core.hnsw.search.GraphSearcher;
 import io.vicinal.core.hnsw.search.HnswSearch;
@@ -13,6 +12,7 @@ import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.vector.IndexVectors;
 import io.vicinal.core.vector.SearchPlan;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 
@@ -52,8 +52,6 @@ public final class RecallCalibrator {
 
   /** With a lower recall in the widest of those trials, that ef would miss the default target. */
   private static final double ALMOST_ENOUGH = 0.92;
-
-  private static final int FOREIGN_QUERIES = 128;
 
   private final IndexView index;
   private final HnswSearch search;
@@ -112,13 +110,18 @@ public final class RecallCalibrator {
     RankProfile profile = RankProfile.of(vectors, rows, walk, scratches);
     // The trials go by it, as later searches will.
     publish(before, learnt.with(profile));
+    if (rows < QuantizationChoice.LEAST_ROWS) {
+      publish(before, new RecallCalibration(rows, profile, List.of(), ForeignRecall.NONE));
+      return;
+    }
     Scratch scratch = scratches.borrow();
-    HeldOutQueries trials = new HeldOutQueries(index, search, rows, beforeRow);
-    List<RecallCurve> recall = trials.run(scratch);
+    HeldOutQueries trials =
+        new HeldOutQueries(index, search, rows, HeldOutQueries.Size.FULL, scratch, beforeRow);
+    List<RecallCurve> recall = trials.run();
     ForeignRecall foreign =
         recall.isEmpty()
             ? ForeignRecall.NONE
-            : ForeignRecall.measure(trials, FOREIGN_QUERIES, 1 - LEAST_MISSED, scratch);
+            : ForeignRecall.measure(trials, vectors.metric(), 1 - LEAST_MISSED);
     scratches.giveBack(scratch);
     publish(before, new RecallCalibration(rows, profile, recall, foreign));
   }
@@ -128,21 +131,21 @@ public final class RecallCalibrator {
     return rows >= QuantizationChoice.LEAST_ROWS && rows / 3 * 2 >= learnt.rows();
   }
 
-  /** The ef of a search for k neighbours; empty if none is known to do. */
-  public OptionalInt ef(IndexEffort effort, int k) {
+  /** How wide a search for k neighbours is; empty if no ef is known to do. */
+  public Optional<SearchWidth> width(IndexEffort effort, int k) {
     RecallCalibration known = learnt;
     // One run of linking can outgrow the trials many times, and their ef then finds too little.
     boolean isCalibrated = !known.recall().isEmpty() && graph.size() / OUTGROWN <= known.rows();
-    OptionalInt ef =
+    Optional<SearchWidth> width =
         isCalibrated || effort.asked() instanceof SearchEffort.Width
-            ? ef(known, vectors.metric().metric(), effort, k)
-            : uncalibratedEf(effort, k);
-    return ef.isPresent() ? OptionalInt.of(search.ef(k, ef.getAsInt())) : ef;
+            ? width(known, vectors.metric().metric(), effort, k)
+            : uncalibratedWidth(effort, k);
+    return width.map(found -> found.withEf(search.ef(k, found.ef())));
   }
 
-  private OptionalInt uncalibratedEf(IndexEffort effort, int k) {
+  private Optional<SearchWidth> uncalibratedWidth(IndexEffort effort, int k) {
     if (!effort.isDefault()) {
-      return OptionalInt.empty();
+      return Optional.empty();
     }
     // A graph that is scanned at the least ef is scanned whatever a calibration would find.
     if (search.plan(effort.leastEf(), null, 0) == SearchPlan.EXACT_SCAN) {
@@ -158,21 +161,25 @@ public final class RecallCalibrator {
     if (known.recall().isEmpty()) {
       return OptionalDouble.empty();
     }
-    OptionalInt ef = ef(effort, k);
-    return ef.isPresent() ? known.recall(k, ef.getAsInt()) : OptionalDouble.of(1);
+    return recall(known, k, width(effort, k));
   }
 
   /** The same as far as a calibration alone can tell. */
   public static OptionalDouble recall(
       RecallCalibration known, Metric metric, IndexEffort effort, int k) {
-    OptionalInt ef = ef(known, metric, effort, k);
-    return ef.isPresent() ? known.recall(k, ef.getAsInt()) : OptionalDouble.of(1);
+    return recall(known, k, width(known, metric, effort, k));
+  }
+
+  private static OptionalDouble recall(
+      RecallCalibration known, int k, Optional<SearchWidth> width) {
+    return width.map(found -> known.recall(k, found.ef())).orElse(OptionalDouble.of(1));
   }
 
   /** Trials must find more than the target, so that queries find that much. */
-  private static OptionalInt ef(RecallCalibration known, Metric metric, IndexEffort effort, int k) {
+  private static Optional<SearchWidth> width(
+      RecallCalibration known, Metric metric, IndexEffort effort, int k) {
     if (!(effort.asked() instanceof SearchEffort.RecallTarget target)) {
-      return OptionalInt.of(Math.max(k, ((SearchEffort.Width) effort.asked()).ef()));
+      return Optional.of(SearchWidth.of(Math.max(k, ((SearchEffort.Width) effort.asked()).ef())));
     }
     double missed = metric == Metric.DOT ? DOT_MISSED : MISSED;
     double recall = 1 - missed * (1 - target.recall());
@@ -188,12 +195,12 @@ public final class RecallCalibrator {
               .findAny();
     }
     return ofRows.isEmpty()
-        ? ofRows
+        ? Optional.empty()
         : forQueries(ofRows.getAsInt(), known.foreign(), known.rows(), known, effort, k);
   }
 
   /** The ef for real queries under a recall target, given the one that held-out rows need. */
-  private static OptionalInt forQueries(
+  private static Optional<SearchWidth> forQueries(
       double ofRows,
       ForeignRecall foreign,
       int rows,
@@ -201,13 +208,14 @@ public final class RecallCalibrator {
       IndexEffort effort,
       int k) {
     double ef = ofRows * effort.widening();
+    double foreignEf = 0;
     if (effort.hasMargin() && effort.asked() instanceof SearchEffort.RecallTarget target) {
       double weight = Math.min(1, Math.sqrt(rows / FULL_MARGIN_ROWS));
       ef *= 1 + weight * margin(target, k);
       ef *= Float.isFinite(known.slack(k, (int) Math.ceil(ef))) ? 1 : 1 + weight * FIXED_EF_MARGIN;
-      ef = Math.max(ef, foreign.ef(k, target.recall()) * effort.widening());
+      foreignEf = foreign.ef(k, target.recall()) * effort.widening();
     }
-    return rounded(Math.max(effort.leastEf(), ef));
+    return SearchWidth.of(Math.max(effort.leastEf(), ef), foreignEf, foreign);
   }
 
   /**
@@ -217,10 +225,6 @@ public final class RecallCalibrator {
    */
   private static double margin(SearchEffort.RecallTarget target, int k) {
     return MARGIN / Math.sqrt(Math.max(LEAST_MISSED, 1 - target.recall())) / Math.cbrt(k);
-  }
-
-  private static OptionalInt rounded(double ef) {
-    return ef > SearchRequest.MAX_K ? OptionalInt.empty() : OptionalInt.of((int) Math.ceil(ef));
   }
 
   private int changes() {

@@ -10,6 +10,7 @@ import io.vicinal.api.IndexType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.SearchEffort.RecallTarget;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VectorField;
@@ -25,7 +26,6 @@ import io.vicinal.core.hnsw.HnswIndex;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.vector.SearchPlan;
 import io.vicinal.testkit.FullRunSource;
-import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
@@ -41,19 +41,28 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sends queries that lie between the clusters of the rows, before any check of real queries. */
 class ForeignQueriesTest {
-  private static final int DIMENSION = 48;
   private static final int ROWS = 16_000;
-  private static final int QUERIES = 150;
+  private static final int QUERIES = 300;
 
   private final SplittableRandom random = new SplittableRandom(5);
   private final BufferAllocator allocator = new RootAllocator();
-  private final float[][] centres =
-      Stream.generate(this::anywhere).limit(80).toArray(float[][]::new);
+  private int dimension;
+  private float[][] centres = {};
 
   enum Rows {
-    NEAR_DUPLICATES,
-    A_THIRD_ZEROS,
-    FAR_FROM_THE_ORIGIN
+    NEAR_DUPLICATES(48, 80),
+    /** In many dimensions, a random query is nearly equally far from all groups. */
+    LONG_NEAR_DUPLICATES(256, 400),
+    A_THIRD_ZEROS(48, 80),
+    FAR_FROM_THE_ORIGIN(48, 80);
+
+    final int dimension;
+    final int clusters;
+
+    Rows(int dimension, int clusters) {
+      this.dimension = dimension;
+      this.clusters = clusters;
+    }
   }
 
   @AfterEach
@@ -65,24 +74,22 @@ class ForeignQueriesTest {
   @CsvSource({
     "NEAR_DUPLICATES, COSINE, HNSW",
     "A_THIRD_ZEROS, EUCLIDEAN, HNSW",
+    "LONG_NEAR_DUPLICATES, COSINE, IVF",
     "FAR_FROM_THE_ORIGIN, DOT, IVF"
   })
   @FullRunSource({
     "NEAR_DUPLICATES, COSINE, IVF",
     "A_THIRD_ZEROS, EUCLIDEAN, IVF",
+    "LONG_NEAR_DUPLICATES, COSINE, HNSW",
     "FAR_FROM_THE_ORIGIN, DOT, HNSW"
   })
   void theFirstQueriesReachTheirTarget(Rows rows, Metric metric, IndexType index) {
     try (CollectionEngine engine = filled(rows, metric, index)) {
       assertThat(recall(engine, 10, request -> request)).as("growing").isGreaterThan(0.93);
       engine.checkpoint();
-      DoubleSummaryStatistics byK =
-          IntStream.of(1, 10, 100)
-              .mapToDouble(k -> recall(engine, k, request -> request))
-              .summaryStatistics();
-      assertThat(byK.getAverage()).isGreaterThan(0.94);
-      // A query finds all of a group or none, so the standard error for one k is about 0.02.
-      assertThat(byK.getMin()).isGreaterThan(0.91);
+      for (int k : new int[] {1, 10, 100}) {
+        assertThat(recall(engine, k, request -> request)).as("k = %d", k).isGreaterThan(0.93);
+      }
       assertThat(recall(engine, 10, request -> request.withRecallTarget(0.99))).isGreaterThan(0.97);
       assertThat(engine.reader().observedRecall()).isEmpty();
     }
@@ -90,10 +97,7 @@ class ForeignQueriesTest {
 
   @Test
   void anEfAboveTheWidestAdaptiveOneFindsNoLess() {
-    float[][] rows =
-        IntStream.range(0, ROWS)
-            .mapToObj(id -> row(Rows.NEAR_DUPLICATES, id))
-            .toArray(float[][]::new);
+    float[][] rows = draw(Rows.NEAR_DUPLICATES);
     HnswIndex index = HnswFixture.indexOf(HnswParameters.of(8, 24, 64), Metric.COSINE, rows);
     index.profile();
     for (int i = 0; i < QUERIES; i++) {
@@ -104,13 +108,39 @@ class ForeignQueriesTest {
     }
   }
 
+  @Test
+  void onlyAQueryOutsideTheClustersPaysForAWideSearch() {
+    HnswIndex index =
+        HnswFixture.indexOf(
+            HnswParameters.of(16, 100, 64), Metric.COSINE, draw(Rows.NEAR_DUPLICATES));
+    index.calibrate(ROWS, () -> {});
+    long inside = 0;
+    long outside = 0;
+    for (int i = 0; i < QUERIES; i++) {
+      inside += distances(index, row(Rows.NEAR_DUPLICATES, i));
+      outside += distances(index, anywhere());
+    }
+
+    assertThat(inside).isLessThan(outside / 3);
+  }
+
+  private static long distances(HnswIndex index, float[] query) {
+    return index.search(query, 10, RecallTarget.DEFAULT, null).distanceComputations();
+  }
+
+  private float[][] draw(Rows rows) {
+    dimension = rows.dimension;
+    centres = Stream.generate(this::anywhere).limit(rows.clusters).toArray(float[][]::new);
+    return IntStream.range(0, ROWS).mapToObj(id -> row(rows, id)).toArray(float[][]::new);
+  }
+
   private float[] anywhere() {
-    return around(new float[DIMENSION], 0, 3);
+    return around(new float[dimension], 0, 3);
   }
 
   private float[] around(float[] centre, float offset, double deviation) {
-    float[] vector = new float[DIMENSION];
-    for (int i = 0; i < DIMENSION; i++) {
+    float[] vector = new float[dimension];
+    for (int i = 0; i < dimension; i++) {
       vector[i] = centre[i] + offset + (float) (deviation * random.nextGaussian());
     }
     return vector;
@@ -120,7 +150,8 @@ class ForeignQueriesTest {
     float[] centre = centres[random.nextInt(centres.length)];
     return switch (rows) {
       case NEAR_DUPLICATES -> around(centre, 0, 0.01);
-      case A_THIRD_ZEROS -> id % 3 == 0 ? new float[DIMENSION] : around(centre, 0, 1);
+      case LONG_NEAR_DUPLICATES -> around(centre, 0, 0.3);
+      case A_THIRD_ZEROS -> id % 3 == 0 ? new float[dimension] : around(centre, 0, 1);
       case FAR_FROM_THE_ORIGIN -> around(centre, 100, 1);
     };
   }
@@ -141,7 +172,8 @@ class ForeignQueriesTest {
   }
 
   private CollectionEngine filled(Rows rows, Metric metric, IndexType index) {
-    VectorField field = VectorField.of("v", DIMENSION, metric).with(index);
+    float[][] vectors = draw(rows);
+    VectorField field = VectorField.of("v", dimension, metric).with(index);
     Executor never = task -> {};
     CollectionEngine engine =
         CollectionEngine.open(
@@ -154,7 +186,7 @@ class ForeignQueriesTest {
             allocator);
     List<Mutation> records =
         IntStream.range(0, ROWS)
-            .mapToObj(id -> VectorRecord.of(RecordId.of(id), "v", DenseVector.of(row(rows, id))))
+            .mapToObj(id -> VectorRecord.of(RecordId.of(id), "v", DenseVector.of(vectors[id])))
             .map(EngineFixture::upsert)
             .toList();
     EngineFixture.apply(engine, 1, records, allocator);

@@ -30,8 +30,8 @@ class CalibrationJsonTest {
                       new RecallCurve.Point(15, 512, 1, 0)))),
           new ForeignRecall(
               new RecallCurves(
-                  List.of(
-                      new RecallCurve(10, List.of(new RecallCurve.Point(10, 128, 0.5, 0.04)))))));
+                  List.of(new RecallCurve(10, List.of(new RecallCurve.Point(10, 128, 0.5, 0.04))))),
+              0.3f));
 
   private static final VectorField FIELD = VectorField.of("v", 2, Metric.EUCLIDEAN);
 
@@ -44,7 +44,7 @@ class CalibrationJsonTest {
 
   @Test
   void aCalibrationOfAnEarlierReleaseHasNoForeignQueries() {
-    ObjectNode json = CalibrationJson.write(TRIALS).without("foreign");
+    ObjectNode json = CalibrationJson.write(TRIALS).without(List.of("foreign", "clusterRadius"));
     assertThat(CalibrationJson.read(StoredJson.of(json, "segment.json"), FIELD, 3000))
         .isEqualTo(
             new RecallCalibration(3000, TRIALS.profile(), TRIALS.recall(), ForeignRecall.NONE));
@@ -61,6 +61,8 @@ class CalibrationJsonTest {
         "[], 'recall': [{'k': 1, 'points': [{'ef': 1, 'trials': 1, 'recall': 1, 'error': 1e999}]}]",
         "[], 'recall': [{'k': 1, 'points': [{'ef': 1, 'recall': 1, 'error': 0}]}]",
         "[], 'recall': [], 'foreign': {'recall': 7}",
+        "[], 'recall': [], 'clusterRadius': -1",
+        "[], 'recall': [], 'clusterRadius': 1e300",
         "[], 'recall': 7"
       })
   void whatNoTrialsFindIsDamage(String rest) {

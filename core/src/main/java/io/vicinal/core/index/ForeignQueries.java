@@ -1,0 +1,104 @@
+package io.vicinal.core.index;
+
+import io.vicinal.api.Metric;
+import io.vicinal.core.distance.MetricDistance;
+import io.vicinal.core.kmeans.KMeans;
+import io.vicinal.core.vector.IndexVectors;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+
+/**
+ * Draws <em>foreign</em> queries, with which an index calibrates its recall. They are random points
+ * between the clusters of the rows, where questions and single words lie. Half of a query's
+ * variance comes from a sum of rows with random signs, which has the covariance of the rows but
+ * none of their clusters. The other half is the same in all directions. For one thread.
+ */
+public final class ForeignQueries {
+  /** A sum of few rows lies near their near duplicates, whose search is too easy. */
+  private static final int MIXED_ROWS = 4096;
+
+  /** Longer rows are shortened to this quantile, so that an outlier does not set every query. */
+  private static final double LONGEST = 0.95;
+
+  private final IndexVectors vectors;
+  private final float[] centre;
+  private final Random random;
+
+  /** For vectors that have this centre. */
+  public ForeignQueries(IndexVectors vectors, float[] centre, long seed) {
+    this.vectors = vectors;
+    this.centre = centre;
+    this.random = new Random(seed);
+  }
+
+  /** The ordinals of the rows to mix, among so many rows. */
+  public static IntStream sample(int rows) {
+    int count = Math.min(MIXED_ROWS, rows);
+    return IntStream.range(0, count).map(i -> IndexVectors.spread(i, count, rows));
+  }
+
+  /**
+   * Returns so many queries, prepared for the metric. It leaves out points that are no valid query.
+   *
+   * @param sample the ordinals of the rows to mix
+   */
+  public List<float[]> draw(int count, int[] sample) {
+    float[] weights =
+        weights(Arrays.stream(sample).mapToDouble(row -> squares(centred(row))).toArray());
+    float[][] sums = new float[count][vectors.dimension()];
+    for (int i = 0; i < sample.length; i++) {
+      float[] row = centred(sample[i]);
+      for (float[] sum : sums) {
+        KMeans.addTo(sum, row, random.nextBoolean() ? weights[i] : -weights[i]);
+      }
+    }
+    return Arrays.stream(sums).map(this::withNoise).flatMap(Optional::stream).toList();
+  }
+
+  private float[] centred(int row) {
+    float[] vector = vectors.copy(row);
+    KMeans.addTo(vector, centre, -1);
+    return vector;
+  }
+
+  private static float[] weights(double[] squares) {
+    double[] ascending = Arrays.stream(squares).filter(each -> each > 0).sorted().toArray();
+    double most = ascending.length == 0 ? 0 : ascending[(int) (LONGEST * ascending.length)];
+    float[] weights = new float[squares.length];
+    for (int i = 0; i < weights.length; i++) {
+      double kept = squares[i] > most ? most / squares[i] : 1;
+      weights[i] = (float) Math.sqrt(0.5 * kept / weights.length);
+    }
+    return weights;
+  }
+
+  /** Turns a sum of centred rows into a query, in place. */
+  private Optional<float[]> withNoise(float[] sum) {
+    MetricDistance metric = vectors.metric();
+    // Texts on other topics lack the direction that all rows share. They point anywhere instead.
+    double shared = MetricDistance.squaredLength(centre, 0, sum.length);
+    double varying = squares(sum);
+    double replaced = Math.min(shared, varying);
+    // Under dot, what is left of a long centre would give all queries the same neighbors.
+    if (shared > 0 && metric.metric() != Metric.DOT) {
+      KMeans.addTo(sum, centre, (float) (1 - Math.sqrt(replaced / shared)));
+    }
+    double deviation = Math.sqrt((varying + replaced) / sum.length);
+    for (int i = 0; i < sum.length; i++) {
+      sum[i] += (float) (deviation * random.nextGaussian());
+    }
+    double squares = squares(sum);
+    if (squares == 0 || !Double.isFinite(squares)) {
+      return Optional.empty();
+    }
+    metric.prepare(sum, 0, sum.length);
+    return Optional.of(sum);
+  }
+
+  private static double squares(float[] vector) {
+    return MetricDistance.squaredLength(vector, 0, vector.length);
+  }
+}
