@@ -107,7 +107,8 @@ def main() -> None:
     finally:
         shutil.rmtree(WORK / "lance", ignore_errors=True)
     command = commandline.command(parser(), settings, options.PLACES)
-    page.write(settings.out, f"questions-{settings.rows}", words, lines, command)
+    name = f"questions-{settings.rows}" + ("-mapped" if settings.mapped else "")
+    page.write(settings.out, name, words, lines, command)
 
 
 if __name__ == "__main__":
