@@ -25,7 +25,7 @@ record MergePolicy(int fanIn, long maxRows, UnlikeSizes unlike) {
 
   /** Without searches, merges only have to bound the open files and the lookups of keys. */
   static final MergePolicy UNSEARCHED_LISTS =
-      new MergePolicy(32, LISTS.maxRows(), UnlikeSizes.NEVER);
+      new MergePolicy(64, LISTS.maxRows(), UnlikeSizes.NEVER);
 
   /**
    * For a shard at rest. The rows of a cell are more alike in a large segment, so a search scans
