@@ -444,12 +444,12 @@ public final class HnswIndex implements VectorIndex, IndexView {
     SearchWidth width = calibrated.get();
     IndexResult first =
         search.withEffort(effort, query, k, ties, width.ef(), accept, estimatedAccepted);
-    if (!width.needsSecondSearch(first, farthest)) {
+    if (!width.needsSecondSearch(first, Math.min(farthest, effort.maxDistance()))) {
       return first;
     }
     return search
         .withEffort(effort, query, k, ties, width.foreignEf(), accept, estimatedAccepted)
-        .plusWorkOf(first);
+        .asSecondTo(first, width.foreignEf());
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.vicinal.core.vector;
 
 import io.vicinal.core.distance.MetricDistance;
+import java.util.OptionalInt;
 
 /**
  * Holds the rows that a search of an index found, nearest first. Immutable.
@@ -13,18 +14,21 @@ public final class IndexResult {
   private final long distanceComputations;
   private final long vectorComparisons;
   private final SearchPlan plan;
+  private final OptionalInt secondEf;
 
   private IndexResult(
       int[] ordinals,
       float[] distances,
       long distanceComputations,
       long vectorComparisons,
-      SearchPlan plan) {
+      SearchPlan plan,
+      OptionalInt secondEf) {
     this.ordinals = ordinals;
     this.distances = distances;
     this.distanceComputations = distanceComputations;
     this.vectorComparisons = vectorComparisons;
     this.plan = plan;
+    this.secondEf = secondEf;
   }
 
   /** The first {@code count} candidates, which are sorted, where all distances are of vectors. */
@@ -47,17 +51,24 @@ public final class IndexResult {
       ordinals[i] = Candidates.node(candidates[i]);
       distances[i] = metric.toDistance(Candidates.rank(candidates[i]));
     }
-    return new IndexResult(ordinals, distances, computations, computations - ofCodes, plan);
+    return new IndexResult(
+        ordinals, distances, computations, computations - ofCodes, plan, OptionalInt.empty());
   }
 
-  /** The same rows, with the distances that an earlier search of the query has computed too. */
-  public IndexResult plusWorkOf(IndexResult earlier) {
+  /** This result as that of a second search with a larger ef. It counts the work of both. */
+  public IndexResult asSecondTo(IndexResult first, int ef) {
     return new IndexResult(
         ordinals,
         distances,
-        distanceComputations + earlier.distanceComputations,
-        vectorComparisons + earlier.vectorComparisons,
-        plan);
+        distanceComputations + first.distanceComputations,
+        vectorComparisons + first.vectorComparisons,
+        plan,
+        OptionalInt.of(ef));
+  }
+
+  /** The ef with which the search was repeated; empty if the ef of its effort was enough. */
+  public OptionalInt secondEf() {
+    return secondEf;
   }
 
   /** Rows found. */

@@ -1,9 +1,11 @@
 package io.vicinal.core.engine.search;
 
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.SearchEffort;
 import io.vicinal.api.SearchExplanation.Way;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchQuery;
+import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.StagedSearch;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.rows.VectorOrdinals;
@@ -32,6 +34,7 @@ final class DenseSearch extends SegmentSearch {
   // The text is kept for the next query, which mostly has the same plan.
   private @Nullable SearchPlan lastPlan;
   private @Nullable Depth lastDepth;
+  private OptionalInt lastSecondEf = OptionalInt.empty();
 
   /** About how many rows the last search of the index was told to be accepted; empty if all. */
   private OptionalInt planned = OptionalInt.empty();
@@ -125,13 +128,16 @@ final class DenseSearch extends SegmentSearch {
   }
 
   private List<Hit> hits(IndexResult found, Depth depth, TopHits bound) {
-    if (found.plan() != lastPlan || !depth.equals(lastDepth)) {
+    if (found.plan() != lastPlan
+        || !depth.equals(lastDepth)
+        || !found.secondEf().equals(lastSecondEf)) {
       lastPlan = found.plan();
       lastDepth = depth;
+      lastSecondEf = found.secondEf();
       plan = found.plan() + " of " + count + " rows" + describeEf(found, depth);
     }
     if (explainer != null) {
-      explain(explainer, found.plan(), depth);
+      explain(explainer, found, depth);
     }
     List<Hit> hits = new ArrayList<>(found.size());
     for (int i = 0; i < found.size() && !bound.excludes(found.distance(i)); i++) {
@@ -141,17 +147,26 @@ final class DenseSearch extends SegmentSearch {
     return hits;
   }
 
-  private void explain(SegmentExplainer to, SearchPlan by, Depth depth) {
+  private void explain(SegmentExplainer to, IndexResult found, Depth depth) {
     if (mode == SearchMode.EXACT) {
       to.searched(Way.EXACT_SCAN);
       return;
     }
     to.searched(
-        by, index.forecast(depth.effort(), depth.wanted(), planned), depth.effort().asked());
+        found.plan(),
+        index.forecast(spent(found, depth), depth.wanted(), planned),
+        depth.effort().asked());
+  }
+
+  /** The effort of the search that gave a result. */
+  private static IndexEffort spent(IndexResult found, Depth depth) {
+    return found.secondEf().isPresent()
+        ? depth.effort().with(new SearchEffort.Width(found.secondEf().getAsInt()))
+        : depth.effort();
   }
 
   private String describeEf(IndexResult found, Depth depth) {
-    OptionalInt ef = index.ef(depth.effort(), depth.wanted());
+    OptionalInt ef = index.ef(spent(found, depth), depth.wanted());
     return found.plan() == SearchPlan.EXACT_SCAN || ef.isEmpty() ? "" : ", ef " + ef.getAsInt();
   }
 

@@ -13,8 +13,8 @@ import java.util.List;
  * cluster hardly depends on k, so one curve serves every k. Immutable.
  *
  * @param curves has that curve; empty if it was not measured, as in releases up to 0.3.0
- * @param radius a query whose hits lie within this distance is inside a cluster, as the rows are,
- *     and so is not foreign; 0 if distances do not tell
+ * @param radius a query whose hits all lie within this distance is inside a cluster, as the rows
+ *     are, and so is not foreign; 0 if distances do not tell
  */
 public record ForeignRecall(RecallCurves curves, float radius) {
   /** Asks for no width. */
@@ -61,9 +61,9 @@ public record ForeignRecall(RecallCurves curves, float radius) {
       return 0;
     }
     double ofRows = BEYOND_ROWS * ranks[(int) (MOST_ROWS * ranks.length)];
-    float radius =
-        metric.toDistance((float) Math.min(ofRows, BELOW_FOREIGN * trials.leastForeignRank()));
-    return Float.isFinite(radius) ? radius : 0;
+    float rank = (float) Math.min(ofRows, BELOW_FOREIGN * trials.leastForeignRank());
+    // With a smaller radius, most queries would be searched twice.
+    return rank >= ranks[ranks.length / 2] && Float.isFinite(rank) ? metric.toDistance(rank) : 0;
   }
 
   /**
@@ -72,7 +72,7 @@ public record ForeignRecall(RecallCurves curves, float radius) {
    * @param farthest the distance beyond which no hit is wanted
    */
   boolean isForeign(IndexResult found, float farthest) {
-    int hits = Math.min(K, found.size());
+    int hits = found.size();
     return hits > 0 && Math.min(found.distance(hits - 1), farthest) > radius;
   }
 

@@ -83,6 +83,7 @@ final class HeldOutQueries {
   private final HnswGraph graph;
   private final int rows;
   private final Scratch scratch;
+  private final Runnable beforeRow;
   private final List<HeldOut> held;
   private final List<HeldOut> foreign;
 
@@ -114,6 +115,7 @@ final class HeldOutQueries {
     this.graph = index.graph();
     this.rows = rows;
     this.scratch = scratch;
+    this.beforeRow = beforeRow;
     IntPredicate accept =
         row -> {
           beforeRow.run();
@@ -289,6 +291,7 @@ final class HeldOutQueries {
   }
 
   private double recall(Trial trial, int ef) {
+    beforeRow.run();
     int k = trial.nearest.count();
     load(trial.held.query);
     scratch.hidden = trial.held.hidden;

@@ -28,7 +28,7 @@ public record SearchWidth(int ef, int foreignEf, ForeignRecall foreign) {
     boolean startsNarrow = foreign.radius() > 0 && foreignEf > LEAST_RATIO * ef;
     double first = startsNarrow ? ef : Math.max(ef, foreignEf);
     int second = (int) Math.ceil(Math.min(foreignEf, SearchRequest.MAX_K));
-    // An infinite widening makes a foreign ef of 0 no number.
+    // Under an infinite widening, the first ef is infinite or NaN. Both fail this test.
     return first <= SearchRequest.MAX_K
         ? Optional.of(new SearchWidth((int) Math.ceil(first), second, foreign))
         : Optional.empty();

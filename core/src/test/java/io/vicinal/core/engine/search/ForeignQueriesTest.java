@@ -10,7 +10,6 @@ import io.vicinal.api.IndexType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
-import io.vicinal.api.SearchEffort.RecallTarget;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VectorField;
@@ -29,6 +28,7 @@ import io.vicinal.testkit.FullRunSource;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -109,23 +109,28 @@ class ForeignQueriesTest {
   }
 
   @Test
-  void onlyAQueryOutsideTheClustersPaysForAWideSearch() {
-    HnswIndex index =
-        HnswFixture.indexOf(
-            HnswParameters.of(16, 100, 64), Metric.COSINE, draw(Rows.NEAR_DUPLICATES));
-    index.calibrate(ROWS, () -> {});
-    long inside = 0;
-    long outside = 0;
-    for (int i = 0; i < QUERIES; i++) {
-      inside += distances(index, row(Rows.NEAR_DUPLICATES, i));
-      outside += distances(index, anywhere());
-    }
+  void onlyAQueryWithFarHitsPaysForAWideSearch() {
+    try (CollectionEngine engine = filled(Rows.NEAR_DUPLICATES, Metric.COSINE, IndexType.HNSW)) {
+      Supplier<float[]> inside = () -> row(Rows.NEAR_DUPLICATES, 0);
 
-    assertThat(inside).isLessThan(outside / 3);
+      assertThat(medianEf(engine, inside)).isLessThan(medianEf(engine, this::anywhere) / 3);
+      // A group has about 200 rows, so the larger search needs other groups too.
+      for (int k : new int[] {10, 300}) {
+        assertThat(recall(engine, inside, k, request -> request))
+            .as("k = %d", k)
+            .isGreaterThan(0.95);
+      }
+    }
   }
 
-  private static long distances(HnswIndex index, float[] query) {
-    return index.search(query, 10, RecallTarget.DEFAULT, null).distanceComputations();
+  private static int medianEf(CollectionEngine engine, Supplier<float[]> queries) {
+    return Stream.generate(queries)
+        .limit(11)
+        .map(query -> SearchRequest.nearest("v", DenseVector.of(query), 10).explain())
+        .map(request -> engine.reader().search(request).statistics().explanation().orElseThrow())
+        .mapToInt(found -> found.segments().get(0).plan().width().orElseThrow().ef().orElseThrow())
+        .sorted()
+        .toArray()[5];
   }
 
   private float[][] draw(Rows rows) {
@@ -156,11 +161,19 @@ class ForeignQueriesTest {
     };
   }
 
-  /** Hits count by their distance, since rows tie. */
   private double recall(CollectionEngine engine, int k, UnaryOperator<SearchRequest> effort) {
+    return recall(engine, this::anywhere, k, effort);
+  }
+
+  /** Hits count by their distance, since rows tie. */
+  private double recall(
+      CollectionEngine engine,
+      Supplier<float[]> queries,
+      int k,
+      UnaryOperator<SearchRequest> effort) {
     long found = 0;
     for (int i = 0; i < QUERIES; i++) {
-      SearchRequest request = SearchRequest.nearest("v", DenseVector.of(anywhere()), k);
+      SearchRequest request = SearchRequest.nearest("v", DenseVector.of(queries.get()), k);
       double last =
           engine.reader().search(request.in(SearchMode.EXACT)).neighbors().get(k - 1).distance();
       found +=
