@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.Metric;
+import io.vicinal.spark.ivf.IvfSettings;
 import io.vicinal.spark.join.NearestSettings;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -21,6 +22,7 @@ import org.apache.spark.sql.api.java.UDF0;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.util.LongAccumulator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -125,6 +127,54 @@ final class IvfJoinTest {
           .hasSizeLessThan(truth.size() / 20);
       assertThat(SparkFixture.plan(found)).contains("each row ranks the lists once");
     }
+  }
+
+  @Test
+  @Tag("slow") // The planner has a choice only above a gibibyte of targets.
+  void joinsTargetsOfSeveralShardsInPlaceWhereThatIsCheaper() {
+    session.conf().set(NearestSettings.TASKS, 1);
+    String rows =
+        """
+        SELECT id, repeat(string(id %% 10), %d) AS padding,
+          transform(sequence(1, 8), i -> float(hash(id, i, %1$d) / 2e9)) AS v
+        FROM range(0, %d, 1, 2)
+        """;
+    KnnJoin join =
+        join(
+            session.sql(rows.formatted(1, 600)).as("q"),
+            session.sql(rows.formatted(10_000, 110_000)).as("t"));
+    String[] columns = {"q.id", "t.id", "hash(q.padding, t.padding)"};
+    Set<Row> truth = new HashSet<>(join.exact().join().selectExpr(columns).collectAsList());
+    for (boolean keepsShards : List.of(false, true)) {
+      if (keepsShards) {
+        session.conf().set(NearestSettings.BROADCAST, IvfSettings.USUAL_SHARD_MEGABYTES);
+      }
+      Dataset<Row> found = byLists(join).selectExpr(columns);
+
+      assertThat(found.collectAsList())
+          .hasSameSizeAs(truth)
+          .doesNotHaveDuplicates()
+          .filteredOn(truth::contains)
+          .hasSizeGreaterThanOrEqualTo(truth.size() * 95 / 100);
+      assertThat(SparkFixture.plan(found).contains("of 2 shards")).isEqualTo(keepsShards);
+    }
+  }
+
+  /** The queries of the first block are equal, so their neighbours take almost no memory. */
+  @Test
+  @Tag("slow") // The neighbours of a smaller block fit into the memory that every block gets.
+  void aBlockWhoseNeighborsNeedMoreRoomThanTheLastComparesNoPairTwice() {
+    session.conf().set(NearestSettings.TASKS, 1);
+    session.conf().set(NearestSettings.BLOCK, 12);
+    String rows = "SELECT %s, array_repeat(float(%s), 4096) AS v FROM range(0, %d, 1, 1)";
+    String wide =
+        IntStream.range(0, 90).mapToObj(i -> "id AS c" + i).collect(Collectors.joining(", "));
+    Dataset<Row> queries = session.sql(rows.formatted("id", "greatest(0, id - 700) * 4", 1200));
+    Dataset<Row> targets = session.sql(rows.formatted(wide, "id", 2000)).localCheckpoint();
+    Dataset<Row> found = join(queries, targets).k(4).exact().join().hint("knn_scan").drop("v");
+
+    assertThat(found.collectAsList()).hasSize(1200 * 4);
+    assertThat(NearestTables.metric(found, "numDistanceComputations")).isEqualTo(1200 * 2000);
   }
 
   private static Map<Row, Long> counts(List<Row> rows) {

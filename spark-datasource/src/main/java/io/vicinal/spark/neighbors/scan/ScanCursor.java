@@ -111,7 +111,7 @@ final class ScanCursor implements NeighborCursor {
   }
 
   private boolean answerNextBlock() {
-    long neighborBytes = found.block().needsTargets() ? found.bytesPerQuery() : 0;
+    long measured = found.block().needsTargets() ? found.bytesPerQuery() : 0;
     // The last block is let go before the next is filled.
     found = neighborsOf(emptyBlock());
     targets.retain(new BitSet());
@@ -128,9 +128,18 @@ final class ScanCursor implements NeighborCursor {
       sampleBytes += targets.bytesOf(target);
     }
     long guessed = task.parts().spec().k() * sampleBytes / Math.max(1, sample.size());
-    found = neighborsOf(fill(neighborBytes > 0 ? neighborBytes : guessed));
+    found = neighborsOf(fill(measured > 0 ? Math.max(measured, cheapPartOf(guessed)) : guessed));
     answerNextWindow(sample, rest);
     return true;
+  }
+
+  /**
+   * Limits the room for a query's neighbours to a quarter of its vector. A block keeps that room
+   * even if the last block needed less. Queries that lie together share their final neighbours, but
+   * not the far ones that they hold on the way, and too little room costs another pass.
+   */
+  private long cheapPartOf(long neighborBytes) {
+    return Math.min(neighborBytes, (long) Float.BYTES * dimension / 4);
   }
 
   private QueryBlock emptyBlock() {
