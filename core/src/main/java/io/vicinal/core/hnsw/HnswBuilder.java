@@ -217,6 +217,7 @@ public final class HnswBuilder implements VectorIndexBuilder {
     Objects.checkFromToIndex(first, upTo, vectors.size());
     unfinished = true;
     linkRun(first, upTo, work, before);
+    index.prepareSearches(upTo, () -> before.accept(first));
     unfinished = false;
     index.linkedUpTo(upTo);
     tail.update(index.linked());

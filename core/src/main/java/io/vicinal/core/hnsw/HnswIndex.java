@@ -124,6 +124,11 @@ public final class HnswIndex implements VectorIndex, IndexView {
     linked.accumulateAndGet(rows, Math::max);
   }
 
+  /** See {@link RecallCalibrator#prepareFor}. */
+  void prepareSearches(int rows, Runnable beforeRow) {
+    calibrator.prepareFor(rows, beforeRow);
+  }
+
   Scratch.Pool scratches() {
     return scratches;
   }

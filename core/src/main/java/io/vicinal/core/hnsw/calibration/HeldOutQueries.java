@@ -11,7 +11,6 @@ import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.vector.Candidates;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.IndexVectors;
-import io.vicinal.core.vector.SearchPlan;
 import io.vicinal.core.vector.VectorQuery;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -169,7 +168,7 @@ final class HeldOutQueries {
         curve ->
             curve.ef(recall).isPresent()
                 || curve.triedEf(ENOUGH).isPresent()
-                || search.plan(curve.widestEf(), null, 0) == SearchPlan.EXACT_SCAN;
+                || search.scans(rows, curve.widestEf());
     return widen(foreign, k, isEnough);
   }
 

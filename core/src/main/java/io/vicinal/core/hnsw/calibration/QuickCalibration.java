@@ -9,10 +9,11 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Estimates how wide the default search of an uncalibrated graph must be. It runs on the thread of
- * a search, once for each doubling of the graph, and costs one batch of exact searches and several
- * hundred graph searches. A full calibration would come too late for the first queries, and would
- * slow the writes of a growing segment. Thread safe.
+ * Estimates how wide the default search of an uncalibrated graph must be, once for each doubling of
+ * the graph. That costs one batch of exact searches and several hundred graph searches. While the
+ * graph is being searched, the thread that links its rows measures, and otherwise the next search
+ * does. A full calibration would come too late for the first queries, and would slow the writes of
+ * a growing segment. Thread safe.
  */
 final class QuickCalibration {
   /** A smaller graph is scanned, or searched almost in full. */
@@ -38,6 +39,7 @@ final class QuickCalibration {
   private final Scratch.Pool scratches;
   private final Lock measuring = new ReentrantLock();
   private volatile Estimate last = NONE;
+  private volatile boolean isSearched;
 
   /** What a graph of so many rows needed: an ef for held-out rows, and more for foreign queries. */
   record Estimate(int rows, double ef, ForeignRecall foreign) {
@@ -53,16 +55,28 @@ final class QuickCalibration {
     this.scratches = scratches;
   }
 
+  /** Notes a default search, which will need an estimate as the graph grows. */
+  void searched() {
+    if (!isSearched) {
+      isSearched = true;
+    }
+  }
+
   /** Returns the latest estimate, and first measures if that is due. */
   Estimate estimate() {
-    if (isDue() && lock()) {
-      try {
-        measure();
-      } finally {
-        measuring.unlock();
-      }
+    int rows = index.linked();
+    if (isDue(rows) && lock()) {
+      measureAndUnlock(rows, () -> {});
     }
     return last;
+  }
+
+  /** Measures a graph that has just got so many rows, if a search would otherwise have to. */
+  void measureAhead(int rows, Runnable beforeRow) {
+    if (isSearched && isDue(rows) && measuring.tryLock()) {
+      isSearched = false;
+      measureAndUnlock(rows, beforeRow);
+    }
   }
 
   /** Waits for another thread's measurement only if there is no earlier estimate to use. */
@@ -74,17 +88,23 @@ final class QuickCalibration {
     return true;
   }
 
-  private boolean isDue() {
-    return index.linked() / 2 >= last.rows();
+  private boolean isDue(int rows) {
+    return rows / 2 >= last.rows();
   }
 
-  private void measure() {
-    if (!isDue()) {
-      return;
+  private void measureAndUnlock(int rows, Runnable beforeRow) {
+    try {
+      if (isDue(rows)) {
+        last = measure(rows, beforeRow);
+      }
+    } finally {
+      measuring.unlock();
     }
-    int rows = index.linked();
+  }
+
+  private Estimate measure(int rows, Runnable beforeRow) {
     Scratch scratch = scratches.borrow();
-    HeldOutQueries trials = new HeldOutQueries(index, search, rows, TRIALS, scratch, () -> {});
+    HeldOutQueries trials = new HeldOutQueries(index, search, rows, TRIALS, scratch, beforeRow);
     RecallCurve curve = trials.sample(K, ENOUGH, WIDEST);
     // No row can be held out where almost all are duplicates of the entry, which every search
     // finds.
@@ -95,6 +115,6 @@ final class QuickCalibration {
             ? ForeignRecall.measure(trials, index.vectors().metric(), RecallTarget.DEFAULT.recall())
             : ForeignRecall.NONE;
     scratches.giveBack(scratch);
-    last = new Estimate(rows, ef, foreign);
+    return new Estimate(rows, ef, foreign);
   }
 }

@@ -10,7 +10,6 @@ import io.vicinal.core.hnsw.search.Scratch;
 import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.vector.IndexVectors;
-import io.vicinal.core.vector.SearchPlan;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -126,6 +125,14 @@ public final class RecallCalibrator {
     publish(before, new RecallCalibration(rows, profile, recall, foreign));
   }
 
+  /**
+   * Prepares the default searches of a graph whose first rows were just linked, before searches
+   * count them as linked. What {@code beforeRow} throws ends it.
+   */
+  public void prepareFor(int rows, Runnable beforeRow) {
+    quick.measureAhead(rows, beforeRow);
+  }
+
   /** Whether no search was tried, or when there were less than two thirds as many rows. */
   public boolean isDue(int rows) {
     return rows >= QuantizationChoice.LEAST_ROWS && rows / 3 * 2 >= learnt.rows();
@@ -147,8 +154,9 @@ public final class RecallCalibrator {
     if (!effort.isDefault()) {
       return Optional.empty();
     }
+    quick.searched();
     // A graph that is scanned at the least ef is scanned whatever a calibration would find.
-    if (search.plan(effort.leastEf(), null, 0) == SearchPlan.EXACT_SCAN) {
+    if (search.scans(index.linked(), effort.leastEf())) {
       return forQueries(1, ForeignRecall.NONE, index.linked(), learnt, effort, k);
     }
     QuickCalibration.Estimate found = quick.estimate();

@@ -94,6 +94,12 @@ public final class HnswSearch {
     return SearchPlanner.plan(rows, known, ef, graph.parameters().maxM0(), scanCost());
   }
 
+  /** Whether a search without a filter would rather scan a graph of so many rows. */
+  public boolean scans(int rows, int ef) {
+    return SearchPlanner.plan(rows, rows, ef, graph.parameters().maxM0(), scanCost())
+        == SearchPlan.EXACT_SCAN;
+  }
+
   /** As {@link #plan}, among the plans that skip no nodes and so have the calibrated recall. */
   private SearchPlan planForRecall(int ef, @Nullable IntPredicate accept, int accepted) {
     int rows = index.linked();

@@ -15,19 +15,24 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.engine.collection.CollectionEngine;
 import io.vicinal.core.engine.collection.EngineExecutors;
 import io.vicinal.core.engine.collection.EngineFixture;
 import io.vicinal.core.engine.collection.EngineOptions;
+import io.vicinal.core.hnsw.HnswBuilder;
 import io.vicinal.core.hnsw.HnswFixture;
 import io.vicinal.core.hnsw.HnswIndex;
+import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.vector.SearchPlan;
 import io.vicinal.testkit.FullRunSource;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -121,6 +126,40 @@ class ForeignQueriesTest {
             .isGreaterThan(0.95);
       }
     }
+  }
+
+  @Test
+  void theLinkerOfASearchedGraphCalibratesItAsTheNextSearchWould() {
+    float[][] rows = draw(Rows.NEAR_DUPLICATES);
+    VectorField field = VectorField.of("v", dimension, Metric.COSINE);
+    IndexEffort effort = IndexEffort.of(field);
+    HnswBuilder searched = HnswBuilder.create(field, 1, 0);
+    HnswBuilder idle = HnswBuilder.create(field, 1, 0);
+    assertThat(searched.index().ef(effort, 10)).isPresent();
+
+    assertThat(stepsOfLinking(searched, rows)).isGreaterThan(stepsOfLinking(idle, rows));
+    float[] query = anywhere();
+    assertThat(secondEf(searched, effort, query))
+        .isPresent()
+        .isEqualTo(secondEf(idle, effort, query));
+  }
+
+  private int stepsOfLinking(HnswBuilder builder, float[][] rows) {
+    AtomicInteger steps = new AtomicInteger();
+    builder.addAll(
+        (row, into, at) -> System.arraycopy(rows[row], 0, into, at, dimension),
+        rows.length,
+        Runnable::run,
+        1,
+        row -> steps.incrementAndGet());
+    return steps.get();
+  }
+
+  private static OptionalInt secondEf(HnswBuilder builder, IndexEffort effort, float[] query) {
+    return builder
+        .index()
+        .search(query, 10, RowOrder.BY_ORDINAL, effort, null, ROWS, Float.POSITIVE_INFINITY)
+        .secondEf();
   }
 
   private static int medianEf(CollectionEngine engine, Supplier<float[]> queries) {
