@@ -169,12 +169,12 @@ final class IvfJoinTest {
     String rows = "SELECT %s, array_repeat(float(%s), 4096) AS v FROM range(0, %d, 1, 1)";
     String wide =
         IntStream.range(0, 90).mapToObj(i -> "id AS c" + i).collect(Collectors.joining(", "));
-    Dataset<Row> queries = session.sql(rows.formatted("id", "greatest(0, id - 700) * 4", 1200));
+    Dataset<Row> queries = session.sql(rows.formatted("id", "greatest(0, id - 700) * 4", 1400));
     Dataset<Row> targets = session.sql(rows.formatted(wide, "id", 2000)).localCheckpoint();
     Dataset<Row> found = join(queries, targets).k(4).exact().join().hint("knn_scan").drop("v");
 
-    assertThat(found.collectAsList()).hasSize(1200 * 4);
-    assertThat(NearestTables.metric(found, "numDistanceComputations")).isEqualTo(1200 * 2000);
+    assertThat(found.collectAsList()).hasSize(1400 * 4);
+    assertThat(NearestTables.metric(found, "numDistanceComputations")).isEqualTo(1400 * 2000);
   }
 
   private static Map<Row, Long> counts(List<Row> rows) {
