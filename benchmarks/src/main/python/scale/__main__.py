@@ -21,7 +21,7 @@ def parser() -> commandline.Parser:
     made = commandline.Parser(
         PROG,
         "Measures a node whose collection is larger than its heap, beside LanceDB. Linux only.",
-        "Writes scale.md. Takes about 30 minutes, and 20 GB of disk for a million rows.",
+        "Writes scale.md. Takes about 40 minutes, and 20 GB of disk for a million rows.",
     )
     add = made.add_argument
     add("--rows", type=positive, default=1_000_000, metavar="N", help="default 1000000")

@@ -10,7 +10,6 @@ from typing import Any
 from ann.commandline import say
 from ann.errors import Refused
 
-from cluster import processes
 from scale import data
 from scale.data import Blends
 from scale.engines import Effort, Engine, Vicinal, evict, io_bytes, resident
@@ -19,9 +18,10 @@ LEAST_RECALL = 0.95
 TARGETS = (0.9, 0.95, 0.99)
 COLD_SEARCHES = 21
 MB = 1e6
-# The share of checks is measured on so many rows, where a cycle takes less than a minute.
+# The share of checks is measured on so many rows, where a cycle takes a few minutes.
 CHECKED_ROWS = 20_000
 CHECKED_CYCLES = 2
+CHECKED_SECONDS = 1800
 # The first half of the rounds warms the compilers and caches.
 ROUNDS = 10
 NEW_FILTERS = 50
@@ -219,7 +219,7 @@ def share_of_checks(beside: Vicinal, blends: Blends, index: str) -> list[str]:
     node.create(itertools.islice(blends.record_batches(), CHECKED_ROWS // data.BATCH))
     ends: list[tuple[float, float]] = []
     checking, was_checking = node.checker_seconds(), False
-    deadline = time.monotonic() + 2 * processes.PATIENCE_SECONDS
+    deadline = time.monotonic() + CHECKED_SECONDS
     while len(ends) <= CHECKED_CYCLES:
         if time.monotonic() > deadline:
             raise Refused(f"saw only {len(ends)} checks of recall with the index {index}")
