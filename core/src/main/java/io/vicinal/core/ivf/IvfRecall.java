@@ -33,6 +33,9 @@ record IvfRecall(RecallCurves ofRows, RecallCurves ofForeign) {
   /** Among real texts, single words need about so many times the ef of rows. */
   private static final int ASSUMED_FOREIGN_FACTOR = 4;
 
+  /** Single words need this ef for the default target, in a file of real texts without cells. */
+  private static final int ASSUMED_FOREIGN_EF = 384;
+
   /**
    * The inverse of {@link #writeTo}.
    *
@@ -90,8 +93,19 @@ record IvfRecall(RecallCurves ofRows, RecallCurves ofForeign) {
       return likeRows;
     }
     return ofForeign.recall().isEmpty()
-        ? ASSUMED_FOREIGN_FACTOR * likeRows
+        ? Math.max(ASSUMED_FOREIGN_FACTOR * likeRows, assumedEf(effort, target))
         : Math.max(likeRows, efOf(ofForeign, recall, k));
+  }
+
+  /**
+   * The least ef of a file that was calibrated on its rows alone. Near duplicates find each other
+   * at any ef, so their trials say nothing about other queries. Only a check can lower this ef.
+   */
+  private static int assumedEf(IndexEffort effort, SearchEffort.RecallTarget target) {
+    double fewerMisses = (1 - SearchEffort.RecallTarget.DEFAULT.recall()) / (1 - target.recall());
+    return effort.hasMargin()
+        ? (int) Math.round(ASSUMED_FOREIGN_EF * fewerMisses)
+        : effort.leastEf();
   }
 
   /**

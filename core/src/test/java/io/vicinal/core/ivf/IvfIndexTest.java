@@ -462,7 +462,7 @@ class IvfIndexTest {
     IvfRecall released = IvfRecall.read(StoredJson.of(json, "segment.json"));
 
     SearchEffort target = SearchEffort.RecallTarget.DEFAULT;
-    assertThat(released.ef(IndexEffort.of(target), K, 1)).isEqualTo(200);
+    assertThat(released.ef(IndexEffort.of(target), K, 1)).isEqualTo(384);
     assertThat(released.ef(new IndexEffort(target, 1, 0, false), K, 1)).isEqualTo(50);
     assertThat(released.ef(new IndexEffort(target, 1, 64, false), K, 1)).isEqualTo(200);
     assertThat(released.ef(DEFAULT, K, 1)).isEqualTo(64);

@@ -29,6 +29,17 @@ class IvfRecallTest {
     assertThat(withLeastRecall(1).remoteChoice(effort, K)).isEqualTo(ProbeOrder.CHOICE);
   }
 
+  @ParameterizedTest
+  @CsvSource({"0.95, 64, true, 384", "0.9, 0, true, 192", "0.95, 64, false, 64"})
+  void doesNotTrustTheEasyRowsOfAFileWithoutForeignTrials(
+      double target, int leastEf, boolean hasMargin, int ef) {
+    IvfRecall released = new IvfRecall(withLeastRecall(1).ofRows(), RecallCurves.NONE);
+    IndexEffort effort =
+        new IndexEffort(new SearchEffort.RecallTarget(target), 1, leastEf, hasMargin);
+
+    assertThat(released.ef(effort, K, 1)).isEqualTo(ef);
+  }
+
   private static IvfRecall withLeastRecall(double recall) {
     RecallCurve curve = new RecallCurve(K, List.of(new RecallCurve.Point(K, 256, recall, 0)));
     RecallCurves curves = new RecallCurves(List.of(curve));
