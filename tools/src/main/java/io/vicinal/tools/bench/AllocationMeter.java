@@ -6,6 +6,7 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the bytes that this thread allocates. For one thread. */
@@ -77,6 +78,7 @@ final class AllocationMeter {
     private final long computations;
     private final long comparisons;
     private final SearchPlan plan;
+    private final OptionalInt secondEf = OptionalInt.empty();
 
     ResultShape(
         int[] ordinals, float[] distances, long computations, long comparisons, SearchPlan plan) {
