@@ -29,7 +29,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -219,6 +221,32 @@ class RestoredVolumesIT {
 
     awaitCopyOn("a");
     assertAllHave(Points.points(0, 11));
+  }
+
+  @Test
+  @Tag("slow") // It restarts the cluster twice.
+  void aLostChangeIsReportedIfTheLastTermHasNoEpoch() throws IOException {
+    copyVolumes();
+    cluster.node("a").renameCollection("points", "renamed");
+    Map<Path, byte[]> epochs = new HashMap<>();
+    for (Path file : files("a", "epochs.json")) {
+      epochs.put(file, Files.readAllBytes(file));
+    }
+    cluster.close();
+    cluster.start("a", "b", "c");
+    restoreAllButA();
+    for (Map.Entry<Path, byte[]> file : epochs.entrySet()) {
+      Files.write(file.getKey(), file.getValue());
+    }
+
+    // The restored nodes usually use the number of that term again.
+    cluster.start("b", "c");
+    cluster.start("a");
+
+    assertThat(logged("gave up the changes"))
+        .singleElement()
+        .asString()
+        .contains("collection renamed");
   }
 
   @Test

@@ -75,6 +75,20 @@ final class LeaderEpochs {
     return new History(new LeaderEpochs(path), ends);
   }
 
+  /**
+   * The history that ends with the first entry of a term, which needs no epoch. A leader that stops
+   * before its first request has such an entry, and has not recorded its epoch.
+   */
+  History upToFirstOfTerm(TermIndex previous, TermIndex first) {
+    if (byTerm.containsKey(first.getTerm())) {
+      return upTo(first);
+    }
+    History earlier = upTo(previous);
+    NavigableMap<Long, Long> ends = new TreeMap<>(earlier.ends());
+    ends.put(first.getTerm(), first.getIndex());
+    return new History(earlier.epochs(), ends);
+  }
+
   /** The history of the leader of a term, which has every entry of that term. */
   History ofLeader(long term) {
     return upTo(TermIndex.valueOf(term, Long.MAX_VALUE));
@@ -120,10 +134,15 @@ final class LeaderEpochs {
       return OptionalLong.empty();
     }
 
+    /** Without its epoch, a term of this history is recognized by the entry before it. */
     private boolean isReused(long term, History other) {
       Epoch own = epochs.byTerm.get(term);
       Epoch theirs = other.epochs.byTerm.get(term);
-      return own != null && theirs != null && !own.id().equals(theirs.id());
+      if (own != null && theirs != null) {
+        return !own.id().equals(theirs.id());
+      }
+      Map.Entry<Long, Long> previous = ends.lowerEntry(term);
+      return theirs != null && previous != null && !previous.equals(other.ends.lowerEntry(term));
     }
   }
 

@@ -8,7 +8,6 @@ import io.vicinal.core.log.LogPosition;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -147,9 +146,10 @@ final class MemberHistory {
       return true;
     }
     if (claim.hasMajority() && isGivenUp.compareAndSet(false, true)) {
-      TermIndex last = lastEntry();
-      OptionalLong first = file.epochs().upTo(last).forkFrom(theirs);
-      HistoryConflict conflict = new HistoryConflict(leader, first, last.getIndex());
+      // Terms after a lacking entry are not shared, even if their epochs are unknown.
+      History own = lacks(theirs, committed) ? file.epochs().upTo(committed) : history();
+      HistoryConflict conflict =
+          new HistoryConflict(leader, own.forkFrom(theirs), lastEntry().getIndex());
       logger.error("{} is out of service on this node: {}", name, conflict.message());
       machine.conflicts(conflict);
     }
@@ -167,9 +167,7 @@ final class MemberHistory {
   }
 
   private boolean agrees(String node, History theirs, TermIndex committed) {
-    // Entry 0 may only seem committed: no mark reads as 0, and older leaders commit it unchecked.
-    boolean lacksCommitted = committed.getIndex() > 0 && theirs.lacks(committed);
-    if (!lacksCommitted && !theirs.reusesTermOf(file.epochs().upTo(lastEntry()))) {
+    if (!lacks(theirs, committed) && !history().reusesTermOf(theirs)) {
       refused.remove(node);
       return true;
     }
@@ -181,6 +179,20 @@ final class MemberHistory {
           node);
     }
     return false;
+  }
+
+  /** Entry 0 may only seem committed: no mark reads as 0, and older leaders commit it unchecked. */
+  private static boolean lacks(History theirs, TermIndex committed) {
+    return committed.getIndex() > 0 && theirs.lacks(committed);
+  }
+
+  private History history() {
+    TermIndex last = lastEntry();
+    TermIndex previous = last.getIndex() > 1 ? entryAt(last.getIndex() - 1) : null;
+    // The second read rules out that a leader has replaced the entries in between.
+    return previous != null && previous.getTerm() < last.getTerm() && last.equals(lastEntry())
+        ? file.epochs().upToFirstOfTerm(previous, last)
+        : file.epochs().upTo(last);
   }
 
   /** After a start Ratis knows less of that than the high-water mark does. */

@@ -42,6 +42,19 @@ class LeaderEpochsTest {
   }
 
   @Test
+  void aTermWithoutAnEpochIsRecognizedByTheEntryBeforeIt() {
+    LeaderEpochs known = LeaderEpochs.NONE.with(List.of(FIRST));
+    History leader = EPOCHS.ofLeader(3);
+    History other = known.upToFirstOfTerm(entry(1, 14), entry(3, 15));
+
+    assertThat(other.reusesTermOf(leader)).isTrue();
+    assertThat(other.forkFrom(leader)).hasValue(11);
+    assertThat(known.upToFirstOfTerm(entry(1, 10), entry(3, 11)).reusesTermOf(leader)).isFalse();
+    // Raft itself replaces an entry of a term that the leader does not have.
+    assertThat(known.upToFirstOfTerm(entry(1, 14), entry(2, 15)).reusesTermOf(leader)).isFalse();
+  }
+
+  @Test
   void aTermThatAnEarlierReleaseHasLedIsNoConflict() {
     History leader = EPOCHS.with(List.of(new Epoch(6, new UUID(0, 6), entry(5, 40)))).ofLeader(6);
 
