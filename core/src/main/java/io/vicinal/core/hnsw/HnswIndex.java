@@ -367,6 +367,14 @@ public final class HnswIndex implements VectorIndex, IndexView {
         .orElse(OptionalInt.empty());
   }
 
+  @Override
+  public boolean mayScan(IndexEffort effort, int k) {
+    return calibrator
+        .width(effort, k)
+        .map(width -> search.scans(linked(), Math.max(width.ef(), width.foreignEf())))
+        .orElse(true);
+  }
+
   /** Reads the quantized vectors of a stored index, which are of the field's scheme or better. */
   void readCodes(BlockFile file, UUID owner, Quantization quantization, TablePlace place) {
     codes = CodesFile.read(file, owner, vectors, quantization.oversampling(), place);

@@ -36,8 +36,7 @@ public final class ForeignQueries {
 
   /** The ordinals of the rows to mix, among so many rows. */
   public static IntStream sample(int rows) {
-    int count = Math.min(MIXED_ROWS, rows);
-    return IntStream.range(0, count).map(i -> IndexVectors.spread(i, count, rows));
+    return IndexVectors.sample(MIXED_ROWS, rows);
   }
 
   /**

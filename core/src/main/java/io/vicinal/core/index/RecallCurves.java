@@ -156,6 +156,11 @@ public record RecallCurves(List<RecallCurve> recall) {
     return json.findObject(FOREIGN).map(RecallCurves::read).orElse(NONE);
   }
 
+  /** Whether the metadata of an index is from a release that did not try foreign queries. */
+  public static boolean predatesForeign(StoredJson json) {
+    return json.findObject(FOREIGN).isEmpty();
+  }
+
   private static RecallCurve readCurve(StoredJson json) {
     return new RecallCurve(
         json.integer("k"), json.list("points").stream().map(RecallCurves::readPoint).toList());

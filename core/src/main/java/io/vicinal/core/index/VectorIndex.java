@@ -87,6 +87,11 @@ public interface VectorIndex {
   /** The {@code ef} of a search for k neighbors; empty where all vectors are compared. */
   OptionalInt ef(IndexEffort effort, int k);
 
+  /** Whether a search without a filter compares all vectors, at least for some queries. */
+  default boolean mayScan(IndexEffort effort, int k) {
+    return ef(effort, k).isEmpty();
+  }
+
   /**
    * Says how {@link #search} would go, without searching.
    *

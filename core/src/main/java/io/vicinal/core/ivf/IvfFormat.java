@@ -143,9 +143,7 @@ public final class IvfFormat implements VectorIndexFormat {
       return List.of(
           new IndexFault(input.name(LISTS), "a centroid has another length than is stored"));
     }
-    int sample = Math.min(options.sample(), column.size());
-    return IntStream.range(0, sample)
-        .map(i -> IndexVectors.spread(i, sample, column.size()))
+    return IndexVectors.sample(options.sample(), column.size())
         .filter(ordinal -> !hasItsCode(file, column, ordinal))
         .limit(1)
         .mapToObj(

@@ -103,13 +103,10 @@ final class ListTraining {
   /** At most so many centroids of some rows. */
   private float[][] centroids(int[] ordinals, int count) {
     int wanted = Math.min(mostVectors(space.bits()), 2 * SAMPLED_PER_LIST * count);
-    int size = Math.min(ordinals.length, wanted);
     List<float[]> vectors =
-        read(
-            IntStream.range(0, size)
-                .map(i -> ordinals[IndexVectors.spread(i, size, ordinals.length)]));
+        read(IndexVectors.sample(wanted, ordinals.length).map(i -> ordinals[i]));
     Collections.shuffle(vectors, random);
-    int possible = Math.max(1, Math.min(count, size / LEAST_SAMPLED_PER_LIST));
+    int possible = Math.max(1, Math.min(count, vectors.size() / LEAST_SAMPLED_PER_LIST));
     float[][] centroids =
         KMeans.SEQUENTIAL.centroids(MetricDistance.of(Metric.EUCLIDEAN), vectors, possible);
     LocalityOrder.sort(Arrays.asList(centroids));

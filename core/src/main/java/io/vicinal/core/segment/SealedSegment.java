@@ -327,6 +327,11 @@ public final class SealedSegment implements Segment {
     return descriptor;
   }
 
+  /** Whether a dense index lacks the cells or the calibration that a rewrite would give it. */
+  public boolean hasEarlierIndex() {
+    return files.hasEarlierIndex();
+  }
+
   /** Length and checksum of the descriptor's file. */
   public FileChecksum descriptorChecksum() {
     return descriptorChecksum;

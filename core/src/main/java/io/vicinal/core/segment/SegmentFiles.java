@@ -14,6 +14,8 @@ import io.vicinal.core.attribute.StoredAttributes;
 import io.vicinal.core.index.DenseColumn;
 import io.vicinal.core.index.IndexFormat;
 import io.vicinal.core.index.IndexInput;
+import io.vicinal.core.index.IndexRevision;
+import io.vicinal.core.index.RecallCurves;
 import io.vicinal.core.index.VectorIndexFormat;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.FileChecksum;
@@ -351,5 +353,13 @@ public final class SegmentFiles {
 
   private DamagedFileException damaged(String file, String expected, String found) {
     return new DamagedFileException(directory.location() + "/" + file, 0, expected, found);
+  }
+
+  /** See {@link SealedSegment#hasEarlierIndex}. */
+  boolean hasEarlierIndex() {
+    return SegmentCopies.hasInvertedFile(directory, IndexRevision.INITIAL)
+        || schema.vectorFields().stream()
+            .flatMap(field -> metadata(field).stream())
+            .anyMatch(RecallCurves::predatesForeign);
   }
 }

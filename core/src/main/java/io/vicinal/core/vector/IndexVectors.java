@@ -3,6 +3,7 @@ package io.vicinal.core.vector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.distance.MetricDistance;
+import java.util.stream.IntStream;
 
 /**
  * Provides the prepared vectors of an index by row, from the heap or from mapped files.
@@ -71,6 +72,12 @@ public abstract sealed class IndexVectors permits HeapVectors, MappedVectors, Lo
   /** The i-th of {@code count} rows all over the first {@code rows}. */
   public static int spread(int i, int count, int rows) {
     return (int) ((long) i * rows / count);
+  }
+
+  /** At most {@code most} distinct ordinals from all over the first {@code rows}, ascending. */
+  public static IntStream sample(int most, int rows) {
+    int count = Math.min(most, rows);
+    return IntStream.range(0, count).map(i -> spread(i, count, rows));
   }
 
   /** Brings a query into the form of a row, which has room for the padding. */

@@ -7,6 +7,7 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.Quantization;
 import io.vicinal.api.Storage;
 import io.vicinal.api.VectorField;
+import io.vicinal.core.hnsw.calibration.ForeignRecall;
 import io.vicinal.core.hnsw.calibration.RecallCalibration;
 import io.vicinal.core.hnsw.graph.HnswGraph;
 import io.vicinal.core.hnsw.graph.HnswGraphFile;
@@ -120,5 +121,12 @@ public final class HnswFixture {
 
   public static void readCalibration(HnswIndex index, RecallCalibration calibration) {
     index.readCalibration(calibration);
+  }
+
+  /** Keeps the rest of the calibration. */
+  public static void replaceForeignTrials(HnswIndex index, ForeignRecall foreign) {
+    RecallCalibration known = index.calibration();
+    index.readCalibration(
+        new RecallCalibration(known.rows(), known.profile(), known.recall(), foreign));
   }
 }

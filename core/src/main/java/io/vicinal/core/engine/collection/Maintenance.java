@@ -162,6 +162,10 @@ public final class Maintenance {
 
   /** A large segment in the old layout would keep that layout long after an upgrade. */
   private boolean mergesAtRest() {
+    return writesNewestIndexes();
+  }
+
+  private boolean writesNewestIndexes() {
     return options.segmentVersions().indexRevision().get() != IndexRevision.INITIAL;
   }
 
@@ -190,12 +194,13 @@ public final class Maintenance {
   }
 
   /**
-   * Merges segments now, also small graphs of unlike sizes; says how many merges were made.
+   * Merges segments now, also small graphs of unlike sizes, and rewrites the indexes of earlier
+   * releases. Returns the number of merges.
    *
    * @throws VicinalException {@link io.vicinal.api.ErrorCode#STORAGE_FAILURE} when the disk refuses
    */
   public int compact() {
-    return compactor.runOnRequest();
+    return compactor.runOnRequest() + (writesNewestIndexes() ? compactor.upgradeIndexes() : 0);
   }
 
   /**

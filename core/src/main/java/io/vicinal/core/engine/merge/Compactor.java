@@ -167,6 +167,33 @@ public final class Compactor {
         });
   }
 
+  /**
+   * Rewrites the segments that have an index of an earlier release, as far as memory and disk
+   * allow. Returns the number of merges.
+   */
+  public int upgradeIndexes() {
+    return exclusively(
+        () -> {
+          int done = 0;
+          // The bound keeps a writer of such segments from keeping it going.
+          int most = checkpoints.withSaved(saved -> saved.segments().size());
+          while (done < most && !lifetime.hasEnded() && compactOnce(this::chooseUpgrade)) {
+            done++;
+          }
+          return done;
+        });
+  }
+
+  private Job chooseUpgrade(CheckpointState saved, Reservation reservation) {
+    MergeTarget target = target(saved, Occasion.REQUEST);
+    List<SegmentView> earlier =
+        settled(saved.segments()).stream()
+            .filter(each -> each.liveRows() > 0)
+            .filter(each -> ((SealedSegment) each.segment().stored()).hasEarlierIndex())
+            .toList();
+    return new Job(memory.choose(List.of(), earlier, target, reservation), target);
+  }
+
   private int exclusively(IntSupplier compactions) {
     running.acquireUninterruptibly();
     try {

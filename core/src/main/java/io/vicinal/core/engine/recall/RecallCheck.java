@@ -98,9 +98,9 @@ final class RecallCheck {
     IndexEffort reference = readsAll ? width(SearchRequest.MAX_K) : widenedReference();
     List<SegmentView> searched = new ArrayList<>();
     for (SegmentView segment : search.segments()) {
-      // A search without an ef would scan once for each query.
+      // A search that ends in a scan would repeat that scan for each query.
       if (!index(segment).isMapped()
-          || index(segment).ef(reference, k).isEmpty()
+          || index(segment).mayScan(reference, k)
           || (readsAll && !hasLists(segment))) {
         scan(segment, k);
       } else {

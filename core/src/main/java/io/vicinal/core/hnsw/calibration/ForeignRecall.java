@@ -76,6 +76,10 @@ public record ForeignRecall(RecallCurves curves, float radius) {
     return hits > 0 && Math.min(found.distance(hits - 1), farthest) > radius;
   }
 
+  boolean isMeasured() {
+    return !curves.recall().isEmpty();
+  }
+
   /** The ef for k neighbors at a recall; 0 if nothing was measured. */
   double ef(int k, double recall) {
     return curves.recall().stream().mapToDouble(curve -> ef(curve, k, recall)).max().orElse(0);

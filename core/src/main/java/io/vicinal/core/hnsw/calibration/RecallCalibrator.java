@@ -9,6 +9,7 @@ import io.vicinal.core.hnsw.search.IndexView;
 import io.vicinal.core.hnsw.search.Scratch;
 import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.RecallCurve;
+import io.vicinal.core.vector.HeapVectors;
 import io.vicinal.core.vector.IndexVectors;
 import java.util.List;
 import java.util.Optional;
@@ -145,9 +146,20 @@ public final class RecallCalibrator {
     boolean isCalibrated = !known.recall().isEmpty() && graph.size() / OUTGROWN <= known.rows();
     Optional<SearchWidth> width =
         isCalibrated || effort.asked() instanceof SearchEffort.Width
-            ? width(known, vectors.metric().metric(), effort, k)
+            ? width(known, foreign(known, effort), vectors.metric().metric(), effort, k)
             : uncalibratedWidth(effort, k);
     return width.map(found -> found.withEf(search.ef(k, found.ef())));
+  }
+
+  /**
+   * Releases up to 0.3.0 stored no trials of foreign queries, so the first search that needs them
+   * runs them. The trials scan all vectors, which a search must not wait for if they are mapped.
+   */
+  private ForeignRecall foreign(RecallCalibration known, IndexEffort effort) {
+    boolean isMissing = effort.hasTarget() && effort.hasMargin() && !known.foreign().isMeasured();
+    return isMissing && vectors instanceof HeapVectors
+        ? quick.estimate().foreign()
+        : known.foreign();
   }
 
   private Optional<SearchWidth> uncalibratedWidth(IndexEffort effort, int k) {
@@ -169,13 +181,16 @@ public final class RecallCalibrator {
     if (known.recall().isEmpty()) {
       return OptionalDouble.empty();
     }
-    return recall(known, k, width(effort, k));
+    // Statistics do not wait for trials.
+    Optional<SearchWidth> width =
+        width(known, known.foreign(), vectors.metric().metric(), effort, k);
+    return recall(known, k, width.map(found -> found.withEf(search.ef(k, found.ef()))));
   }
 
   /** The same as far as a calibration alone can tell. */
   public static OptionalDouble recall(
       RecallCalibration known, Metric metric, IndexEffort effort, int k) {
-    return recall(known, k, width(known, metric, effort, k));
+    return recall(known, k, width(known, known.foreign(), metric, effort, k));
   }
 
   private static OptionalDouble recall(
@@ -185,7 +200,7 @@ public final class RecallCalibrator {
 
   /** Trials must find more than the target, so that queries find that much. */
   private static Optional<SearchWidth> width(
-      RecallCalibration known, Metric metric, IndexEffort effort, int k) {
+      RecallCalibration known, ForeignRecall foreign, Metric metric, IndexEffort effort, int k) {
     if (!(effort.asked() instanceof SearchEffort.RecallTarget target)) {
       return Optional.of(SearchWidth.of(Math.max(k, ((SearchEffort.Width) effort.asked()).ef())));
     }
@@ -204,7 +219,7 @@ public final class RecallCalibrator {
     }
     return ofRows.isEmpty()
         ? Optional.empty()
-        : forQueries(ofRows.getAsInt(), known.foreign(), known.rows(), known, effort, k);
+        : forQueries(ofRows.getAsInt(), foreign, known.rows(), known, effort, k);
   }
 
   /** The ef for real queries under a recall target, given the one that held-out rows need. */

@@ -35,7 +35,7 @@ public record SearchWidth(int ef, int foreignEf, ForeignRecall foreign) {
   }
 
   SearchWidth withEf(int other) {
-    return new SearchWidth(other, foreignEf, foreign);
+    return other == ef ? this : new SearchWidth(other, foreignEf, foreign);
   }
 
   /**

@@ -106,6 +106,21 @@ class MergesAtRestTest {
   }
 
   @Test
+  void aRequestRewritesALoneSegmentOfTheOldLayoutOnceTheNewOneIsAllowed() {
+    try (CollectionEngine engine =
+        open(new SegmentVersions(() -> true, () -> IndexRevision.INITIAL))) {
+      seal(engine, 1);
+      assertThat(engine.maintenance().compact()).isZero();
+    }
+    try (CollectionEngine engine = open(SegmentVersions.ALL)) {
+      assertThat(engine.maintenance().compact()).isOne();
+
+      assertThat(engine.maintenance().compact()).isZero();
+      assertThat(EngineFixture.records(engine).values()).containsExactlyElementsOf(records);
+    }
+  }
+
+  @Test
   void aMergeAtRestGivesWayToARequestAndIsTriedAgain() throws InterruptedException {
     try (CollectionEngine engine = open(SegmentVersions.ALL)) {
       seal(engine, 5);

@@ -28,7 +28,8 @@ import io.vicinal.core.engine.collection.EngineOptions;
 import io.vicinal.core.hnsw.HnswFixture;
 import io.vicinal.core.hnsw.HnswIndex;
 import io.vicinal.core.hnsw.calibration.ForeignRecall;
-import io.vicinal.core.hnsw.calibration.RecallCalibration;
+import io.vicinal.core.index.RecallCurve;
+import io.vicinal.core.index.RecallCurves;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.testkit.Seed;
@@ -192,7 +193,7 @@ class RecallMonitorTest {
     try (BufferAllocator allocator = new RootAllocator();
         CollectionEngine engine = CollectionEngine.open(directory, schemas, options, allocator)) {
       load(engine, allocator);
-      forgetForeignTrials(engine);
+      weakenForeignTrials(engine);
 
       for (int i = 0; i < FieldRecall.WINDOW; i++) {
         assertThat(background).isEmpty();
@@ -224,26 +225,25 @@ class RecallMonitorTest {
       assertThat(engine.reader().observedRecall())
           .hasEntrySatisfying(
               "v", stored -> assertThat(stored.checkedAt()).isBeforeOrEqualTo(checked.checkedAt()));
-      forgetForeignTrials(engine);
+      weakenForeignTrials(engine);
       assertThat(recall(engine, 100)).as("after a restart").isGreaterThan(TARGET - 0.04);
     }
     directory.writeAtomically(RecallFile.FILE, ByteBuffer.allocate(10));
     try (BufferAllocator allocator = new RootAllocator();
         CollectionEngine engine = CollectionEngine.open(directory, schemas, options, allocator)) {
       assertThat(engine.reader().observedRecall()).as("with a damaged file").isEmpty();
-      forgetForeignTrials(engine);
+      weakenForeignTrials(engine);
       assertThat(recall(engine, 100)).isLessThan(TARGET - 0.02);
     }
   }
 
-  /** Leaves the graph with the calibration of release 0.3.0, which foreign queries defeat. */
-  private static void forgetForeignTrials(CollectionEngine engine) {
+  /** Gives the graph trials that were far easier than the queries, so that only a check helps. */
+  private static void weakenForeignTrials(CollectionEngine engine) {
     try (CheckedShard shard = engine.reader().openSearcher()) {
       HnswIndex index = (HnswIndex) shard.segments().get(0).segment().index("v");
-      RecallCalibration known = index.calibration();
-      HnswFixture.readCalibration(
-          index,
-          new RecallCalibration(known.rows(), known.profile(), known.recall(), ForeignRecall.NONE));
+      RecallCurve perfect = new RecallCurve(10, List.of(new RecallCurve.Point(10, 10_000, 1, 0)));
+      HnswFixture.replaceForeignTrials(
+          index, new ForeignRecall(new RecallCurves(List.of(perfect)), 0));
     }
   }
 }

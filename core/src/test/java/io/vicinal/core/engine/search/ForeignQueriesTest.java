@@ -10,6 +10,7 @@ import io.vicinal.api.IndexType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.SearchEffort;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VectorField;
@@ -21,10 +22,13 @@ import io.vicinal.core.engine.collection.CollectionEngine;
 import io.vicinal.core.engine.collection.EngineExecutors;
 import io.vicinal.core.engine.collection.EngineFixture;
 import io.vicinal.core.engine.collection.EngineOptions;
+import io.vicinal.core.engine.recall.CheckedShard;
 import io.vicinal.core.hnsw.HnswBuilder;
 import io.vicinal.core.hnsw.HnswFixture;
 import io.vicinal.core.hnsw.HnswIndex;
+import io.vicinal.core.hnsw.calibration.ForeignRecall;
 import io.vicinal.core.index.IndexEffort;
+import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.vector.SearchPlan;
 import io.vicinal.testkit.FullRunSource;
@@ -92,11 +96,29 @@ class ForeignQueriesTest {
     try (CollectionEngine engine = filled(rows, metric, index)) {
       assertThat(recall(engine, 10, request -> request)).as("growing").isGreaterThan(0.93);
       engine.checkpoint();
+      double sum = 0;
       for (int k : new int[] {1, 10, 100}) {
-        assertThat(recall(engine, k, request -> request)).as("k = %d", k).isGreaterThan(0.93);
+        double recall = recall(engine, k, request -> request);
+        assertThat(recall).as("k = %d", k).isGreaterThan(0.93);
+        sum += recall;
       }
+      assertThat(sum / 3).isGreaterThan(0.94);
       assertThat(recall(engine, 10, request -> request.withRecallTarget(0.99))).isGreaterThan(0.97);
       assertThat(engine.reader().observedRecall()).isEmpty();
+    }
+  }
+
+  @Test
+  void aGraphOfAnEarlierReleaseGetsItsTrialsAtTheFirstSearch() {
+    try (CollectionEngine engine = filled(Rows.NEAR_DUPLICATES, Metric.COSINE, IndexType.HNSW)) {
+      engine.checkpoint();
+      try (CheckedShard shard = engine.reader().openSearcher()) {
+        HnswFixture.replaceForeignTrials(
+            (HnswIndex) shard.segments().get(0).segment().index("v"), ForeignRecall.NONE);
+      }
+
+      assertThat(recall(engine, 10, request -> request)).isGreaterThan(0.93);
+      assertThat(recall(engine, 10, request -> request.withRecallTarget(0.99))).isGreaterThan(0.97);
     }
   }
 
@@ -119,6 +141,12 @@ class ForeignQueriesTest {
       Supplier<float[]> inside = () -> row(Rows.NEAR_DUPLICATES, 0);
 
       assertThat(medianEf(engine, inside)).isLessThan(medianEf(engine, this::anywhere) / 3);
+      try (CheckedShard shard = engine.reader().openSearcher()) {
+        VectorIndex index = shard.segments().get(0).segment().index("v");
+        IndexEffort widened = new IndexEffort(SearchEffort.RecallTarget.DEFAULT, 8, 64, true);
+        assertThat(index.mayScan(widened, 10)).as("in the second search").isTrue();
+        assertThat(index.forecast(widened, 10, OptionalInt.empty()).isScan()).isFalse();
+      }
       // A group has about 200 rows, so the larger search needs other groups too.
       for (int k : new int[] {10, 300}) {
         assertThat(recall(engine, inside, k, request -> request))
