@@ -25,6 +25,8 @@ PROG = "bin/bench resident"
 NAME = "items"
 PATH = f"/v1/collections/{NAME}"
 BATCH = 1000
+# Each node calibrates its own graph, so default searches would not do the same work.
+EF = 128
 # A node leaves its heap alone if this flag is set, even to its default.
 KEEPING = "-XX:MaxHeapFreeRatio=70"
 NODES = {"default settings": "", f"with `{KEEPING}`": KEEPING}
@@ -40,7 +42,7 @@ def parser() -> commandline.Parser:
     add = made.add_argument
     add("--rows", type=positive, default=100_000, metavar="N", help="default 100000")
     add("--idle", type=positive, default=60, metavar="S", help="seconds of waiting; default 60")
-    add("--rounds", type=positive, default=9, metavar="N", help="of searches; default 9")
+    add("--rounds", type=positive, default=25, metavar="N", help="of searches; default 25")
     options.add_out(add, "resident.md goes")
     return made
 
@@ -56,13 +58,13 @@ def resident(node: processes.Node) -> str:
     return f"{int(kibibytes) // 1024:,}"
 
 
-def search(node: processes.Node, queries: ingest.Vectors) -> float:
+def search(node: processes.Node, queries: ingest.Vectors, **effort: int) -> float:
     """The node's microseconds for each query, with its collector and without its compilers."""
     meter = Meter(pid(node))
     before = meter.seconds() - meter.compiler_seconds()
     with contextlib.closing(ingest.connection(node)) as rest:
         for query in queries:
-            body = json.dumps({"vector": query.tolist(), "k": ingest.K})
+            body = json.dumps({"vector": query.tolist(), "k": ingest.K, **effort})
             ingest.call(rest, "POST", f"{PATH}/search", body.encode())
     return 1e6 * (meter.seconds() - meter.compiler_seconds() - before) / len(queries)
 
@@ -85,7 +87,7 @@ def measure(vectors: ingest.Vectors, settings: argparse.Namespace) -> list[list[
             nodes.append(node)
         # Each round has slightly different queries, which the cache of results does not know.
         rounds = [
-            [search(node, queries + 1e-6 * (number + 1)) for node in nodes]
+            [search(node, queries + 1e-6 * (number + 1), ef=EF) for node in nodes]
             for number in range(settings.rounds)
         ]
     medians = map(statistics.median, zip(*rounds, strict=True))
