@@ -41,16 +41,38 @@ final class LeaderEpochs {
    * @param id random, since restored nodes use the numbers of forgotten terms again
    * @param previous the last entry that the leader had when it was elected
    */
-  record Epoch(long term, UUID id, TermIndex previous) {}
+  record Epoch(long term, UUID id, TermIndex previous) {
+    private static final UUID UNKNOWN_ID = new UUID(0, 0);
+
+    /** The epoch of a term whose leader has recorded none, as far as the entries of a log tell. */
+    static Epoch inferred(long term, TermIndex previous) {
+      return new Epoch(term, UNKNOWN_ID, previous);
+    }
+
+    private boolean isInferred() {
+      return id.equals(UNKNOWN_ID);
+    }
+
+    /** Whether another epoch of the same term is certain to come from another election. */
+    private boolean differsFrom(Epoch other) {
+      return isInferred() || other.isInferred()
+          ? !previous.equals(other.previous)
+          : !id.equals(other.id);
+    }
+
+    private Epoch updatedBy(Epoch other) {
+      return other.isInferred() && !differsFrom(other) ? this : other;
+    }
+  }
 
   private LeaderEpochs(NavigableMap<Long, Epoch> byTerm) {
     this.byTerm = byTerm;
   }
 
-  /** These epochs and some others, which replace those of the same terms. */
+  /** These epochs and some others, which replace those of the same terms unless they say less. */
   LeaderEpochs with(List<Epoch> others) {
     NavigableMap<Long, Epoch> merged = new TreeMap<>(byTerm);
-    others.forEach(epoch -> merged.put(epoch.term(), epoch));
+    others.forEach(epoch -> merged.merge(epoch.term(), epoch, Epoch::updatedBy));
     while (merged.size() > MAX_EPOCHS) {
       merged.pollFirstEntry();
     }
@@ -73,20 +95,6 @@ final class LeaderEpochs {
       epoch = byTerm.get(epoch.previous().getTerm());
     }
     return new History(new LeaderEpochs(path), ends);
-  }
-
-  /**
-   * The history that ends with the first entry of a term, which needs no epoch. A leader that stops
-   * before its first request has such an entry, and has not recorded its epoch.
-   */
-  History upToFirstOfTerm(TermIndex previous, TermIndex first) {
-    if (byTerm.containsKey(first.getTerm())) {
-      return upTo(first);
-    }
-    History earlier = upTo(previous);
-    NavigableMap<Long, Long> ends = new TreeMap<>(earlier.ends());
-    ends.put(first.getTerm(), first.getIndex());
-    return new History(earlier.epochs(), ends);
   }
 
   /** The history of the leader of a term, which has every entry of that term. */
@@ -126,23 +134,26 @@ final class LeaderEpochs {
     /** The index of the first entry that is not in both. Empty if no shared term is known. */
     OptionalLong forkFrom(History other) {
       for (Map.Entry<Long, Long> end : ends.descendingMap().entrySet()) {
-        Long otherEnd = other.ends.get(end.getKey());
-        if (otherEnd != null && !isReused(end.getKey(), other)) {
-          return OptionalLong.of(Math.min(end.getValue(), otherEnd) + 1);
+        long term = end.getKey();
+        Long otherEnd = other.ends.get(term);
+        if (otherEnd != null && !isReused(term, other)) {
+          // If only one side has the epoch, the other side may have the term from another election.
+          return hasEpoch(term) == other.hasEpoch(term)
+              ? OptionalLong.of(Math.min(end.getValue(), otherEnd) + 1)
+              : OptionalLong.empty();
         }
       }
       return OptionalLong.empty();
     }
 
-    /** Without its epoch, a term of this history is recognized by the entry before it. */
+    private boolean hasEpoch(long term) {
+      return epochs.byTerm.containsKey(term);
+    }
+
     private boolean isReused(long term, History other) {
       Epoch own = epochs.byTerm.get(term);
       Epoch theirs = other.epochs.byTerm.get(term);
-      if (own != null && theirs != null) {
-        return !own.id().equals(theirs.id());
-      }
-      Map.Entry<Long, Long> previous = ends.lowerEntry(term);
-      return theirs != null && previous != null && !previous.equals(other.ends.lowerEntry(term));
+      return own != null && theirs != null && own.differsFrom(theirs);
     }
   }
 

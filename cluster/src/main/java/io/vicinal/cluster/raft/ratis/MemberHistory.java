@@ -80,6 +80,9 @@ final class MemberHistory {
 
   /** What this member sends with its request for a vote. */
   HistoryClaim claimAsCandidate(TermIndex last) {
+    if (awaitOpen()) {
+      inferLastEpoch();
+    }
     return new HistoryClaim(file.epochs().upTo(last).epochs(), false);
   }
 
@@ -187,12 +190,22 @@ final class MemberHistory {
   }
 
   private History history() {
+    inferLastEpoch();
+    return file.epochs().upTo(lastEntry());
+  }
+
+  /**
+   * A leader that stops before its first request leaves one entry of its term, and no epoch. This
+   * runs before the log can get a later term, because a member first asks for votes or compares its
+   * history with a leader's.
+   */
+  private void inferLastEpoch() {
     TermIndex last = lastEntry();
     TermIndex previous = last.getIndex() > 1 ? entryAt(last.getIndex() - 1) : null;
     // The second read rules out that a leader has replaced the entries in between.
-    return previous != null && previous.getTerm() < last.getTerm() && last.equals(lastEntry())
-        ? file.epochs().upToFirstOfTerm(previous, last)
-        : file.epochs().upTo(last);
+    if (previous != null && previous.getTerm() < last.getTerm() && last.equals(lastEntry())) {
+      file.add(List.of(Epoch.inferred(last.getTerm(), previous)));
+    }
   }
 
   /** After a start Ratis knows less of that than the high-water mark does. */

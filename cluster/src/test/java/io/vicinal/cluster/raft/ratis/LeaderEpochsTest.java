@@ -42,16 +42,40 @@ class LeaderEpochsTest {
   }
 
   @Test
-  void aTermWithoutAnEpochIsRecognizedByTheEntryBeforeIt() {
-    LeaderEpochs known = LeaderEpochs.NONE.with(List.of(FIRST));
-    History leader = EPOCHS.ofLeader(3);
-    History other = known.upToFirstOfTerm(entry(1, 14), entry(3, 15));
+  void anInferredEpochIsRecognizedByTheEntryBeforeItOnEitherSide() {
+    History recorded = EPOCHS.upTo(entry(3, 13));
+    History inferred = inferring(3, entry(1, 14)).upTo(entry(3, 15));
 
-    assertThat(other.reusesTermOf(leader)).isTrue();
-    assertThat(other.forkFrom(leader)).hasValue(11);
-    assertThat(known.upToFirstOfTerm(entry(1, 10), entry(3, 11)).reusesTermOf(leader)).isFalse();
+    assertThat(inferred.reusesTermOf(recorded)).isTrue();
+    assertThat(recorded.reusesTermOf(inferred)).isTrue();
+    assertThat(inferred.forkFrom(recorded)).hasValue(11);
+    assertThat(inferring(3, entry(1, 10)).upTo(entry(3, 11)).reusesTermOf(recorded)).isFalse();
     // Raft itself replaces an entry of a term that the leader does not have.
-    assertThat(known.upToFirstOfTerm(entry(1, 14), entry(2, 15)).reusesTermOf(leader)).isFalse();
+    assertThat(inferring(2, entry(1, 14)).upTo(entry(2, 15)).reusesTermOf(recorded)).isFalse();
+  }
+
+  @Test
+  void theForkIsFoundBelowAnInferredEpochThatLaterTermsFollow() {
+    History own =
+        inferring(3, entry(1, 14))
+            .with(List.of(new Epoch(4, new UUID(0, 4), entry(3, 15))))
+            .upTo(entry(4, 20));
+
+    assertThat(own.forkFrom(EPOCHS.ofLeader(3))).hasValue(11);
+  }
+
+  @Test
+  void anInferredEpochReplacesOnlyOneThatItContradicts() {
+    Epoch contradicting = Epoch.inferred(3, entry(1, 14));
+
+    assertThat(EPOCHS.with(List.of(Epoch.inferred(3, entry(1, 10)))).all()).contains(THIRD);
+    assertThat(EPOCHS.with(List.of(contradicting)).all()).containsExactly(FIRST, contradicting);
+    assertThat(inferring(3, entry(1, 10)).with(List.of(THIRD)).all()).contains(THIRD);
+  }
+
+  @Test
+  void theForkIsUnknownIfOnlyOneSideHasTheEpochOfTheSharedTerm() {
+    assertThat(LeaderEpochs.NONE.upTo(entry(3, 20)).forkFrom(EPOCHS.ofLeader(3))).isEmpty();
   }
 
   @Test
@@ -99,6 +123,10 @@ class LeaderEpochsTest {
     file.awaitStored();
 
     assertThat(EpochsFile.open(log).epochs().all()).containsExactly(FIRST, THIRD);
+  }
+
+  private static LeaderEpochs inferring(long term, TermIndex previous) {
+    return LeaderEpochs.NONE.with(List.of(FIRST, Epoch.inferred(term, previous)));
   }
 
   private static TermIndex entry(long term, long index) {
