@@ -36,6 +36,11 @@ public record RecallCalibration(
     return new RecallCalibration(rows, other, recall, foreign);
   }
 
+  /** These with other trials of foreign queries. */
+  RecallCalibration with(ForeignRecall other) {
+    return new RecallCalibration(rows, profile, recall, other);
+  }
+
   /** See {@link RankProfile#slack}. */
   public float slack(int k, int ef) {
     return profile.slack(k, ef);

@@ -157,9 +157,17 @@ public final class RecallCalibrator {
    */
   private ForeignRecall foreign(RecallCalibration known, IndexEffort effort) {
     boolean isMissing = effort.hasTarget() && effort.hasMargin() && !known.foreign().isMeasured();
-    return isMissing && vectors instanceof HeapVectors
-        ? quick.estimate().foreign()
-        : known.foreign();
+    if (!isMissing || !(vectors instanceof HeapVectors)) {
+      return known.foreign();
+    }
+    ForeignRecall measured = quick.estimate().foreign();
+    if (measured.isMeasured()) {
+      // The calibration follows the graph when the graph leaves the heap.
+      synchronized (publishing) {
+        learnt = learnt.equals(known) ? known.with(measured) : learnt;
+      }
+    }
+    return measured;
   }
 
   private Optional<SearchWidth> uncalibratedWidth(IndexEffort effort, int k) {

@@ -112,12 +112,16 @@ class ForeignQueriesTest {
   void aGraphOfAnEarlierReleaseGetsItsTrialsAtTheFirstSearch() {
     try (CollectionEngine engine = filled(Rows.NEAR_DUPLICATES, Metric.COSINE, IndexType.HNSW)) {
       engine.checkpoint();
+      HnswIndex graph;
       try (CheckedShard shard = engine.reader().openSearcher()) {
-        HnswFixture.replaceForeignTrials(
-            (HnswIndex) shard.segments().get(0).segment().index("v"), ForeignRecall.NONE);
+        graph = (HnswIndex) shard.segments().get(0).segment().index("v");
       }
+      HnswFixture.replaceForeignTrials(graph, ForeignRecall.NONE);
 
       assertThat(recall(engine, 10, request -> request)).isGreaterThan(0.93);
+      assertThat(graph.trimmed().calibration().foreign())
+          .as("the trials of a copy")
+          .isNotEqualTo(ForeignRecall.NONE);
       assertThat(recall(engine, 10, request -> request.withRecallTarget(0.99))).isGreaterThan(0.97);
     }
   }
