@@ -191,7 +191,7 @@ public final class Compactor {
             .filter(each -> each.liveRows() > 0)
             .filter(each -> ((SealedSegment) each.segment().stored()).hasEarlierIndex())
             .toList();
-    return new Job(memory.choose(List.of(), earlier, target, reservation), target);
+    return new Job(memory.chooseUpgrade(earlier, target, reservation), target);
   }
 
   private int exclusively(IntSupplier compactions) {

@@ -108,6 +108,21 @@ final class MergeMemory {
   }
 
   /**
+   * The next rewrite of segments with the indexes of an earlier release, or one without sources.
+   * The compactions that {@link #choose} has put off stay due.
+   */
+  Compaction chooseUpgrade(List<SegmentView> earlier, MergeTarget target, Reservation reservation) {
+    List<SegmentView> affordable = new ArrayList<>();
+    for (SegmentView segment : earlier) {
+      affordable.add(segment);
+      if (!disk.isAmpleFor(affordable)) {
+        affordable.remove(affordable.size() - 1);
+      }
+    }
+    return new Compaction(fitConversion(affordable, target, reservation));
+  }
+
+  /**
    * The rewrite of one segment, which is due whether it pays or not.
    *
    * @throws VicinalException {@link ErrorCode#OVERLOADED} if it does not fit now

@@ -120,6 +120,36 @@ class MergesAtRestTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"0.2, 0", "0.3, 1"})
+  void aRewriteOfTheOldLayoutInASnapshotLeavesAQuarterOfTheDiskFree(double free, int rewrites) {
+    try (CollectionEngine engine =
+        open(new SegmentVersions(() -> true, () -> IndexRevision.INITIAL))) {
+      seal(engine, 1);
+      engine.snapshots().create(new Snapshot("kept", Instant.EPOCH, Optional.empty(), 0, 0));
+    }
+    freeBytes = (long) (free * DISK_BYTES);
+    try (CollectionEngine engine = openOn(new SizedDisk(disk))) {
+      assertThat(engine.maintenance().compact()).isEqualTo(rewrites);
+    }
+  }
+
+  @Test
+  void aMergeThatARequestHasPutOffRunsOnceThereIsMemory() {
+    try (CollectionEngine engine = openOn(disk)) {
+      try (Reservation others = budget.charge(MemoryPart.MERGES, 0)) {
+        others.set(budget.available(MemoryPart.MERGES));
+        seal(engine, 8);
+        assertThat(engine.maintenance().compact()).isZero();
+      }
+      assertThat(searchedSegments(engine)).isEqualTo(8);
+
+      engine.maintenance().balanceMemory();
+
+      assertThat(searchedSegments(engine)).isOne();
+    }
+  }
+
   @Test
   void aMergeAtRestGivesWayToARequestAndIsTriedAgain() throws InterruptedException {
     try (CollectionEngine engine = open(SegmentVersions.ALL)) {
