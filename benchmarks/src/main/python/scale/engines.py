@@ -24,7 +24,7 @@ from scale.data import K
 
 IDLE_SECONDS = 4
 IDLE_SHARE = 0.05
-# A shard merges its inverted files further once they have not changed for 30 seconds.
+# A shard merges its segments further once they have not changed for 30 seconds.
 REST_SECONDS = 35
 LONGEST_MERGE_SECONDS = 7200
 # Of Linux; Python has no name for it.
@@ -140,7 +140,7 @@ class Vicinal:
                     if acknowledgements.read() is None:
                         break  # Closing the stream raises what ended it.
         self.node.ask(f"{self.path}/flush", b"")
-        self.await_idle(IDLE_SECONDS if self.index == "hnsw" else REST_SECONDS)
+        self.await_idle(REST_SECONDS)
 
     def attach(self, location: str) -> None:
         self.node.ask("/v1/attachments", {"name": self.collection, "location": location})

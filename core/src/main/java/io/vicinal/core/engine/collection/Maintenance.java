@@ -52,6 +52,9 @@ public final class Maintenance {
   /** The last version of the manifest at which the shard counts as being searched. */
   private volatile long searchedUntil = -1;
 
+  /** Whether the last merges were those of an unsearched load, which leaves others undone. */
+  private volatile boolean hasLeftMerges;
+
   Maintenance(
       EngineOptions options,
       EngineState state,
@@ -152,17 +155,18 @@ public final class Maintenance {
   /** Merges segments in the background, as far as it pays. */
   public void compactLater() {
     if (state.damage().first().isEmpty()) {
-      merging.start(() -> compactor.run(this::isUnsearchedLoad));
+      merging.start(() -> compactor.run(this::leavesMerges));
     }
   }
 
-  private boolean isUnsearchedLoad() {
-    return mergesAtRest() && checkpoints.manifestVersion() > searchedUntil;
+  private boolean leavesMerges() {
+    boolean leaves = isUnsearchedLoad();
+    hasLeftMerges = leaves;
+    return leaves;
   }
 
-  /** A large segment in the old layout would keep that layout long after an upgrade. */
-  private boolean mergesAtRest() {
-    return writesNewestIndexes();
+  private boolean isUnsearchedLoad() {
+    return writesNewestIndexes() && checkpoints.manifestVersion() > searchedUntil;
   }
 
   private boolean writesNewestIndexes() {
@@ -170,8 +174,8 @@ public final class Maintenance {
   }
 
   /**
-   * Merges inverted files further in the background, once a load has ended. To be called about once
-   * a second, by one thread at a time.
+   * Starts the merges that a load has left, once the load has ended or searches have begun. To be
+   * called about once a second, by one thread at a time.
    *
    * @param now nanoseconds, as of {@link System#nanoTime}
    */
@@ -182,7 +186,8 @@ public final class Maintenance {
             && !mergingAtRest.isPending()
             && state.damage().first().isEmpty();
     long version = checkpoints.manifestVersion();
-    if (mergesAtRest() && isFree && rest.fires(version, state.growingRows(), now)) {
+    // A large segment in the old layout would keep that layout long after an upgrade.
+    if (writesNewestIndexes() && isFree && rest.fires(version, state.growingRows(), now)) {
       mergingAtRest.start(
           () -> {
             if (compactor.runAtRest(version)) {
@@ -190,6 +195,8 @@ public final class Maintenance {
               merging.start(() -> compactor.run(() -> false));
             }
           });
+    } else if (isFree && hasLeftMerges && !isUnsearchedLoad()) {
+      compactLater();
     }
   }
 

@@ -103,7 +103,7 @@ public final class Compactor {
   /**
    * Compacts until nothing is left that pays; says how often.
    *
-   * @param isLoad whether most merges of inverted files may be left to {@link #runAtRest}
+   * @param isLoad whether most merges may wait until the shard is at rest
    * @throws VicinalException {@link ErrorCode#UNAVAILABLE} when the engine was closed in the midst
    *     of a compaction, which then has had no effect
    */

@@ -20,6 +20,13 @@ record MergePolicy(int fanIn, long maxRows, UnlikeSizes unlike) {
    */
   static final MergePolicy FEWEST_GRAPHS = GRAPHS.with(new UnlikeSizes(2, 0.05, 500_000));
 
+  /**
+   * Without searches, a merge of graphs only takes processors from the load, and {@code auto} may
+   * still discard its result. Small graphs are merged, because that is cheap.
+   */
+  static final MergePolicy UNSEARCHED_GRAPHS =
+      new MergePolicy(16, GRAPHS.maxRows(), new UnlikeSizes(GRAPHS.fanIn(), 0, 16_384));
+
   /** A merge builds the lists anew, so a load rewrites its rows less often. */
   static final MergePolicy LISTS = new MergePolicy(8, 16_000_000, UnlikeSizes.NEVER);
 
@@ -60,7 +67,11 @@ record MergePolicy(int fanIn, long maxRows, UnlikeSizes unlike) {
   }
 
   static MergePolicy ofGraphs(Occasion occasion) {
-    return occasion == Occasion.REQUEST ? FEWEST_GRAPHS : GRAPHS;
+    return switch (occasion) {
+      case CHECKPOINT, REST, PURGE -> GRAPHS;
+      case LOAD -> UNSEARCHED_GRAPHS;
+      case REQUEST -> FEWEST_GRAPHS;
+    };
   }
 
   static MergePolicy ofLists(Occasion occasion) {

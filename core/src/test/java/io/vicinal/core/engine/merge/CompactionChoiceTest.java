@@ -16,6 +16,7 @@ import io.vicinal.core.sparse.SparseIndex;
 import io.vicinal.core.text.TextIndexes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Schema;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,15 @@ class CompactionChoiceTest {
     assertThat(chosen(MergePolicy.FEWEST_GRAPHS, 300_000, 250_000, 90_000)).containsExactly(2, 1);
     assertThat(chosen(MergePolicy.FEWEST_GRAPHS, 300_000, 250_000)).isEmpty();
     assertThat(chosen(MergePolicy.FEWEST_GRAPHS, 100)).isEmpty();
+  }
+
+  @Test
+  void anUnsearchedLoadMergesSmallGraphsAndLeavesLargerOnesUntilThereAreSixteen() {
+    MergePolicy load = MergePolicy.ofGraphs(MergePolicy.Occasion.LOAD);
+
+    assertThat(chosen(load, 100, 200, 20_000, 300, 400)).containsExactly(0, 1, 3, 4);
+    assertThat(chosen(load, IntStream.generate(() -> 20_000).limit(15).toArray())).isEmpty();
+    assertThat(chosen(load, IntStream.generate(() -> 20_000).limit(16).toArray())).hasSize(16);
   }
 
   @Test

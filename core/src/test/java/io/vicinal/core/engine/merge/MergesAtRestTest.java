@@ -93,6 +93,19 @@ class MergesAtRestTest {
   }
 
   @Test
+  void theFirstSearchEndsTheWaitForARest() {
+    try (CollectionEngine engine = open(SegmentVersions.ALL)) {
+      seal(engine, 9);
+      engine.maintenance().mergeAtRest(0);
+      assertThat(searchedSegments(engine)).isEqualTo(9);
+
+      engine.maintenance().mergeAtRest(1);
+
+      assertThat(searchedSegments(engine)).isOne();
+    }
+  }
+
+  @Test
   void aShardThatMustWriteTheOldLayoutMergesOnlyBySizeClass() {
     try (CollectionEngine engine =
         open(new SegmentVersions(() -> true, () -> IndexRevision.INITIAL))) {
