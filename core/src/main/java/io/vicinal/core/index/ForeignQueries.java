@@ -20,6 +20,9 @@ public final class ForeignQueries {
   /** A sum of few rows lies near their near duplicates, whose search is too easy. */
   private static final int MIXED_ROWS = 4096;
 
+  /** The rows among which the {@link DominantAxes} are found. */
+  private static final int AXIS_ROWS = 512;
+
   /** Longer rows are shortened to this quantile, so that an outlier does not set every query. */
   private static final double LONGEST = 0.95;
 
@@ -54,6 +57,9 @@ public final class ForeignQueries {
         KMeans.addTo(sum, row, random.nextBoolean() ? weights[i] : -weights[i]);
       }
     }
+    List<float[]> few =
+        IndexVectors.sample(AXIS_ROWS, sample.length).mapToObj(i -> centred(sample[i])).toList();
+    Arrays.stream(sums).forEach(new DominantAxes(few, vectors.dimension())::damp);
     return Arrays.stream(sums).map(this::withNoise).flatMap(Optional::stream).toList();
   }
 

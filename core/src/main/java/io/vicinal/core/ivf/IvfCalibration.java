@@ -10,6 +10,7 @@ import io.vicinal.core.vector.IndexVectors;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -54,8 +55,20 @@ final class IvfCalibration {
       trials.add(rowsBefore(file, queries.get(i), neighbors));
     }
     RecallCurves ofRows = curves(trials.subList(0, QUERIES), rows);
-    List<int[]> foreign = trials.subList(QUERIES, trials.size());
+    List<int[]> foreign = fartherHalf(nearest).mapToObj(trials::get).toList();
     return new IvfRecall(ofRows, foreign.isEmpty() ? ofRows : curves(foreign, rows));
+  }
+
+  /**
+   * The foreign queries with the farthest neighbors. The others have met a dense topic, where
+   * neighbors are easy to find, and which a single word rarely meets.
+   */
+  private static IntStream fartherHalf(List<IndexResult> nearest) {
+    return IntStream.range(QUERIES, nearest.size())
+        .boxed()
+        .sorted(Comparator.comparingDouble(i -> -nearest.get(i).distance(IvfRecall.USUAL_K - 1)))
+        .limit((nearest.size() - QUERIES + 1) / 2)
+        .mapToInt(Integer::intValue);
   }
 
   /** For each neighbor of a query, the rows of the cells that are probed before its own. */

@@ -15,7 +15,7 @@ public final class CoderTraining {
   private static final int LINE_BYTES = 64;
 
   /** Rows from which codes are trained. */
-  private static final int SAMPLE = 4096;
+  public static final int SAMPLE = 4096;
 
   /**
    * Training axes takes as many operations, times some twenty, as there are axes times the square
@@ -29,10 +29,18 @@ public final class CoderTraining {
   private static final int SAMPLED_COMPONENTS = 1 << 22;
 
   private final IndexVectors vectors;
+  private final int[] rows;
   private final long seed;
 
+  /** Trains on rows from all over an index. */
   public CoderTraining(IndexVectors vectors, long seed) {
+    this(vectors, IndexVectors.sample(SAMPLE, vectors.size()).toArray(), seed);
+  }
+
+  /** Trains on some of the rows, of which there should be {@link #SAMPLE}. */
+  public CoderTraining(IndexVectors vectors, int[] rows, long seed) {
     this.vectors = vectors;
+    this.rows = rows;
     this.seed = seed;
   }
 
@@ -144,16 +152,14 @@ public final class CoderTraining {
     return sample(SAMPLE);
   }
 
-  /**
-   * Vectors of rows all over the index, one after the other; at most so many, and {@link #SAMPLE}.
-   */
+  /** The vectors of so many of the rows at most, one after the other. */
   private float[] sample(int most) {
-    int rows = Math.min(vectors.size(), Math.min(most, SAMPLE));
+    int count = Math.min(rows.length, most);
     int dimension = vectors.dimension();
-    float[] sample = new float[rows * dimension];
+    float[] sample = new float[count * dimension];
     RowPlace place = new RowPlace();
-    for (int i = 0; i < rows; i++) {
-      vectors.locate(vectors.spread(i, rows), place);
+    for (int i = 0; i < count; i++) {
+      vectors.locate(rows[IndexVectors.spread(i, count, rows.length)], place);
       System.arraycopy(place.array(), place.offset(), sample, i * dimension, dimension);
     }
     return sample;

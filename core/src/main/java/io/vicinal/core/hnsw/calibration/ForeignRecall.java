@@ -6,6 +6,7 @@ import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.index.RecallCurves;
 import io.vicinal.core.vector.IndexResult;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Says how wide a graph search must be for {@linkplain io.vicinal.core.index.ForeignQueries foreign
@@ -47,11 +48,11 @@ public record ForeignRecall(RecallCurves curves, float radius) {
   /** Tries the foreign queries with an ever larger ef, for targets up to a recall. */
   static ForeignRecall measure(HeldOutQueries trials, MetricDistance metric, double recall) {
     // A frequent vector can be all neighbors of a query, and a search that misses it finds none.
-    int k = trials.hasFrequentVectors() ? 1 : K;
-    RecallCurve curve = trials.sampleForeign(k, recall);
-    return curve.points().isEmpty()
+    IntStream ks = trials.hasFrequentVectors() ? IntStream.of(1, K) : IntStream.of(K);
+    List<RecallCurve> curves = ks.mapToObj(k -> trials.sampleForeign(k, recall)).toList();
+    return curves.get(0).points().isEmpty()
         ? NONE
-        : new ForeignRecall(new RecallCurves(List.of(curve)), radius(trials, metric));
+        : new ForeignRecall(new RecallCurves(curves), radius(trials, metric));
   }
 
   private static float radius(HeldOutQueries trials, MetricDistance metric) {

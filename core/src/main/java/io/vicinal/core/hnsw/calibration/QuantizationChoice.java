@@ -84,6 +84,7 @@ public final class QuantizationChoice {
   private final HnswGraph graph;
   private final GraphSearcher walk;
   private final Scratch.Pool scratches;
+  private final int[] sample;
   private final CoderTraining training;
   private final @Nullable QuantizedVectors builtOn;
   private final Runnable beforeRow;
@@ -109,9 +110,28 @@ public final class QuantizationChoice {
     this.walk = walk;
     // Scratches keep the last codes that they saw alive, and most that are tried are refused.
     this.scratches = scratches.another();
-    this.training = new CoderTraining(vectors, graph.seed());
+    this.sample = distinctRows(graph, vectors.size());
+    this.training = new CoderTraining(vectors, sample, graph.seed());
     this.builtOn = builtOn;
     this.beforeRow = beforeRow;
+  }
+
+  /**
+   * Rows from all over the index, without duplicates. Codes that were trained and tried on few
+   * distinct vectors would fit only those.
+   */
+  private static int[] distinctRows(HnswGraph graph, int rows) {
+    if (!graph.hasCopies()) {
+      return IndexVectors.sample(CoderTraining.SAMPLE, rows).toArray();
+    }
+    int[] originals = IntStream.range(0, rows).filter(row -> graph.original(row) == row).toArray();
+    return IndexVectors.sample(CoderTraining.SAMPLE, originals.length)
+        .map(i -> originals[i])
+        .toArray();
+  }
+
+  private int trialRow(int trial, int trials) {
+    return sample[IndexVectors.spread(trial, trials, sample.length)];
   }
 
   /** From how many rows on codes are faster than vectors that are in memory, if ever. */
@@ -236,7 +256,7 @@ public final class QuantizationChoice {
     SampleMean kept = new SampleMean();
     for (int trial = 0; trial < SCREENED; trial++) {
       beforeRow.run();
-      int row = vectors.spread(trial, SCREENED);
+      int row = trialRow(trial, SCREENED);
       walk.search(scratch.vectorQuery.ofRow(row), NEIGHBORHOOD, scratch);
       int[] near = IntStream.range(0, scratch.pool.size()).map(scratch.pool::node).toArray();
       Arrays.stream(near).forEach(each -> query.store(vectors, each));
@@ -279,7 +299,7 @@ public final class QuantizationChoice {
     long byVectors = 0;
     for (int trial = 0; trial < TRIALS; trial++) {
       beforeRow.run();
-      int row = vectors.spread(trial, TRIALS);
+      int row = trialRow(trial, TRIALS);
       VectorQuery vector = scratch.vectorQuery.ofRow(row);
       walk.search(vector, ef, scratch);
       long[] onVectors = nearest(scratch.pool);
