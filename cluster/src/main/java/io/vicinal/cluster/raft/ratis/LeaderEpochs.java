@@ -55,7 +55,7 @@ final class LeaderEpochs {
 
     /** Whether another epoch of the same term is certain to come from another election. */
     private boolean differsFrom(Epoch other) {
-      return isInferred() || other.isInferred()
+      return (isInferred() || other.isInferred())
           ? !previous.equals(other.previous)
           : !id.equals(other.id);
     }
