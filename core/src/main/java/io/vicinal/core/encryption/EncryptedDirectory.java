@@ -5,6 +5,7 @@ import io.vicinal.core.io.ForwardingDirectory;
 import io.vicinal.core.io.ReadableFile;
 import io.vicinal.core.io.StorageDirectory;
 import java.nio.ByteBuffer;
+import java.util.function.Supplier;
 
 /**
  * A directory whose files are encrypted on the disk of another. Names are as they are there.
@@ -38,17 +39,32 @@ final class EncryptedDirectory extends ForwardingDirectory {
   public AppendableFile create(String file) {
     AppendableFile output = directory.create(file);
     try {
-      ByteBuffer header = ByteBuffer.allocate(EncryptedFormat.HEADER_LENGTH);
-      EncryptedHeader created = EncryptedHeader.create(keys);
-      created.encode(header);
-      output.write(header.flip());
-      return EncryptedAppendableFile.create(
-          output, created.cipher(PURPOSE), new Nonces(keys.random()), () -> directory.open(file));
+      return encrypting(output, keys, () -> directory.open(file));
     } catch (RuntimeException e) {
       output.close();
       undo(file, e);
       throw e;
     }
+  }
+
+  /**
+   * Writes the header to an empty file, and returns the writer of its content.
+   *
+   * @param reader opens the same file as it is stored
+   */
+  static AppendableFile encrypting(
+      AppendableFile output, DataKeys keys, Supplier<ReadableFile> reader) {
+    ByteBuffer header = ByteBuffer.allocate(EncryptedFormat.HEADER_LENGTH);
+    EncryptedHeader created = EncryptedHeader.create(keys);
+    created.encode(header);
+    output.write(header.flip());
+    return EncryptedAppendableFile.create(
+        output, created.cipher(PURPOSE), new Nonces(keys.random()), reader);
+  }
+
+  /** Reads the header of a file, and returns the reader of its content. */
+  static ReadableFile decrypting(ReadableFile input, DataKeys keys) {
+    return new EncryptedReadableFile(input, EncryptedHeader.read(input, keys).cipher(PURPOSE));
   }
 
   /** Whoever is told that there is no file may want to create it again. */
@@ -80,7 +96,7 @@ final class EncryptedDirectory extends ForwardingDirectory {
   public ReadableFile open(String file) {
     ReadableFile input = directory.open(file);
     try {
-      return new EncryptedReadableFile(input, EncryptedHeader.read(input, keys).cipher(PURPOSE));
+      return decrypting(input, keys);
     } catch (RuntimeException e) {
       input.close();
       throw e;

@@ -3,9 +3,11 @@ package io.vicinal.core.encryption;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.io.AppendableFile;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.FormatVersions;
 import io.vicinal.core.io.ObjectStore;
+import io.vicinal.core.io.ReadableFile;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.manifest.ChecksummedJson;
 import java.nio.ByteBuffer;
@@ -153,6 +155,25 @@ public final class ObjectKeys extends DataKeys {
   /** The cipher of one object, which refuses the content of any other. */
   public EntryCipher cipher(String object) {
     return new EntryCipher(this, "vicinal object " + object);
+  }
+
+  /**
+   * Has an empty object get its content in the frames of an encrypted file, which can be read by
+   * range. The result cannot be truncated.
+   */
+  public AppendableFile encrypting(AppendableFile object) {
+    return EncryptedDirectory.encrypting(
+        object,
+        this,
+        () -> {
+          throw new IllegalStateException(
+              object.location() + " cannot be read while it is written");
+        });
+  }
+
+  /** The content of an object that was written through {@link #encrypting}. */
+  public ReadableFile decrypting(ReadableFile object) {
+    return EncryptedDirectory.decrypting(object, this);
   }
 
   /**

@@ -7,6 +7,7 @@ import io.vicinal.core.io.FormatVersions;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.segment.SegmentDescriptor;
+import io.vicinal.core.shared.SharedLedger;
 import io.vicinal.core.transaction.TransactionJson;
 import io.vicinal.core.transaction.TransactionState;
 import java.util.ArrayList;
@@ -48,7 +49,10 @@ public record Manifest(
   /** The same of deleted writers, and of a raised limit of writers. */
   public static final int WITH_DELETED_WRITERS = 5;
 
-  private static final FormatVersions VERSIONS = new FormatVersions(1, WITH_DELETED_WRITERS);
+  /** The same of the ledger of shared segments. */
+  private static final int WITH_LEDGER = 6;
+
+  private static final FormatVersions VERSIONS = new FormatVersions(1, WITH_LEDGER);
 
   /**
    * A segment of a manifest.
@@ -165,6 +169,9 @@ public record Manifest(
   }
 
   private int format() {
+    if (!transactions.ledger().equals(SharedLedger.NONE)) {
+      return WITH_LEDGER;
+    }
     if (TransactionJson.hasDeletedWritersOrRaisedLimit(transactions)) {
       return WITH_DELETED_WRITERS;
     }

@@ -332,6 +332,19 @@ public final class SealedSegment implements Segment {
     return files.hasEarlierIndex();
   }
 
+  /** The components of the vectors that it stores without an index, and that searches scan. */
+  public long unindexedComponents() {
+    return indexes.values().stream()
+        .filter(index -> index.format().requiredExtensions().isEmpty())
+        .mapToLong(index -> (long) index.ordinals().size() * index.field().dimension())
+        .sum();
+  }
+
+  /** The directory of its files. */
+  public StorageDirectory directory() {
+    return files.directory();
+  }
+
   /** Length and checksum of the descriptor's file. */
   public FileChecksum descriptorChecksum() {
     return descriptorChecksum;

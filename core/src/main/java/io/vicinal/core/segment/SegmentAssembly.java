@@ -77,6 +77,27 @@ public final class SegmentAssembly implements AutoCloseable {
         rows.release();
       }
     }
+    return complete(descriptor);
+  }
+
+  /**
+   * Verifies every file against the descriptor that the sender had, and makes the segment durable.
+   *
+   * @return length and checksum of its descriptor, which now has the new number
+   * @throws DamagedFileException naming a file that differs or is missing
+   */
+  public FileChecksum finishVerified(FileChecksum sent) {
+    endFile();
+    sent.verify(directory, SegmentDescriptor.FILE);
+    SegmentCopies.verify(directory);
+    SegmentDescriptor descriptor = SegmentDescriptor.read(directory).withId(id);
+    directory.list().stream()
+        .filter(file -> !descriptor.files().containsKey(file))
+        .forEach(directory::delete);
+    return complete(descriptor);
+  }
+
+  private FileChecksum complete(SegmentDescriptor descriptor) {
     descriptor.write(directory);
     directory.sync();
     return FileChecksum.of(directory, SegmentDescriptor.FILE);

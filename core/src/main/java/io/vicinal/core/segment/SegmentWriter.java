@@ -159,7 +159,10 @@ public final class SegmentWriter {
       KeyColumn ids = new KeyColumn(schema.idType(), rows, exists);
       int keys = IndexFormats.KEYS.write(ids, options, outputs.keys).size();
       descriptor = outputs.describe(rows.count(), keys, SequenceRange.of(rows));
-      if (segmentVersions.needsVersion2(descriptor, version) || !texts.indexes().isEmpty()) {
+      // Only version 2 can say that a field has a text index, or vectors without an index.
+      if (segmentVersions.needsVersion2(descriptor, version)
+          || !texts.indexes().isEmpty()
+          || outputs.hasUnindexedVectors) {
         SegmentFiles files = new SegmentFiles(directory, descriptor, version);
         descriptor = Version2Files.write(files, rows, outputs.blockChecksums(), options);
       }
@@ -198,6 +201,7 @@ public final class SegmentWriter {
         throw new IllegalStateException(
             "an index of " + index.size() + " vectors for a segment of " + column.size());
       }
+      outputs.hasUnindexedVectors |= index.size() > 0 && outputs.of(field).files().isEmpty();
       if (!index.isMapped()) {
         onHeap.put(field.name(), index);
       }
@@ -228,6 +232,7 @@ public final class SegmentWriter {
     private final IndexOutput keys;
     private final SegmentInputs inputs;
     private final Map<String, IndexOutput> byField = new LinkedHashMap<>();
+    private boolean hasUnindexedVectors;
 
     Outputs(StorageDirectory directory, long id, FileChecksum rowsFile) {
       this.directory = directory;

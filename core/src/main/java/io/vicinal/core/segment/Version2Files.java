@@ -38,7 +38,8 @@ final class Version2Files {
     Map<String, FileChecksum> files = new TreeMap<>(before.files());
     Map<String, String> formats = new TreeMap<>();
     for (VectorField field : segment.schema().vectorFields()) {
-      formats.put(field.name(), segment.format(field).name());
+      boolean hasIndex = before.files().keySet().containsAll(segment.names(field));
+      formats.put(field.name(), (hasIndex ? segment.format(field) : IndexFormats.FLAT).name());
       if (NormsFile.isUsedBy(field)) {
         DenseColumn column = new RowVectors(rows, field).column();
         files.put(NormsFile.name(field), NormsFile.write(directory, before.uuid(), column));

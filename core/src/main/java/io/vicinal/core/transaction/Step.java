@@ -3,13 +3,17 @@ package io.vicinal.core.transaction;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.internal.request.WriteAttempt;
+import io.vicinal.core.shared.LedgerChange;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 
-/** Represents one entry of a shard's log that is a step of a two-phase commit, or a purge. */
+/**
+ * Represents one entry of a shard's log that is a step of a two-phase commit, a purge, or a change
+ * of its shared segments.
+ */
 public sealed interface Step {
   /** When it commits, in microseconds since 1970; empty if it is no commit, or has no time. */
   default OptionalLong time() {
@@ -59,6 +63,9 @@ public sealed interface Step {
       return new Purge(schemaId, micros);
     }
   }
+
+  /** Changes the ledger of the shard's segments in an object store. */
+  record Share(LedgerChange change) implements Step {}
 
   /** A step for the first shard, which changes its transaction state and nothing else. */
   sealed interface Request extends Step {

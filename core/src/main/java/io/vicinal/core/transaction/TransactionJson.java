@@ -7,6 +7,8 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.request.WriteAttempt;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.StoredJson;
+import io.vicinal.core.shared.LedgerJson;
+import io.vicinal.core.shared.SharedLedger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +33,7 @@ public final class TransactionJson {
   private static final String SUMMARIES = "summaries";
   private static final String ATTEMPT = "attempt";
   private static final String FENCES = "fences";
+  private static final String SHARED = "shared";
   private static final String WRITER_LIMIT = "writerLimit";
   private static final String DELETED_WRITERS = "deletedWriters";
 
@@ -164,6 +167,9 @@ public final class TransactionJson {
       writeTimes(transactions.time(), listing, json);
     }
     writeFences(transactions.fences(), json);
+    if (!transactions.ledger().equals(SharedLedger.NONE)) {
+      LedgerJson.write(transactions.ledger(), json.putObject(SHARED));
+    }
     writeDecisions(transactions.unfinished(), json);
     ArrayNode parts = json.putArray("staged");
     for (HeldBatch part : transactions.parts().values()) {
@@ -195,7 +201,8 @@ public final class TransactionJson {
         readDecisions(json),
         parts,
         time,
-        readFences(json));
+        readFences(json),
+        json.findObject(SHARED).map(LedgerJson::readLedger).orElse(SharedLedger.NONE));
   }
 
   private static Writers readWriters(StoredJson json) {

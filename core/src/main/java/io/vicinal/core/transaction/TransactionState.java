@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.PartOwner;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
+import io.vicinal.core.shared.SharedLedger;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -38,6 +39,7 @@ import java.util.stream.Stream;
  * @param parts that this shard holds, by their ids
  * @param time of this shard's last change
  * @param fences of the plain writes that this shard has applied or decided
+ * @param ledger of this shard's segments in an object store
  */
 public record TransactionState(
     Writers writers,
@@ -46,11 +48,19 @@ public record TransactionState(
     List<CommitDecision> unfinished,
     SortedMap<UUID, HeldBatch> parts,
     LogTime time,
-    AttemptFences fences) {
+    AttemptFences fences,
+    SharedLedger ledger) {
   /** Before the first transaction. */
   public static final TransactionState NONE =
       new TransactionState(
-          Writers.NONE, 0, 0, List.of(), new TreeMap<>(), LogTime.NONE, AttemptFences.NONE);
+          Writers.NONE,
+          0,
+          0,
+          List.of(),
+          new TreeMap<>(),
+          LogTime.NONE,
+          AttemptFences.NONE,
+          SharedLedger.NONE);
 
   /** Copies decisions and parts. */
   public TransactionState {
@@ -101,7 +111,8 @@ public record TransactionState(
 
   /** With another time. */
   public TransactionState at(LogTime other) {
-    return new TransactionState(writers, applied, visible, unfinished, parts, other, fences);
+    return new TransactionState(
+        writers, applied, visible, unfinished, parts, other, fences, ledger);
   }
 
   /** Those of some parts that this shard holds, in the order given. */
@@ -123,12 +134,17 @@ public record TransactionState(
   public TransactionState with(Writers others) {
     return others.equals(writers)
         ? this
-        : new TransactionState(others, applied, visible, unfinished, parts, time, fences);
+        : new TransactionState(others, applied, visible, unfinished, parts, time, fences, ledger);
   }
 
   /** With other fences. */
   public TransactionState with(AttemptFences others) {
-    return new TransactionState(writers, applied, visible, unfinished, parts, time, others);
+    return new TransactionState(writers, applied, visible, unfinished, parts, time, others, ledger);
+  }
+
+  /** With another ledger. */
+  public TransactionState with(SharedLedger other) {
+    return new TransactionState(writers, applied, visible, unfinished, parts, time, fences, other);
   }
 
   /** Why a part cannot be held, if it cannot. */
@@ -153,7 +169,7 @@ public record TransactionState(
   public TransactionState holding(HeldBatch part) {
     SortedMap<UUID, HeldBatch> more = new TreeMap<>(parts);
     more.merge(part.header().id(), part, HeldBatch::followedBy);
-    return new TransactionState(writers, applied, visible, unfinished, more, time, fences);
+    return new TransactionState(writers, applied, visible, unfinished, more, time, fences, ledger);
   }
 
   /**
@@ -174,7 +190,8 @@ public record TransactionState(
         unfinished,
         fewer,
         decision.changesRecords() ? time.after(decision.time()) : time,
-        fences);
+        fences,
+        ledger);
   }
 
   TransactionState discarding(List<UUID> named) {
@@ -185,7 +202,7 @@ public record TransactionState(
     List<CommitDecision> more = new ArrayList<>(unfinished);
     more.add(
         new CommitDecision(decided() + 1, action, named, at.isPresent() ? at.getAsLong() : null));
-    return new TransactionState(writers, applied, visible, more, parts, time, fences);
+    return new TransactionState(writers, applied, visible, more, parts, time, fences, ledger);
   }
 
   TransactionState finishing(long commit) {
@@ -196,7 +213,8 @@ public record TransactionState(
         unfinished.stream().filter(each -> each.number() > commit).toList(),
         parts,
         time,
-        fences);
+        fences,
+        ledger);
   }
 
   /** The parts that no decision names, in a map that is the caller's. */

@@ -18,6 +18,8 @@ import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.manifest.Manifest.ManifestDeletes;
 import io.vicinal.core.manifest.Manifest.ManifestSegment;
+import io.vicinal.core.shared.SharedLedger;
+import io.vicinal.core.shared.SharedSegment;
 import io.vicinal.core.transaction.HeldBatch;
 import io.vicinal.core.transaction.StagedBatchHeader;
 import io.vicinal.core.transaction.StagedChunk;
@@ -126,6 +128,17 @@ class ManifestFormatTest {
 
     assertReleased(
         "v5", manifest(new Step.RaiseWriterLimit(32_768).against(deleted).transactions()));
+  }
+
+  @Test
+  void writesAndReadsTheLedgerOfSharedSegmentsAsItWasReleased() {
+    SharedSegment segment =
+        new SharedSegment(new UUID(1, 2), OWNER, FileChecksum.ofHex(300, "0badcafe"), 4, 1200);
+    SharedLedger ledger =
+        new SharedLedger(
+            List.of(segment), Optional.of(new SharedLedger.Job(new UUID(3, 4), 5)), 900, 1230);
+
+    assertReleased("v6", manifest(manifest().transactions().with(ledger)));
   }
 
   @Test

@@ -6,11 +6,14 @@ import io.vicinal.api.Expiry;
 public final class TableSettings {
   private TableSettings() {}
 
-  /** Whether a property may set a text index, the chunking, the expiry or a placeholder. */
+  /**
+   * Whether a property may set a text index, the chunking, the expiry, a placeholder or sharing.
+   */
   public static boolean isSetting(String property) {
     return TextProperties.isSetting(property)
         || ChunkingProperties.isSetting(property)
         || Expiry.isSetting(property)
-        || property.equals(PlaceholderProperty.NAME);
+        || property.equals(PlaceholderProperty.NAME)
+        || property.equals(SharingRules.PROPERTY);
   }
 }

@@ -48,6 +48,7 @@ public final class Maintenance {
   private final BackgroundTask calibrating;
   private final BackgroundTask verifying;
   private final EnginePurge purge;
+  private final SegmentExchange exchange;
 
   /** The last version of the manifest at which the shard counts as being searched. */
   private volatile long searchedUntil = -1;
@@ -78,6 +79,12 @@ public final class Maintenance {
     BackgroundTask purging = task(options.executors().merge(), "the purge");
     this.purge =
         new EnginePurge(state, checkpoints, compactor, this, purging, options.storage().clock());
+    this.exchange = new SegmentExchange(state, checkpoints, compactor, this, lifetime);
+  }
+
+  /** Passes segments between the replicas of a shared shard. */
+  public SegmentExchange exchange() {
+    return exchange;
   }
 
   /** Removes deleted values from the files. */
@@ -98,6 +105,7 @@ public final class Maintenance {
   /** Waits for the tasks that read the engine's files, after its lifetime has ended. */
   void stop() {
     reclaimer.leave();
+    exchange.await();
     compactor.await();
   }
 
@@ -165,7 +173,7 @@ public final class Maintenance {
     return leaves;
   }
 
-  private boolean isUnsearchedLoad() {
+  boolean isUnsearchedLoad() {
     return writesNewestIndexes() && checkpoints.manifestVersion() > searchedUntil;
   }
 

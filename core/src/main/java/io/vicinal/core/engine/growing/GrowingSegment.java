@@ -20,6 +20,7 @@ import io.vicinal.core.rows.Rows;
 import io.vicinal.core.rows.SegmentSchema;
 import io.vicinal.core.rows.VectorColumn;
 import io.vicinal.core.rows.VectorOrdinals;
+import io.vicinal.core.segment.IndexFormats;
 import io.vicinal.core.segment.ProjectedSegment;
 import io.vicinal.core.segment.Segment;
 import io.vicinal.core.segment.SparseColumn;
@@ -127,6 +128,16 @@ public final class GrowingSegment implements Segment {
   /** Writes the index of a column of these rows, once they are all indexed. */
   public VectorIndex writeIndex(DenseColumn column, BuildOptions options, IndexOutput output) {
     return growingIndex(column.field().name()).builder().write(column, options, output);
+  }
+
+  /**
+   * As {@link #writeIndex}, but writes no inverted file, whose work would begin only now. Searches
+   * scan such a column.
+   */
+  public VectorIndex writeGraph(DenseColumn column, BuildOptions options, IndexOutput output) {
+    return growingIndex(column.field().name()).scanned() > 0
+        ? IndexFormats.scanning(column)
+        : writeIndex(column, options, output);
   }
 
   private GrowingIndex growingIndex(String vectorField) {

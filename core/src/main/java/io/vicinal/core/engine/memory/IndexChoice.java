@@ -61,12 +61,12 @@ public record IndexChoice(MemoryBudget budget, BooleanSupplier isAllowed, KnownS
   }
 
   /**
-   * The sealed segments that lack a text index, or have another index than a vector field is to
-   * have. Under {@code auto}, nothing is rewritten only to get a graph.
+   * The sealed segments that lack an index, or have another index than a vector field is to have.
+   * Under {@code auto}, nothing is rewritten only to get a graph.
    */
   public List<SegmentView> outdated(SchemaVersion version, List<SegmentView> segments) {
     List<SegmentView> outdated = new ArrayList<>();
-    segments.stream().filter(this::lacksText).forEach(outdated::add);
+    segments.stream().filter(this::lacksIndex).forEach(outdated::add);
     for (VectorField field : version.schema().vectorFields()) {
       IndexType type = type(version, field, segments);
       for (SegmentView segment : type == IndexType.AUTO ? List.<SegmentView>of() : segments) {
@@ -84,10 +84,11 @@ public record IndexChoice(MemoryBudget budget, BooleanSupplier isAllowed, KnownS
     return outdated;
   }
 
-  private boolean lacksText(SegmentView view) {
+  private boolean lacksIndex(SegmentView view) {
     return view.segment() instanceof SealedSegment sealed
         && view.liveRows() > 0
-        && !texts(sealed.schema()).stream().allMatch(sealed.textIndexes()::stores);
+        && (sealed.unindexedComponents() > 0
+            || !texts(sealed.schema()).stream().allMatch(sealed.textIndexes()::stores));
   }
 
   /** {@code AUTO} where graphs are fine, and nobody has asked for them. */

@@ -11,6 +11,7 @@ import io.vicinal.core.engine.merge.MergePolicy.Occasion;
 import io.vicinal.core.engine.scan.LiveRows;
 import io.vicinal.core.engine.snapshot.Checkpoints;
 import io.vicinal.core.engine.view.CheckpointState;
+import io.vicinal.core.engine.view.Delegation;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.write.EngineState;
@@ -254,6 +255,56 @@ public final class Compactor {
         .toList();
   }
 
+  /**
+   * Takes over a segment that another replica has built, and moves the records that it holds into
+   * it; see {@link Adoption}. A segment that is of no use is deleted.
+   *
+   * @param check is called while no compaction runs, and from time to time afterwards; what it
+   *     throws ends the adoption without an effect
+   * @return whether it held any record of the newest manifest
+   */
+  public boolean adopt(SealedSegment segment, Runnable check) {
+    running.acquireUninterruptibly();
+    boolean isPublished = false;
+    boolean mayBeNamed = false;
+    try {
+      Adoption adoption = match(segment, check);
+      if (!adoption.isEmpty()) {
+        mayBeNamed = true;
+        checkpoints.publishMerged(segment, adoption::applyTo);
+        isPublished = true;
+      }
+      return isPublished;
+    } finally {
+      if (!isPublished) {
+        segment.release();
+      }
+      if (!mayBeNamed) {
+        checkpoints.discard(segment.id());
+      }
+      running.release();
+    }
+  }
+
+  private Adoption match(SealedSegment segment, Runnable check) {
+    check.run();
+    state.damage().requireNone();
+    CheckpointState saved =
+        checkpoints.withSaved(
+            newest -> {
+              newest.segments().forEach(each -> each.rows().retain());
+              return newest;
+            });
+    try {
+      // A replay may need the columns that a later schema has dropped.
+      List<SegmentView> sources =
+          segment.schema().id() <= saved.schemaId() ? saved.segments() : List.of();
+      return Adoption.of(segment, sources, state.schemas().version(saved.schemaId()), check);
+    } finally {
+      saved.segments().forEach(each -> each.rows().release());
+    }
+  }
+
   /** Waits for a compaction under way. */
   public void await() {
     running.acquireUninterruptibly();
@@ -270,7 +321,7 @@ public final class Compactor {
       // A compaction is chosen by these alone, and would be chosen again if more were counted here.
       List<SegmentView> sealed =
           view.segments().stream().filter(each -> each.segment() instanceof SealedSegment).toList();
-      if (indexes.outdated(view.schema(), sealed).isEmpty()) {
+      if (indexes.outdated(view.schema(), sealed).stream().allMatch(state.delegation()::covers)) {
         return false;
       }
       MergeTarget target = building.get();
@@ -311,7 +362,15 @@ public final class Compactor {
     MergeTarget target = target(saved, occasion);
     List<SegmentView> outdated = state.indexChoice().outdated(target.version(), saved.segments());
     return new Job(
-        memory.choose(settled(saved.segments()), settled(outdated), target, reservation), target);
+        memory.choose(
+            own(saved.segments(), occasion), own(outdated, occasion), target, reservation),
+        target);
+  }
+
+  /** Leaves out the segments that are the leader's to merge, unless a caller asks this replica. */
+  private List<SegmentView> own(List<SegmentView> segments, Occasion occasion) {
+    Delegation delegation = occasion == Occasion.REQUEST ? Delegation.NONE : state.delegation();
+    return settled(segments).stream().filter(each -> !delegation.covers(each)).toList();
   }
 
   /** Leaves out the segments that a backfill is replacing. */

@@ -41,10 +41,13 @@ record MergeTarget(
         : MergePolicy.ofGraphs(occasion);
   }
 
-  /** Whether a field's index is built from nothing, since a source has it in another format. */
+  /** Whether a field's index is built from nothing, since a source lacks it in that format. */
   boolean converts(VectorField field, List<SegmentView> sources) {
     return sources.stream()
-        .flatMap(each -> ((SealedSegment) each.segment()).format(version, field.name()).stream())
-        .anyMatch(stored -> stored != format(field));
+        .map(each -> (SealedSegment) each.segment())
+        .anyMatch(
+            source ->
+                source.unindexedComponents() > 0
+                    || source.format(version, field.name()).orElse(format(field)) != format(field));
   }
 }

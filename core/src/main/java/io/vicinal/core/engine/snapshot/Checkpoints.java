@@ -360,6 +360,11 @@ public final class Checkpoints {
     release(before, after);
   }
 
+  /** Deletes the files of a segment that no manifest is to name. */
+  public synchronized void discard(long segmentId) {
+    manifests.deleteIfUnnamed(segmentId);
+  }
+
   /** The disk may be full because of it, and the next attempt writes another. */
   private void discard(SealedSegment merged, VicinalException cause) {
     try {
@@ -407,7 +412,7 @@ public final class Checkpoints {
                 growing.id(),
                 frozen.rows().rowGroups(),
                 frozen::isLive,
-                growing::writeIndex,
+                state.delegation().skipsLists() ? growing::writeGraph : growing::writeIndex,
                 SegmentWriter.Texts.built(state.indexChoice().texts(growing.schema())));
     SegmentView view = new SegmentView(segment, segment.rows(), frozen.deleted());
     // Before the manifest: whatever becomes of it, the number of the segment is used up.

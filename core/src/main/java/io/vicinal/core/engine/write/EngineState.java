@@ -13,6 +13,7 @@ import io.vicinal.core.engine.growing.TailIndexer;
 import io.vicinal.core.engine.memory.IndexChoice;
 import io.vicinal.core.engine.memory.MemoryAccount;
 import io.vicinal.core.engine.view.CheckpointState;
+import io.vicinal.core.engine.view.Delegation;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.KnownDamage;
 import io.vicinal.core.engine.view.SegmentView;
@@ -72,6 +73,7 @@ public final class EngineState {
   private volatile long growingBytes;
   private volatile @Nullable CloseReason ending;
   private volatile PurgeState purge;
+  private volatile Delegation delegation = Delegation.NONE;
   private GrowingSegment growing;
   private Tombstones tombstones;
   private long nextSegmentId;
@@ -142,6 +144,16 @@ public final class EngineState {
   /** Chooses the formats of new indexes. */
   public IndexChoice indexChoice() {
     return choice;
+  }
+
+  /** The work that this replica leaves to its leader. */
+  public Delegation delegation() {
+    return delegation;
+  }
+
+  /** Changes the {@link #delegation} for the seals and merges that begin from now on. */
+  public void delegate(Delegation next) {
+    delegation = next;
   }
 
   /** The present view; the caller closes it. */

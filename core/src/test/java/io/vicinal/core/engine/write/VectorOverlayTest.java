@@ -24,11 +24,13 @@ import io.vicinal.core.encryption.TestKeys;
 import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.engine.collection.EngineOptions;
 import io.vicinal.core.engine.collection.EnginePurge;
+import io.vicinal.core.engine.collection.SegmentExchange;
 import io.vicinal.core.engine.view.VectorOverlay;
 import io.vicinal.core.io.DiskLevels;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.ForwardingDirectory;
 import io.vicinal.core.io.PowerFailure;
+import io.vicinal.core.io.ReadableFile;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.manifest.Manifest.ManifestSegment;
 import io.vicinal.core.manifest.ManifestStore;
@@ -37,9 +39,11 @@ import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.segment.SegmentFiles;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -89,6 +93,32 @@ final class VectorOverlayTest {
       assertThat(after.statistics().distanceComputations())
           .isEqualTo(before.statistics().distanceComputations());
       assertSoundIndexes(trial, disk);
+    }
+  }
+
+  @Test
+  void filledRowsStayOutOfASegmentThatIsAdopted() {
+    try (BackfillTrial trial = loaded(disk, IndexType.HNSW, 1, ROWS)) {
+      SegmentExchange exchange = trial.engine.maintenance().exchange();
+      SegmentExchange.Offer offer = exchange.offers().get(0);
+      trial.apply(trial.fills(range(0, 200), "w"));
+
+      exchange.adopt(
+          offer.uploadedBy(new UUID(0, 1)),
+          0,
+          receiver ->
+              offer.names().forEach(name -> receiver.accept(name, content(offer.files(), name))));
+
+      assertThat(segments(trial)).containsExactly(ROWS - 200L, 200L);
+      trial.compareAround(trial.engine::checkpoint);
+    }
+  }
+
+  private static ByteBuffer content(StorageDirectory directory, String name) {
+    try (ReadableFile file = directory.open(name)) {
+      ByteBuffer bytes = ByteBuffer.allocate((int) file.length());
+      file.read(0, bytes);
+      return bytes.flip();
     }
   }
 

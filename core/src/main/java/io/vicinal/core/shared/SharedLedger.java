@@ -1,0 +1,83 @@
+package io.vicinal.core.shared;
+
+import io.vicinal.core.log.LogPosition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Lists the segments of a shard that are in the object store, as of one log entry. Every replica
+ * has the same ledger, and applying a change reads no object. Immutable.
+ *
+ * <ol>
+ *   <li>Only the open job can become live, and only in the term in which it was opened. A replaced
+ *       leader therefore publishes nothing.
+ *   <li>A job is opened once. Objects whose job is neither open nor live are thus never needed
+ *       again, and their delete is safe however late it arrives.
+ * </ol>
+ *
+ * @param segments the live ones, in the order of their publication
+ * @param job the open one
+ * @param purged the entry of the last purge that the store has followed; 0 if there is none, or if
+ *     an unknown upload may have arrived since
+ * @param changed the last entry that may have left garbage; 0 if the shard has no objects
+ */
+public record SharedLedger(
+    List<SharedSegment> segments, Optional<Job> job, long purged, long changed) {
+  /** The ledger of a shard that is not shared. */
+  public static final SharedLedger NONE = new SharedLedger(List.of(), Optional.empty(), 0, 0);
+
+  /** An upload, and the term of the entry that opened it. */
+  public record Job(UUID id, long term) {}
+
+  /** Copies the segments. */
+  public SharedLedger {
+    segments = List.copyOf(segments);
+  }
+
+  /** Whether the store may have objects of the shard. */
+  public boolean mayHaveObjects() {
+    return changed > 0;
+  }
+
+  /** Whether a job has written a live segment. */
+  public boolean isLive(UUID upload) {
+    return segments.stream().anyMatch(each -> each.job().equals(upload));
+  }
+
+  /** Whether a job is the open one. */
+  public boolean isOpen(UUID upload) {
+    return job.filter(open -> open.id().equals(upload)).isPresent();
+  }
+
+  /** The ledger after the entry at a position. */
+  public SharedLedger after(LedgerChange change, LogPosition position) {
+    long entry = position.sequenceNumber();
+    if (change instanceof LedgerChange.Begin begin) {
+      return new SharedLedger(
+          segments, Optional.of(new Job(begin.job(), position.term())), purged, entry);
+    } else if (change instanceof LedgerChange.Publish publish) {
+      return publishing(publish, position);
+    } else if (change instanceof LedgerChange.Retire retire) {
+      return new SharedLedger(
+          without(retire.jobs()), job.filter(open -> !retire.jobs().contains(open.id())), 0, entry);
+    } else if (change instanceof LedgerChange.Purged done) {
+      return new SharedLedger(segments, job, done.entry(), changed);
+    }
+    return segments.isEmpty() && job.isEmpty() ? NONE : this;
+  }
+
+  private SharedLedger publishing(LedgerChange.Publish publish, LogPosition position) {
+    if (!job.equals(Optional.of(new Job(publish.segment().job(), position.term())))) {
+      return this;
+    }
+    List<SharedSegment> live = new ArrayList<>(without(publish.retired()));
+    live.add(publish.segment());
+    return new SharedLedger(live, Optional.empty(), purged, position.sequenceNumber());
+  }
+
+  private List<SharedSegment> without(List<UUID> jobs) {
+    return segments.stream().filter(each -> !jobs.contains(each.job())).toList();
+  }
+}
