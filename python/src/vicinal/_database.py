@@ -132,6 +132,7 @@ class Database:
         text: Mapping[str, str] | None = None,
         embed: Embed = None,
         chunk: str | None = None,
+        shared: bool = False,
     ) -> Collection:
         """Creates a collection with the columns and rows of some data, whole or not at all.
 
@@ -153,6 +154,8 @@ class Database:
             chunk: The string column of documents that the node is to split and embed, likewise.
                 Each chunk is a record, with ``chunk``, ``chunk_start``, ``chunk_end`` and
                 ``chunk_digest``.
+            shared: Whether the segments are built once, and stored in the nodes'
+                ``shared.location``.
         """
         if if_exists not in ("error", "replace", "open"):
             raise InvalidInputError(f"if_exists={if_exists!r}; expected error, replace or open")
@@ -167,6 +170,7 @@ class Database:
                 "partitionKey": partition_key,
                 "versionField": version_field,
                 "properties": properties,
+                "shared": shared or None,
                 "text": {name: {"analyzer": each} for name, each in text.items()} if text else None,
             }
             declared = Declaration(key, vectors, metric, types or {})

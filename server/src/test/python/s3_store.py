@@ -78,10 +78,12 @@ class Store(ThreadingHTTPServer):
         self.process.kill()
         self.process.wait()
 
-    def objects(self, prefix: str = "") -> list[str]:
+    def all_objects(self) -> list[str]:
         everything = self.client.get_file_info(FileSelector("backups", recursive=True))
-        return [each.path for each in everything
-                if each.is_file and each.path.startswith(f"backups/prod/{prefix}")]
+        return [each.path for each in everything if each.is_file]
+
+    def objects(self, prefix: str = "") -> list[str]:
+        return [path for path in self.all_objects() if path.startswith(f"backups/prod/{prefix}")]
 
     def take_sent_bytes(self) -> int:
         """Of the bodies of all requests that reached MinIO since the last call."""
@@ -104,8 +106,10 @@ class Handler(BaseHTTPRequestHandler):
     def body(self) -> bytes:
         return self.rfile.read(int(self.headers.get("Content-Length", 0)))
 
-    def answer(self, status: int, body: bytes) -> None:
+    def answer(self, status: int, body: bytes, tag: str | None = None) -> None:
         self.send_response_only(status)
+        if tag:
+            self.send_header("ETag", tag)
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
         self.wfile.write(body)
@@ -128,7 +132,7 @@ class Proxy(Handler):
             if content_range := response.getheader("Content-Range"):
                 self.answer_range(response.status, content_range, response.read())
             else:
-                self.answer(response.status, response.read())
+                self.answer(response.status, response.read(), response.getheader("ETag"))
         except (OSError, http.client.HTTPException):
             self.close_connection = True
         finally:
@@ -146,6 +150,9 @@ class Proxy(Handler):
         self.close_connection = how == "cut"
 
     def do_PUT(self) -> None:
+        self.do_GET()
+
+    def do_POST(self) -> None:
         self.do_GET()
 
     def do_DELETE(self) -> None:

@@ -16,6 +16,7 @@ import io.vicinal.cluster.raft.LogMember;
 import io.vicinal.cluster.rebalance.BalancePolicy;
 import io.vicinal.cluster.rebalance.Rebalancer;
 import io.vicinal.cluster.rebalance.ReplacementPolicy;
+import io.vicinal.cluster.shared.SharedSegments;
 import io.vicinal.cluster.transaction.StagedUse;
 import io.vicinal.cluster.transaction.TransactionMaintenance;
 import io.vicinal.core.catalog.CatalogEntry;
@@ -263,6 +264,11 @@ public final class ClusterAdmin {
   /** Keeps the collections that this node drops or replaces from now on, for that long. */
   public void retainDropped(Duration retention) {
     parts.lifecycle().retention().keepFor(retention);
+  }
+
+  /** The uploads and downloads of shared collections. */
+  public SharedSegments shared() {
+    return parts.shared();
   }
 
   /** The collections that are retained. */

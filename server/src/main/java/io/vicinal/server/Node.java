@@ -16,6 +16,7 @@ import io.vicinal.cluster.raft.LogStatus;
 import io.vicinal.cluster.raft.LogStorage;
 import io.vicinal.cluster.raft.ratis.RatisVersion;
 import io.vicinal.cluster.search.CacheUse;
+import io.vicinal.cluster.shared.SharedSegments;
 import io.vicinal.core.catalog.UnopenedCollection;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.encryption.KeyReference;
@@ -23,6 +24,7 @@ import io.vicinal.core.engine.memory.DatabaseMemory;
 import io.vicinal.core.engine.memory.MemoryUse;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryLimits;
+import io.vicinal.core.remote.SegmentStore;
 import io.vicinal.protocol.cluster.ClusterDocument;
 import io.vicinal.server.access.AccessControl;
 import io.vicinal.server.access.Gate;
@@ -49,6 +51,7 @@ import io.vicinal.server.model.ModelChanges;
 import io.vicinal.server.rest.BackupService;
 import io.vicinal.server.rest.RestService;
 import io.vicinal.server.rest.Served;
+import io.vicinal.server.s3.S3SegmentStore;
 import io.vicinal.server.tls.TlsIdentity;
 import java.time.Clock;
 import java.time.Duration;
@@ -94,6 +97,7 @@ public final class Node implements AutoCloseable {
   private volatile @Nullable ShardedDatabase database;
   private volatile @Nullable NodeMembership cluster;
   private volatile @Nullable NodeBackups backups;
+  private volatile @Nullable SegmentStore sharedStore;
   private volatile @Nullable Attachments attachments;
   private volatile @Nullable Backfills backfills;
   private volatile @Nullable ModelChanges modelChanges;
@@ -126,6 +130,11 @@ public final class Node implements AutoCloseable {
         readiness, configuration.dataDirectory(), () -> tls.map(TlsIdentity::expiry));
     this.metrics.observeCluster(configuration.cluster().node(), this::status);
     this.metrics.observeUnindexedRows(() -> status().map(DatabaseStatus::unindexedRows).orElse(0L));
+    this.metrics.observeSharing(
+        () ->
+            Optional.ofNullable(database)
+                .map(open -> open.admin().shared().statistics())
+                .orElse(SharedSegments.Statistics.NONE));
     this.metrics.observeRequiredDisk(
         () -> status().map(DatabaseStatus::requiredDiskBytes).orElse(0L));
     this.metrics.observeStaging(() -> status().map(DatabaseStatus::stagedUse).orElse(Map.of()));
@@ -263,6 +272,7 @@ public final class Node implements AutoCloseable {
     configuration.engine().dropRetention().ifPresent(opened.admin()::retainDropped);
     opened.admin().leaveService();
     database = opened;
+    configuration.engine().sharing().ifPresent(place -> share(opened, place, encryption));
     replaceLostReplicas(opened.admin());
     opened.admin().balanceBy(configuration.cluster().replication().balance());
     configuration.keys().key().ifPresent(place -> watch(place, encryption));
@@ -299,6 +309,15 @@ public final class Node implements AutoCloseable {
             List.of(started(rest), started(flight)));
     NodeConfiguration.Scrubbing scrub = configuration.engine().scrub();
     scrub.period().ifPresent(period -> opened.scrub().start(period, scrub.bytesPerSecond()));
+  }
+
+  private void share(ShardedDatabase opened, NodeConfiguration.Sharing place, Encryption keys) {
+    SegmentStore store =
+        place.location().bucket().isPresent()
+            ? S3SegmentStore.open(place.location(), place.s3(), System.getenv())
+            : SegmentStore.of(place.location().folder());
+    sharedStore = store;
+    opened.admin().shared().use(store, keys);
   }
 
   private Optional<UUID> uuidOf(String collection) {
@@ -450,8 +469,9 @@ public final class Node implements AutoCloseable {
         NodeBackups.open(configuration.backups(), encryption, () -> started(database));
     backups = open;
     // A former key is thrown away when the collections do without it. So they stay under theirs
-    // until the backups can follow; the watch changes both.
-    return open.mayNeedFormerKey() ? encryption.changedLater() : encryption;
+    // until the backups and the shared segments can follow; the watch changes them all.
+    boolean isShared = configuration.engine().sharing().isPresent() && given.keys().size() > 1;
+    return open.mayNeedFormerKey() || isShared ? encryption.changedLater() : encryption;
   }
 
   private void watch(KeyReference place, Encryption encryption) {
@@ -461,7 +481,10 @@ public final class Node implements AutoCloseable {
                 encryption,
                 configuration.dataDirectory(),
                 started(database).encryptionKey(),
-                started(backups)::changeKey)
+                key -> {
+                  started(backups).changeKey(key);
+                  started(database).admin().shared().changeKey(key);
+                })
             .begin();
   }
 
@@ -560,6 +583,8 @@ public final class Node implements AutoCloseable {
       attempt("sealing the collections", () -> flush(open));
       attempt("closing the database", open::close);
     }
+    Optional.ofNullable(sharedStore)
+        .ifPresent(store -> attempt("closing the store of shared segments", store::close));
     NodeMembership link = cluster;
     if (link != null) {
       attempt("closing the credentials of the cluster", link::close);

@@ -53,6 +53,7 @@ public record Alterations(CollectionLifecycle lifecycle, SplitCoordinator splits
       return true;
     }
     AnalyzerSupport.checkChange(from.schema(), alteration.to().schema());
+    lifecycle.sharing().checkChange(from.schema(), alteration.to().schema());
     boolean isDone = lifecycle.update(log -> log.alter(alteration)) == MetadataResult.DONE;
     if (isDone) {
       lifecycle.announcer().announce();

@@ -40,6 +40,7 @@ import io.vicinal.cluster.replica.ShardMode;
 import io.vicinal.cluster.replica.StateOffers;
 import io.vicinal.cluster.scrub.Scrub;
 import io.vicinal.cluster.search.remote.ShardRequestHandler;
+import io.vicinal.cluster.shared.SharedSegments;
 import io.vicinal.cluster.split.SplitCoordinator;
 import io.vicinal.cluster.split.SplitParticipant;
 import io.vicinal.cluster.split.SplitPreflight;
@@ -238,10 +239,19 @@ public final class NodeAssembly {
         jobs,
         monitorHealth(storage, lifecycle.metadata()),
         scrub,
+        startSharing(storage, lifecycle),
         new Purges(requests.purges(), jobs),
         storage::dataDirectories,
         threads,
         closer);
+  }
+
+  private SharedSegments startSharing(NodeStorage storage, CollectionLifecycle lifecycle) {
+    SharedSegments shared =
+        SharedSegments.of(lifecycle, storage.collections(), storage::dataDirectories);
+    closer.add(shared::close);
+    threads.repeat(shared::advance);
+    return shared;
   }
 
   private AutoBalancer startAutoBalancer(

@@ -16,6 +16,7 @@ import io.vicinal.cluster.rebalance.AutoBalancer;
 import io.vicinal.cluster.rebalance.Rebalancer;
 import io.vicinal.cluster.replica.ShardContext;
 import io.vicinal.cluster.scrub.Scrub;
+import io.vicinal.cluster.shared.SharedSegments;
 import io.vicinal.cluster.split.SplitCoordinator;
 import io.vicinal.cluster.upgrade.VersionAgreement;
 import java.util.Optional;
@@ -46,6 +47,7 @@ public record NodeParts(
     Jobs jobs,
     HealthMonitor health,
     Scrub scrub,
+    SharedSegments shared,
     Purges purges,
     Supplier<Set<UUID>> dataDirectories,
     DatabaseThreads threads,

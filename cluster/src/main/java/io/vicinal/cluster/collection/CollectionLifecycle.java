@@ -58,6 +58,7 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
   private final Membership membership;
   private final ClusterNodes nodes;
   private final RetentionPolicy retention;
+  private final SharingGuard sharing;
   private final CatalogAnnouncer announcer;
   private final DropFence fence;
   private final ReadBarrier following;
@@ -87,6 +88,7 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
                 CompletableFuture.completedFuture(null)
                     .thenRunAsync(this::followLatest, context.openers()));
     this.retention = new RetentionPolicy(collections.clock(), logs.peers());
+    this.sharing = new SharingGuard(logs.peers());
     this.announcer = new CatalogAnnouncer(metadata, logs.peers(), membership);
     this.fence = new DropFence(metadata, announcer, collections, logs.peers(), membership);
   }
@@ -232,6 +234,11 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
   /** For how long dropped and replaced collections are kept. */
   public RetentionPolicy retention() {
     return retention;
+  }
+
+  /** Checks the collections that are to be shared. */
+  public SharingGuard sharing() {
+    return sharing;
   }
 
   /**

@@ -11,6 +11,7 @@ import io.vicinal.cluster.replica.DamagedReplica;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.replica.StateOffers;
 import io.vicinal.core.engine.collection.EnginePurge;
+import io.vicinal.core.engine.collection.SegmentExchange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -58,6 +59,8 @@ public record LocalPurges(
       EnginePurge files = shard.engine().maintenance().purge();
       isDone &= shard.purge().isFinished() && !offers.keepsFilesOf(shard.group());
       files.failure().ifPresent(why -> failures.add(why + RETRIED));
+      SegmentExchange exchange = shard.engine().maintenance().exchange();
+      exchange.purgeFailure().ifPresent(why -> failures.add(why + RETRIED));
       snapshots.addAll(files.snapshotsWithOwnValues());
       staged.addAll(shard.engine().transactions().parts().keySet());
     }

@@ -203,6 +203,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
               CLAIM,
               DELETE_WRITERS,
               RAISE_WRITER_LIMIT,
+              SHARE,
               APPLY,
               FINISH,
               PURGE,

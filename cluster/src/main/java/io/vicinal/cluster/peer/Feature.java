@@ -105,7 +105,10 @@ public enum Feature {
   IVF_CELLS(17),
 
   /** The explanation of a search says when its recall was observed. */
-  RECALL_TIMES(17);
+  RECALL_TIMES(17),
+
+  /** Entries change the ledger of a shard's segments in an object store. */
+  SHARED_SEGMENTS(17);
 
   /** The newest format version that this release supports. */
   public static final int NEWEST_VERSION = newest().version();

@@ -54,6 +54,15 @@ public final class Placement {
     return groups;
   }
 
+  /** The groups of the shards of collections, whoever keeps their logs. */
+  public static Set<UUID> allGroups(List<CatalogEntry> collections) {
+    Set<UUID> groups = new HashSet<>();
+    for (CatalogEntry entry : collections) {
+      IntStream.range(0, entry.spec().shards()).forEach(i -> groups.add(group(entry.uuid(), i)));
+    }
+    return groups;
+  }
+
   /** Whether the log of a shard is that of one of these collections, whoever keeps it. */
   public static boolean isOf(List<CatalogEntry> collections, UUID group) {
     return collections.stream().anyMatch(entry -> has(entry.layout(), group));

@@ -3,6 +3,7 @@ package io.vicinal.cluster.recover;
 import io.vicinal.cluster.raft.entry.EntryType;
 import io.vicinal.cluster.raft.entry.LogEntry;
 import io.vicinal.cluster.raft.entry.StepEntries;
+import io.vicinal.core.shared.SharedLedger;
 import io.vicinal.core.transaction.AttemptFences;
 import io.vicinal.core.transaction.CommitDecision;
 import io.vicinal.core.transaction.HeldBatch;
@@ -131,6 +132,13 @@ record CommitSettlement(
     parts.keySet().retainAll(prepared);
     // The epochs of named writers are log positions, and the recovered logs begin anew.
     return new TransactionState(
-        shard.writers(), last, visible, List.of(), parts, shard.time(), AttemptFences.NONE);
+        shard.writers(),
+        last,
+        visible,
+        List.of(),
+        parts,
+        shard.time(),
+        AttemptFences.NONE,
+        SharedLedger.NONE);
   }
 }

@@ -83,7 +83,15 @@ final class ShardPreview {
         return entry.parts().stream()
             .allMatch(part -> isKnown(EntryBatchFormat.schemaId(part, location)));
       }
-      case STAGE, DECIDE, CLAIM, APPLY, FINISH, PURGE, DELETE_WRITERS, RAISE_WRITER_LIMIT -> {
+      case STAGE,
+          DECIDE,
+          CLAIM,
+          APPLY,
+          FINISH,
+          PURGE,
+          DELETE_WRITERS,
+          RAISE_WRITER_LIMIT,
+          SHARE -> {
         slices.clear();
         return follow(StepEntries.decode(entry, location));
       }

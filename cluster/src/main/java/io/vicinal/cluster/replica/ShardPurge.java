@@ -96,7 +96,7 @@ public final class ShardPurge {
     trimmedFor = entry;
     if (!files.isPending()) {
       beginIfDue(now);
-    } else if (files.isRewritten(entry)) {
+    } else if (files.isRewritten(entry) && engine.maintenance().exchange().isPurged(entry)) {
       files.finish(entry);
       logger.info("{} is purged up to entry {}", shard.name(), entry);
     }

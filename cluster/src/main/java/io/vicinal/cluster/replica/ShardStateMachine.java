@@ -105,7 +105,15 @@ final class ShardStateMachine implements ReplicatedStateMachine {
             ? NO_RESULT
             : apply(position, LogEntry.decode(whole, location), location);
       }
-      case STAGE, DECIDE, CLAIM, APPLY, FINISH, PURGE, DELETE_WRITERS, RAISE_WRITER_LIMIT -> {
+      case STAGE,
+          DECIDE,
+          CLAIM,
+          APPLY,
+          FINISH,
+          PURGE,
+          DELETE_WRITERS,
+          RAISE_WRITER_LIMIT,
+          SHARE -> {
         slices.clear();
         yield StepEntries.result(step(position, StepEntries.decode(entry, location)));
       }

@@ -85,6 +85,7 @@ class GroupCommitTest {
             CLAIM,
             DELETE_WRITERS,
             RAISE_WRITER_LIMIT,
+            SHARE,
             APPLY,
             FINISH,
             MOVE_SHARD,

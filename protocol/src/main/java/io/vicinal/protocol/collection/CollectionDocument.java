@@ -24,6 +24,7 @@ import io.vicinal.api.TableLayout;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.ChunkingProperties;
+import io.vicinal.api.internal.rules.SharingRules;
 import io.vicinal.protocol.json.Required;
 import io.vicinal.protocol.json.SchemaCost;
 import io.vicinal.protocol.json.TypeNames;
@@ -70,6 +71,8 @@ import org.jspecify.annotations.Nullable;
  * @param partitionKey see {@link CollectionSchema#partitionKey}; none if absent
  * @param text text indexes by the names of string attributes. A collection keeps and describes them
  *     as properties
+ * @param shared whether the segments are built once and passed through an object store. A
+ *     collection keeps and describes that as a property
  */
 public record CollectionDocument(
     String name,
@@ -85,7 +88,8 @@ public record CollectionDocument(
     @Nullable Map<String, String> comments,
     @Nullable Map<String, String> properties,
     @Nullable String partitionKey,
-    @Nullable Map<String, TextDocument> text) {
+    @Nullable Map<String, TextDocument> text,
+    @Nullable Boolean shared) {
 
   /** Refuses a document without name or vectors, and fields that are null. */
   public CollectionDocument {
@@ -118,6 +122,7 @@ public record CollectionDocument(
         sparse,
         attributes,
         versionField,
+        null,
         null,
         null,
         null,
@@ -174,6 +179,7 @@ public record CollectionDocument(
         layout.comments().isEmpty() ? null : layout.comments(),
         layout.properties().isEmpty() ? null : layout.properties(),
         layout.partitionKey().orElse(null),
+        null,
         null);
   }
 
@@ -217,7 +223,8 @@ public record CollectionDocument(
         comments,
         properties,
         partitionKey,
-        text);
+        text,
+        shared);
   }
 
   /** What the document describes; ranges are checked here. */
@@ -239,7 +246,7 @@ public record CollectionDocument(
                 schema.key(),
                 columns == null ? schema.layout().order() : columns,
                 comments == null ? Map.of() : comments,
-                properties == null ? Map.of() : properties,
+                allProperties(),
                 Optional.ofNullable(partitionKey)));
     if (versionField != null) {
       schema = schema.withVersionField(versionField);
@@ -253,6 +260,20 @@ public record CollectionDocument(
       schema = field.getValue().declareIn(schema, field.getKey());
     }
     return new CollectionSpec(name, schema, shards == null ? 1 : shards);
+  }
+
+  private Map<String, String> allProperties() {
+    Map<String, String> all = new LinkedHashMap<>(properties == null ? Map.of() : properties);
+    String given = all.get(SharingRules.PROPERTY);
+    if (shared != null && given != null && !given.equalsIgnoreCase(shared.toString())) {
+      throw invalid(
+          "shared is %s, but the property '%s' is '%s'; leave one out"
+              .formatted(shared, SharingRules.PROPERTY, given));
+    }
+    if (Boolean.TRUE.equals(shared)) {
+      all.putIfAbsent(SharingRules.PROPERTY, "true");
+    }
+    return all;
   }
 
   private List<TableColumn> tableColumns(List<String> key) {

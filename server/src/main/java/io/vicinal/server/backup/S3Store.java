@@ -11,7 +11,10 @@ import io.vicinal.core.backup.ShelvedBackup;
 import io.vicinal.core.backup.StoreOwner;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.encryption.KeyEncryptionKey;
+import io.vicinal.server.config.LakeLocation;
+import io.vicinal.server.config.Options;
 import io.vicinal.server.config.S3Options;
+import io.vicinal.server.s3.S3ObjectStore;
 import java.net.URI;
 import java.time.InstantSource;
 import java.util.List;
@@ -67,9 +70,10 @@ public final class S3Store implements ConfiguredStore {
       Supplier<Set<UUID>> cluster,
       Compression compression,
       Encryption encryption) {
-    S3Store s3 =
-        new S3Store(
-            S3ObjectStore.open(uri, options, System.getenv()), cluster, compression, encryption);
+    LakeLocation place = LakeLocation.parse(uri.toString()).orElseThrow();
+    S3ObjectStore objects =
+        S3ObjectStore.open(place, Options.BACKUPS_S3_URI.key(), options, System.getenv());
+    S3Store s3 = new S3Store(objects, cluster, compression, encryption);
     Future<?> unused =
         s3.timer.scheduleWithFixedDelay(
             () -> s3.newest.refresh(s3.store), 0, REFRESH_MINUTES, TimeUnit.MINUTES);

@@ -235,6 +235,7 @@ public record NodeConfiguration(
    * @param models a directory with the folders of embedding models
    * @param scrub how files are verified in the background
    * @param dropRetention for how long dropped and replaced collections are kept
+   * @param sharing the store of shared collections
    */
   public record Engine(
       long mergeBytesPerSecond,
@@ -244,7 +245,8 @@ public record NodeConfiguration(
       Duration warmUp,
       Optional<Path> models,
       Scrubbing scrub,
-      Optional<Duration> dropRetention) {
+      Optional<Duration> dropRetention,
+      Optional<Sharing> sharing) {
 
     /** An engine without a warm-up. */
     public Engine(
@@ -260,6 +262,7 @@ public record NodeConfiguration(
           Duration.ZERO,
           Optional.empty(),
           Scrubbing.of(Settings.of()),
+          Optional.empty(),
           Optional.empty());
     }
 
@@ -271,6 +274,28 @@ public record NodeConfiguration(
           .withSnapshotMemory(snapshotBytes.orElse(usual.storage().snapshotBytes()))
           .withFilterMemory(filterBytes.orElse(usual.storage().filterBytes()))
           .withSearchCache(searchCacheBytes.orElse(usual.searchCacheBytes()));
+    }
+  }
+
+  /**
+   * The store of shared collections.
+   *
+   * @param s3 how it is reached, if it is a bucket
+   */
+  public record Sharing(LakeLocation location, S3Options s3) {
+    private static Optional<Sharing> of(Settings settings) {
+      Optional<LakeLocation> location = settings.value(Options.SHARED_LOCATION);
+      Optional<LakeLocation> backups =
+          settings.value(Options.BACKUPS_S3_URI).flatMap(uri -> LakeLocation.parse(uri.toString()));
+      // Both would keep their owner and their keys under the same names.
+      if (location.isPresent() && location.equals(backups)) {
+        throw new VicinalException(
+            ErrorCode.INVALID_CONFIGURATION,
+            "%s is %s, as %s is; expected a prefix of its own"
+                .formatted(
+                    Options.SHARED_LOCATION.key(), location.get(), Options.BACKUPS_S3_URI.key()));
+      }
+      return location.map(place -> new Sharing(place, S3Options.ofShared(settings)));
     }
   }
 
@@ -502,7 +527,8 @@ public record NodeConfiguration(
                 settings.value(Options.SEARCH_WARM_UP),
                 settings.value(Options.EMBEDDING_MODELS),
                 Scrubbing.of(settings),
-                settings.value(Options.DROP_RETENTION)),
+                settings.value(Options.DROP_RETENTION),
+                Sharing.of(settings)),
             new Rest(
                 settings.value(Options.REST_HOST),
                 settings.value(Options.REST_PORT),

@@ -23,4 +23,9 @@ public record Option<T>(String key, ValueType<T> type, String defaultText, Strin
   public String expected() {
     return type.expected();
   }
+
+  /** The same option in another section. */
+  Option<T> named(String otherKey) {
+    return new Option<>(otherKey, type, defaultText, meaning);
+  }
 }

@@ -504,6 +504,49 @@ public final class Options {
           "3s",
           "How long the node waits for data from the object store before an attempt fails.");
 
+  /** Where shared collections keep their segments. */
+  public static final Option<Optional<LakeLocation>> SHARED_LOCATION =
+      new Option<>(
+          "shared.location",
+          ValueType.location(),
+          "",
+          "Where shared collections store their segments, as in s3://bucket/prefix or"
+              + " file:/mnt/shared. Use the same value on all nodes, and for nothing else.");
+
+  /** The region of that bucket. */
+  public static final Option<String> SHARED_S3_REGION =
+      new Option<>(
+          "shared.s3.region",
+          ValueType.word(),
+          "",
+          "Region of the bucket of shared segments. If empty, the node uses AWS_REGION, or"
+              + " us-east-1 if that variable is not set.");
+
+  /** Where that store answers. */
+  public static final Option<Optional<URI>> SHARED_S3_ENDPOINT =
+      LAKE_S3_ENDPOINT.named("shared.s3.endpoint");
+
+  /** How requests name the bucket. */
+  public static final Option<S3Options.Addressing> SHARED_S3_ADDRESSING =
+      LAKE_S3_ADDRESSING.named("shared.s3.addressing");
+
+  /** Who signed the certificate of the store. */
+  public static final Option<Optional<Path>> SHARED_S3_AUTHORITIES =
+      LAKE_S3_AUTHORITIES.named("shared.s3.authorities");
+
+  /** The keys of the store. */
+  public static final Option<Optional<Path>> SHARED_S3_CREDENTIALS_FILE =
+      LAKE_S3_CREDENTIALS_FILE.named("shared.s3.credentials-file");
+
+  /** How long a failing store is tried. */
+  public static final Option<Integer> SHARED_S3_ATTEMPTS =
+      new Option<>(
+          "shared.s3.attempts",
+          ValueType.integer(1, 1000),
+          "5",
+          "Maximum number of attempts for each S3 request before an upload or a download starts"
+              + " over.");
+
   /** Embedding models beside the built-in one. */
   public static final Option<Optional<Path>> EMBEDDING_MODELS =
       new Option<>(
@@ -619,6 +662,13 @@ public final class Options {
           LAKE_S3_CREDENTIALS_FILE,
           LAKE_S3_ATTEMPTS,
           LAKE_S3_TIMEOUT,
+          SHARED_LOCATION,
+          SHARED_S3_REGION,
+          SHARED_S3_ENDPOINT,
+          SHARED_S3_ADDRESSING,
+          SHARED_S3_AUTHORITIES,
+          SHARED_S3_CREDENTIALS_FILE,
+          SHARED_S3_ATTEMPTS,
           EMBEDDING_MODELS,
           LOG_FORMAT,
           LOG_LEVEL,

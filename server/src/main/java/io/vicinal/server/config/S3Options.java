@@ -7,7 +7,8 @@ import java.util.Optional;
 /**
  * Says how a store is reached; {@link Options} explains each value. None is a secret.
  *
- * @param section of the options, for messages: {@code backups.s3} or {@code lake.s3}
+ * @param section of the options, for messages: {@code backups.s3}, {@code lake.s3} or {@code
+ *     shared.s3}
  */
 public record S3Options(
     String section,
@@ -33,6 +34,17 @@ public record S3Options(
         settings.value(Options.LAKE_S3_AUTHORITIES),
         settings.value(Options.LAKE_S3_CREDENTIALS_FILE),
         settings.value(Options.LAKE_S3_ATTEMPTS));
+  }
+
+  static S3Options ofShared(Settings settings) {
+    return new S3Options(
+        "shared.s3",
+        settings.value(Options.SHARED_S3_REGION),
+        settings.value(Options.SHARED_S3_ENDPOINT),
+        settings.value(Options.SHARED_S3_ADDRESSING),
+        settings.value(Options.SHARED_S3_AUTHORITIES),
+        settings.value(Options.SHARED_S3_CREDENTIALS_FILE),
+        settings.value(Options.SHARED_S3_ATTEMPTS));
   }
 
   static S3Options ofBackups(Settings settings) {

@@ -55,6 +55,16 @@ public record ValueType<T>(
         "s3://\\w[\\w.-]*(/[\\w=-][\\w.=-]*)*/?");
   }
 
+  /** A location in a bucket or a file system, or nothing. */
+  static ValueType<Optional<LakeLocation>> location() {
+    return new ValueType<>(
+        LakeLocation.EXPECTED,
+        text ->
+            Optional.of(LakeLocation.parse(text))
+                .filter(found -> text.isEmpty() || found.isPresent()),
+        ValueType::shownUri);
+  }
+
   /** Locations in buckets and file systems, or none. */
   static ValueType<List<LakeLocation>> locations() {
     return new ValueType<>(

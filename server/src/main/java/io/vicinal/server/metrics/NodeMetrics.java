@@ -21,6 +21,7 @@ import io.vicinal.cluster.job.LocalJobs;
 import io.vicinal.cluster.raft.LogStatus;
 import io.vicinal.cluster.raft.LogStorage;
 import io.vicinal.cluster.search.CacheUse;
+import io.vicinal.cluster.shared.SharedSegments;
 import io.vicinal.cluster.transaction.StagedUse;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.engine.StorageOptions;
@@ -214,6 +215,26 @@ public final class NodeMetrics {
         .name("vicinal_unindexed_rows")
         .help("Vectors on this node that searches scan, since they are in no graph yet.")
         .callback(gauge -> gauge.call((double) rows.getAsLong()))
+        .register(registry);
+  }
+
+  /** Adds the uploads and downloads of shared segments. */
+  public void observeSharing(Supplier<SharedSegments.Statistics> shared) {
+    CounterWithCallback.builder()
+        .name("vicinal_shared_bytes_total")
+        .help("Bytes of shared segments that this node has uploaded or downloaded.")
+        .labelNames("direction")
+        .callback(
+            counter -> {
+              SharedSegments.Statistics now = shared.get();
+              counter.call((double) now.uploadedBytes(), "upload");
+              counter.call((double) now.downloadedBytes(), "download");
+            })
+        .register(registry);
+    GaugeWithCallback.builder()
+        .name("vicinal_shared_failing_replicas")
+        .help("Replicas on this node whose last upload or download of shared segments has failed.")
+        .callback(gauge -> gauge.call((double) shared.get().failingShards()))
         .register(registry);
   }
 

@@ -42,7 +42,7 @@ public final class S3Clients {
   }
 
   /** A patient client, which has sent no request yet. */
-  public static S3Client forBackups(S3Options options, Region region, S3Credentials credentials) {
+  static S3Client forWrites(S3Options options, Region region, S3Credentials credentials) {
     UrlConnectionHttpClient.Builder http =
         UrlConnectionHttpClient.builder()
             .connectionTimeout(CONNECT_TIMEOUT)

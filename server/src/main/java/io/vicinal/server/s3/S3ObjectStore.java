@@ -1,16 +1,12 @@
-package io.vicinal.server.backup;
+package io.vicinal.server.s3;
 
 import io.vicinal.core.io.ObjectStore;
-import io.vicinal.server.config.Options;
+import io.vicinal.server.config.LakeLocation;
 import io.vicinal.server.config.S3Options;
-import io.vicinal.server.s3.S3Clients;
-import io.vicinal.server.s3.S3Credentials;
-import io.vicinal.server.s3.S3Errors;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URI;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -19,7 +15,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.regions.Region;
@@ -30,33 +27,41 @@ import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 /**
  * The objects below a prefix of a bucket, by PutObject, GetObject, ListObjectsV2 and DeleteObject.
  */
-final class S3ObjectStore implements ObjectStore, AutoCloseable {
+public final class S3ObjectStore implements ObjectStore, AutoCloseable {
   private final S3Client client;
   private final S3Errors errors;
   private final String location;
   private final String bucket;
   private final String root;
 
-  private S3ObjectStore(S3Client client, S3Errors errors, URI uri) {
+  private S3ObjectStore(S3Client client, S3Errors errors, LakeLocation place) {
     this.client = client;
     this.errors = errors;
-    this.location = uri.toString().replaceFirst("/$", "");
-    this.bucket = uri.getAuthority();
-    this.root = URI.create(location + "/").getPath().substring(1);
+    this.location = place.toString();
+    this.bucket = place.bucket().orElseThrow();
+    this.root = place.path().stream().map(part -> part + "/").collect(Collectors.joining());
   }
 
-  /** Sends no request yet. */
-  static S3ObjectStore open(URI uri, S3Options options, Map<String, String> environment) {
+  /**
+   * Sends no request yet.
+   *
+   * @param option the one that names the place, for messages
+   */
+  public static S3ObjectStore open(
+      LakeLocation place, String option, S3Options options, Map<String, String> environment) {
     Region region = S3Clients.region(options, environment);
     S3Credentials credentials =
         S3Credentials.of(options.section(), options.credentialsFile(), region, environment);
     return new S3ObjectStore(
-        S3Clients.forBackups(options, region, credentials),
+        S3Clients.forWrites(options, region, credentials),
         new S3Errors(
-            options.section(),
-            credentials.origin(),
-            "create the bucket, or correct " + Options.BACKUPS_S3_URI.key()),
-        uri);
+            options.section(), credentials.origin(), "create the bucket, or correct " + option),
+        place);
+  }
+
+  /** What the keys of the bucket have before those of this store. */
+  String root() {
+    return root;
   }
 
   @Override
@@ -66,25 +71,27 @@ final class S3ObjectStore implements ObjectStore, AutoCloseable {
 
   @Override
   public void put(String key, ByteBuffer content) {
-    RequestBody body =
-        RequestBody.fromContentProvider(
-            () ->
-                new ByteArrayInputStream(
-                    content.array(),
-                    content.arrayOffset() + content.position(),
-                    content.remaining()),
-            content.remaining(),
-            "application/octet-stream");
     send(
         "write",
         key,
+        s3 ->
+            s3.putObject(
+                request -> request.bucket(bucket).key(root + key).contentMD5(md5(content)),
+                body(content)));
+  }
+
+  /** Can be read again for each attempt, and copies nothing. */
+  static RequestBody body(ByteBuffer content) {
+    return RequestBody.fromContentProvider(
         () ->
-            client.putObject(
-                request -> request.bucket(bucket).key(root + key).contentMD5(md5(content)), body));
+            new ByteArrayInputStream(
+                content.array(), content.arrayOffset() + content.position(), content.remaining()),
+        content.remaining(),
+        "application/octet-stream");
   }
 
   /** The one checksum that every store verifies before it accepts an object. */
-  private static String md5(ByteBuffer content) {
+  static String md5(ByteBuffer content) {
     try {
       MessageDigest digest = MessageDigest.getInstance("MD5");
       digest.update(content.duplicate());
@@ -99,10 +106,10 @@ final class S3ObjectStore implements ObjectStore, AutoCloseable {
     return send(
         "read",
         key,
-        () -> {
+        s3 -> {
           try {
             return Optional.of(
-                client.getObject(
+                s3.getObject(
                     request -> request.bucket(bucket).key(root + key), S3ObjectStore::readWhole));
           } catch (NoSuchKeyException e) {
             return Optional.empty();
@@ -129,8 +136,8 @@ final class S3ObjectStore implements ObjectStore, AutoCloseable {
     return send(
         "list",
         prefix,
-        () ->
-            client
+        s3 ->
+            s3
                 .listObjectsV2Paginator(request -> request.bucket(bucket).prefix(root + prefix))
                 .contents()
                 .stream()
@@ -151,9 +158,9 @@ final class S3ObjectStore implements ObjectStore, AutoCloseable {
     send(
         "delete",
         key,
-        () -> {
+        s3 -> {
           try {
-            return client.deleteObject(request -> request.bucket(bucket).key(root + key));
+            return s3.deleteObject(request -> request.bucket(bucket).key(root + key));
           } catch (NoSuchKeyException e) {
             // AWS answers 204 in this case, but not every store does.
             return e;
@@ -161,9 +168,10 @@ final class S3ObjectStore implements ObjectStore, AutoCloseable {
         });
   }
 
-  private <T> T send(String verb, String key, Supplier<T> request) {
+  /** Makes a request, whose failure becomes an error that names the action and the object. */
+  <T> T send(String verb, String key, Function<S3Client, T> request) {
     try {
-      return request.get();
+      return request.apply(client);
     } catch (RuntimeException e) {
       throw errors.of(verb + " " + location(key), e);
     }

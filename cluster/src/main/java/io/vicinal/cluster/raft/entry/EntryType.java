@@ -68,7 +68,10 @@ public enum EntryType {
   DELETE_WRITERS(36),
 
   /** Lets a collection have more writers; see {@link StepEntries}. */
-  RAISE_WRITER_LIMIT(37);
+  RAISE_WRITER_LIMIT(37),
+
+  /** Changes the ledger of a shard's shared segments; see {@link StepEntries}. */
+  SHARE(38);
 
   private final int code;
 

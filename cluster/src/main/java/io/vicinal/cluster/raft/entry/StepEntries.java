@@ -11,6 +11,7 @@ import io.vicinal.core.index.IndexRevision;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.segment.SegmentCopies;
+import io.vicinal.core.shared.LedgerJson;
 import io.vicinal.core.transaction.DocumentRules;
 import io.vicinal.core.transaction.ForeignRows;
 import io.vicinal.core.transaction.StagedBatchHeader;
@@ -45,6 +46,10 @@ public final class StepEntries {
       stage.segmentFile().ifPresent(file -> json.put(SEGMENT_FILE, file));
       return new LogEntry(
           feature(stage), EntryType.STAGE, List.of(JsonPart.encode(json), stage.content()));
+    }
+    if (step instanceof Step.Share share) {
+      LedgerJson.write(share.change(), json);
+      return JsonPart.entry(Feature.SHARED_SEGMENTS, EntryType.SHARE, json);
     }
     EntryType type = write(step, json);
     TransactionJson.writeTime(step.time(), json);
@@ -164,6 +169,7 @@ public final class StepEntries {
                   : DocumentRules.BASIC);
       case FINISH -> new Step.Finish(json.number("commit"));
       case PURGE -> new Step.Purge(json.integer(SCHEMA_ID), TransactionJson.readTime(json));
+      case SHARE -> new Step.Share(LedgerJson.readChange(json));
       default -> throw json.damaged("a step of a transaction", entry.type().name());
     };
   }

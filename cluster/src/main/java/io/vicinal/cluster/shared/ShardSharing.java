@@ -1,0 +1,187 @@
+package io.vicinal.cluster.shared;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.replica.LocalShard;
+import io.vicinal.core.engine.TimeSource;
+import io.vicinal.core.engine.collection.EnginePurge;
+import io.vicinal.core.engine.collection.SegmentExchange;
+import io.vicinal.core.shared.LedgerChange;
+import io.vicinal.core.shared.SharedLedger;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Schedules the uploads of one replica while it leads, and its downloads while it follows.
+ *
+ * <p>One thread calls {@link #advance}, which never waits for the store. One transfer at a time
+ * runs on another thread, and the volatile {@link #isRunning} hands the fields over between them.
+ */
+final class ShardSharing {
+  private static final Logger logger = LoggerFactory.getLogger(ShardSharing.class);
+
+  /** The pause after a failed transfer. */
+  static final Duration RETRY = Duration.ofSeconds(10);
+
+  /** A leader sweeps so often without a change, for late uploads and lost objects. */
+  static final Duration SWEEP = Duration.ofMinutes(10);
+
+  private final LocalShard shard;
+  private final LedgerLog ledger;
+  private final SegmentExchange exchange;
+  private final EnginePurge purge;
+  private final Adopter adopter;
+  private final SharedSegments node;
+  private final TimeSource clock;
+
+  private volatile boolean isRunning;
+  private volatile Optional<String> failure = Optional.empty();
+  private long failedAt;
+  private long failedPurge;
+
+  /** What the last complete publication has covered; null unless this replica led since. */
+  private volatile @Nullable Published published;
+
+  private long sweptChange = -1;
+  private long sweptAt;
+
+  private record Published(long manifest, SharedLedger ledger, long purge, boolean isShared) {}
+
+  ShardSharing(LocalShard shard, SharedSegments node, TimeSource clock) {
+    this.shard = shard;
+    this.ledger = new LedgerLog(shard);
+    this.exchange = ledger.exchange();
+    this.purge = shard.engine().maintenance().purge();
+    this.adopter = new Adopter(ledger);
+    this.node = node;
+    this.clock = clock;
+  }
+
+  /** Whether the last transfer has failed. */
+  boolean isFailing() {
+    return failure.isPresent();
+  }
+
+  /** Tells the engine what to leave to the leader, and starts the transfer that is due. */
+  void advance(Executor transfers) {
+    long now = clock.nanoTime();
+    boolean leads = shard.isLeader();
+    boolean follows = exchange.isShared() && !leads;
+    adopter.observe(now);
+    if (follows && node.hasStore()) {
+      // A download in progress is about to replace the segments that wait.
+      exchange.delegateAllBut(isRunning && !isFailing() ? Set.of() : adopter.overdue(now));
+    } else {
+      exchange.delegateNothing();
+    }
+    if (isRunning || !shard.ready().isDone() || shard.ready().isCompletedExceptionally()) {
+      return;
+    }
+    if (!leads) {
+      published = null;
+      sweptChange = -1;
+    }
+    if (leads ? !isPublicationDue(now) : !follows || adopter.due().isEmpty()) {
+      failure = Optional.empty();
+    } else if (!isFailing() || now - failedAt >= RETRY.toNanos() || hasNewPurge()) {
+      isRunning = true;
+      transfers.execute(
+          () -> transfer(leads ? this::publish : () -> adopter.adoptAll(node.store())));
+    }
+  }
+
+  private boolean hasNewPurge() {
+    return purge.lastEntry() != failedPurge;
+  }
+
+  private boolean isPublicationDue(long now) {
+    return exchange.isInUse()
+        && (!present(ledger.applied()).equals(published) || now - sweptAt >= SWEEP.toNanos());
+  }
+
+  private Published present(SharedLedger known) {
+    return new Published(exchange.manifestVersion(), known, purge.lastEntry(), exchange.isShared());
+  }
+
+  private void transfer(Runnable work) {
+    long lastPurge = purge.lastEntry();
+    try {
+      exchange.transfer(work);
+      failure.ifPresent(any -> logger.info("{} shares its segments again", shard.name()));
+      failure = Optional.empty();
+    } catch (RuntimeException | Error e) {
+      report(e);
+      failedAt = clock.nanoTime();
+      failedPurge = lastPurge;
+    } finally {
+      isRunning = false;
+    }
+  }
+
+  private void report(Throwable cause) {
+    if (shard.engine().hasEnded()
+        || (cause instanceof VicinalException known && known.code() == ErrorCode.JOB_CANCELLED)) {
+      logger.debug("a transfer of {} was cancelled", shard.name(), cause);
+    } else if (!(cause instanceof VicinalException)) {
+      logger.error("{} cannot share its segments, and will try again", shard.name(), cause);
+      failure = Optional.of(cause.toString());
+    } else {
+      if (!isFailing()) {
+        logger.warn(
+            "{} cannot share its segments, and will try again. Until then each replica builds its"
+                + " own: {}",
+            shard.name(),
+            cause.getMessage());
+      }
+      failure = Optional.of("" + cause.getMessage());
+    }
+  }
+
+  private void publish() {
+    Published before = present(ledger.applied());
+    if (purge.isPending() && !purge.isRewritten(before.purge())) {
+      // The segments may still have deleted values.
+      return;
+    }
+    if (!node.hasStore() && !before.ledger().mayHaveObjects()) {
+      confirmPurge(before.purge());
+    }
+    Publisher publisher = new Publisher(ledger, node.store());
+    if (!publisher.publish(before.isShared() ? exchange.offers() : List.of())) {
+      return;
+    }
+    long change = ledger.applied().changed();
+    boolean isPurging = ledger.applied().purged() < before.purge();
+    if (change != sweptChange || isPurging || clock.nanoTime() - sweptAt >= SWEEP.toNanos()) {
+      if (!publisher.sweep()) {
+        return;
+      }
+      sweptChange = change;
+      sweptAt = clock.nanoTime();
+    }
+    if (isPurging) {
+      // The shards from before a split or a restore have had the same values.
+      node.deleteFormerShards();
+      confirmPurge(before.purge());
+    }
+    if (!before.isShared()) {
+      ledger.submit(new LedgerChange.End());
+    }
+    SharedLedger after = ledger.applied();
+    if (after.changed() == change) {
+      published = new Published(before.manifest(), after, before.purge(), before.isShared());
+    }
+  }
+
+  private void confirmPurge(long entry) {
+    if (ledger.applied().purged() < entry) {
+      ledger.submit(new LedgerChange.Purged(entry));
+    }
+  }
+}

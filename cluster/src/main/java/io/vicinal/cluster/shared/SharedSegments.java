@@ -1,0 +1,195 @@
+package io.vicinal.cluster.shared;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.SharingRules;
+import io.vicinal.cluster.collection.CollectionLifecycle;
+import io.vicinal.cluster.collection.OpenCollections;
+import io.vicinal.cluster.metadata.MetadataLog;
+import io.vicinal.cluster.node.DatabaseThreads;
+import io.vicinal.cluster.placement.Placement;
+import io.vicinal.cluster.replica.LocalShard;
+import io.vicinal.core.catalog.CatalogEntry;
+import io.vicinal.core.encryption.Encryption;
+import io.vicinal.core.encryption.KeyEncryptionKey;
+import io.vicinal.core.remote.SegmentStore;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the uploads, downloads and sweeps of all shared collections on a node. Thread safe. */
+public final class SharedSegments implements AutoCloseable {
+  private static final Logger logger = LoggerFactory.getLogger(SharedSegments.class);
+
+  /** Transfers mostly wait for the store, and each holds a few MiB of heap. */
+  private static final int THREADS = 4;
+
+  private final OpenCollections collections;
+  private final MetadataLog metadata;
+  private final Supplier<Set<UUID>> cluster;
+  private final Map<LocalShard, ShardSharing> replicas = new ConcurrentHashMap<>();
+  private final ThreadPoolExecutor transfers =
+      new ThreadPoolExecutor(
+          THREADS,
+          THREADS,
+          1,
+          TimeUnit.MINUTES,
+          new LinkedBlockingQueue<>(),
+          DatabaseThreads.named("share"));
+
+  private volatile Optional<SharedStore> store = Optional.empty();
+
+  /** The layouts that the catalog had at the last sweep. */
+  private volatile Set<UUID> sweptLayouts = Set.of();
+
+  private volatile long sweepAt;
+  private volatile boolean isSweeping;
+
+  /**
+   * What the node has transferred since its start.
+   *
+   * @param failingShards its replicas whose last upload or download has failed
+   */
+  public record Statistics(long uploadedBytes, long downloadedBytes, long failingShards) {
+    public static final Statistics NONE = new Statistics(0, 0, 0);
+  }
+
+  /**
+   * Has the catalog refuse shared collections until there is a store.
+   *
+   * @param cluster the identities of the cluster's data directories
+   */
+  public static SharedSegments of(
+      CollectionLifecycle lifecycle, OpenCollections collections, Supplier<Set<UUID>> cluster) {
+    SharedSegments shared = new SharedSegments(collections, lifecycle.metadata(), cluster);
+    lifecycle.sharing().checkBy(() -> shared.store().requireOwned());
+    return shared;
+  }
+
+  private SharedSegments(
+      OpenCollections collections, MetadataLog metadata, Supplier<Set<UUID>> cluster) {
+    this.collections = collections;
+    this.metadata = metadata;
+    this.cluster = cluster;
+    this.sweepAt = collections.clock().nanoTime();
+    transfers.allowCoreThreadTimeOut(true);
+  }
+
+  /**
+   * Gives the node its store, which the caller closes after the database. Sends no request yet.
+   *
+   * @param encryption that of the node's files
+   */
+  public void use(SegmentStore objects, Encryption encryption) {
+    store = Optional.of(new SharedStore(objects, cluster, encryption));
+  }
+
+  /** Wraps the data keys in the store with another key; fails if the store cannot be reached. */
+  public void changeKey(KeyEncryptionKey key) {
+    store.ifPresent(some -> some.changeKey(key));
+  }
+
+  /** The counters of this node. */
+  public Statistics statistics() {
+    return new Statistics(
+        store.map(SharedStore::uploadedBytes).orElse(0L),
+        store.map(SharedStore::downloadedBytes).orElse(0L),
+        replicas.values().stream().filter(ShardSharing::isFailing).count());
+  }
+
+  boolean hasStore() {
+    return store.isPresent();
+  }
+
+  SharedStore store() {
+    return store.orElseThrow(
+        () ->
+            new VicinalException(
+                ErrorCode.INVALID_ARGUMENT,
+                ("Cannot share segments: this node has no shared.location; set that option on"
+                        + " every node, or leave out the property '%s'")
+                    .formatted(SharingRules.PROPERTY)));
+  }
+
+  /** Starts the work that is due, and waits for none. For one thread, about once a second. */
+  public void advance() {
+    List<LocalShard> shards = collections.shards();
+    replicas.keySet().retainAll(Set.copyOf(shards));
+    for (LocalShard shard : shards) {
+      try {
+        if (replicas.containsKey(shard) || shard.engine().maintenance().exchange().isInUse()) {
+          replicas
+              .computeIfAbsent(shard, any -> new ShardSharing(shard, this, collections.clock()))
+              .advance(transfers);
+        }
+      } catch (RuntimeException e) {
+        if (!shard.engine().hasEnded() && !transfers.isShutdown()) {
+          logger.error("sharing the segments of {} failed and will be retried", shard.name(), e);
+        }
+      }
+    }
+    sweepIfDue();
+  }
+
+  private void sweepIfDue() {
+    if (!hasStore() || isSweeping || !metadata.isLeader()) {
+      return;
+    }
+    Set<UUID> layouts =
+        metadata.entries().stream().map(CatalogEntry::uuid).collect(Collectors.toSet());
+    boolean isDue =
+        !layouts.containsAll(sweptLayouts) || collections.clock().nanoTime() - sweepAt >= 0;
+    sweptLayouts = layouts;
+    if (isDue) {
+      isSweeping = true;
+      transfers.execute(this::sweep);
+    }
+  }
+
+  private void sweep() {
+    long pause = ShardSharing.SWEEP.toNanos();
+    try {
+      deleteFormerShards();
+    } catch (RuntimeException e) {
+      pause = Adopter.PATIENCE.toNanos();
+      if (!transfers.isShutdown()) {
+        logger.warn("Cannot delete the shared segments of former shards yet: {}", e.toString());
+      }
+    } finally {
+      sweepAt = collections.clock().nanoTime() + pause;
+      isSweeping = false;
+    }
+  }
+
+  /** Deletes the objects of the shards that were dropped, split or replaced. */
+  void deleteFormerShards() {
+    StoredObjects stored = store().list(JobFolder.ALL);
+    if (!former(stored).isEmpty()) {
+      store().requireOwned();
+      // This catalog is later than the listing, so it knows every shard that has written there.
+      metadata.awaitLatest();
+      former(stored).forEach(stored::delete);
+    }
+  }
+
+  private List<JobFolder> former(StoredObjects stored) {
+    Set<UUID> groups = Placement.allGroups(metadata.entries());
+    return stored.folders().stream().filter(each -> !groups.contains(each.group())).toList();
+  }
+
+  /** Interrupts the transfers. Each engine waits for those that touch its files. */
+  @Override
+  public void close() {
+    transfers.shutdownNow();
+  }
+}

@@ -1,0 +1,173 @@
+package io.vicinal.cluster.shared;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.core.backup.StoreOwner;
+import io.vicinal.core.encryption.Encryption;
+import io.vicinal.core.encryption.KeyEncryptionKey;
+import io.vicinal.core.encryption.ObjectKeys;
+import io.vicinal.core.engine.collection.SegmentExchange;
+import io.vicinal.core.io.AppendableFile;
+import io.vicinal.core.io.DamagedFileException;
+import io.vicinal.core.io.ReadableFile;
+import io.vicinal.core.remote.RemoteFiles;
+import io.vicinal.core.remote.SegmentStore;
+import io.vicinal.core.segment.SegmentDescriptor;
+import io.vicinal.core.shared.SharedSegment;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Copies segments to and from the object store of a cluster, encrypted if the node's files are. See
+ * docs/format/shared.md. Thread safe.
+ */
+final class SharedStore {
+  /** Several full frames of an encrypted file. */
+  private static final int PIECE_BYTES = 256 << 10;
+
+  private final SegmentStore objects;
+  private final Supplier<Set<UUID>> cluster;
+  private final LongAdder uploaded = new LongAdder();
+  private final LongAdder downloaded = new LongAdder();
+  private volatile Encryption encryption;
+
+  /**
+   * Sends no request yet.
+   *
+   * @param cluster see {@link StoreOwner}
+   */
+  SharedStore(SegmentStore objects, Supplier<Set<UUID>> cluster, Encryption encryption) {
+    this.objects = objects;
+    this.cluster = cluster;
+    this.encryption = encryption;
+  }
+
+  /**
+   * Makes the store this cluster's, unless it is another's.
+   *
+   * @throws VicinalException {@link ErrorCode#DIRECTORY_IN_USE} if it is
+   */
+  void requireOwned() {
+    if (!new StoreOwner(objects, cluster.get()).renew()) {
+      throw new VicinalException(
+          ErrorCode.DIRECTORY_IN_USE,
+          objects.location()
+              + " belongs to another cluster; set shared.location to another prefix, or empty"
+              + " this one if that cluster is gone for good");
+    }
+  }
+
+  /** Wraps the store's data keys with another key. The keys of another cluster stay as they are. */
+  synchronized void changeKey(KeyEncryptionKey key) {
+    // Before the keys are read: another node may have rotated them already.
+    encryption = encryption.followedBy(key);
+    if (!new StoreOwner(objects, cluster.get()).isAnother()) {
+      ObjectKeys.read(objects, encryption).ifPresent(keys -> keys.rotate(key));
+    }
+  }
+
+  StoredObjects list(String prefix) {
+    return StoredObjects.list(objects, prefix);
+  }
+
+  /**
+   * Uploads the files of a segment.
+   *
+   * @param check is called from time to time; what it throws ends the upload
+   */
+  void upload(SegmentExchange.Offer segment, JobFolder folder, Runnable check) {
+    Optional<ObjectKeys> keys = keysForWriting();
+    for (String name : segment.names()) {
+      try (ReadableFile file = segment.files().open(name);
+          ObjectOutput object = new ObjectOutput(objects, folder.key(name), file.length())) {
+        AppendableFile output = keys.map(some -> some.encrypting(object)).orElse(object);
+        readPieces(
+            file,
+            piece -> {
+              check.run();
+              output.write(piece);
+            });
+        output.sync();
+        uploaded.add(object.length());
+      }
+    }
+  }
+
+  /** A rotation on this node comes before or after the first key, and so cannot miss it. */
+  private synchronized Optional<ObjectKeys> keysForWriting() {
+    Optional<ObjectKeys> keys = keys();
+    if (keys.isEmpty() && isEncrypted()) {
+      ObjectKeys.create(objects, encryption.keys().get(0));
+      return Optional.of(keys().orElseThrow());
+    }
+    return keys;
+  }
+
+  private Optional<ObjectKeys> keys() {
+    return isEncrypted() ? ObjectKeys.read(objects, encryption) : Optional.empty();
+  }
+
+  private boolean isEncrypted() {
+    return !encryption.keys().isEmpty();
+  }
+
+  /**
+   * Has a replica adopt a segment of the store; see {@link SegmentExchange#adopt}.
+   *
+   * @throws DamagedFileException if an object is missing, or is not what was published
+   */
+  boolean download(SharedSegment segment, JobFolder folder, SegmentExchange replica) {
+    RemoteFiles files = objects.reader();
+    Map<String, Long> lengths = files.list(folder.path());
+    if (lengths.size() < segment.files()) {
+      throw new DamagedFileException(
+          files.location(folder.path()), 0, segment.files() + " objects", "" + lengths.keySet());
+    }
+    Optional<ObjectKeys> keys = keys();
+    // A folder without its descriptor counts as unfinished after a crash.
+    List<String> names =
+        lengths.keySet().stream()
+            .sorted(Comparator.comparing(SegmentDescriptor.FILE::equals))
+            .toList();
+    Consumer<BiConsumer<String, ByteBuffer>> download =
+        receiver -> {
+          for (String name : names) {
+            ReadableFile object =
+                new ObjectInput(files, folder.key(name), lengths.getOrDefault(name, 0L));
+            readPieces(
+                keys.map(some -> some.decrypting(object)).orElse(object),
+                piece -> receiver.accept(name, piece));
+            downloaded.add(object.length());
+          }
+        };
+    return replica.adopt(
+        segment, lengths.values().stream().mapToLong(Long::longValue).sum(), download);
+  }
+
+  private static void readPieces(ReadableFile file, Consumer<ByteBuffer> receiver) {
+    long length = file.length();
+    ByteBuffer piece = ByteBuffer.allocate((int) Math.min(PIECE_BYTES, length));
+    for (long position = 0; position < length; position += piece.capacity()) {
+      piece.clear().limit((int) Math.min(piece.capacity(), length - position));
+      file.read(position, piece);
+      receiver.accept(piece.flip());
+    }
+  }
+
+  long uploadedBytes() {
+    return uploaded.sum();
+  }
+
+  long downloadedBytes() {
+    return downloaded.sum();
+  }
+}
