@@ -25,7 +25,7 @@ FILTERS = [(column, below) for column in ("random", "topic") for below in (5_000
 FOREIGN_LEAD = 500
 
 
-def _embeddings(file: pathlib.Path) -> Any:
+def embeddings(file: pathlib.Path) -> Any:
     column = parquet.read_table(file, columns=["embedding"])["embedding"].combine_chunks()
     return column.flatten().to_numpy().reshape(-1, DIMENSION)
 
@@ -56,13 +56,13 @@ class Blends:
         movies, products = shared("movies"), shared("er")
         self.batches = -(-rows // BATCH)
         self.rows = self.batches * BATCH
-        self._films = _embeddings(movies / "movie_embeddings.parquet")
+        self._films = embeddings(movies / "movie_embeddings.parquet")
         plots = parquet.read_table(movies / "movies.parquet", columns=["extract"])["extract"]
         self._text = " ".join(plots.to_pylist()).encode("ascii", "ignore").decode()
         self.queries = self.vectors(self.batches)[:QUERIES]
         self.spare_queries = self.vectors(self.batches + 1)
         self.cold_queries = self.vectors(self.batches + 2)
-        offers = _embeddings(products / "abt_buy" / "abt.parquet")
+        offers = embeddings(products / "abt_buy" / "abt.parquet")
         order = numpy.random.default_rng(2).permutation(len(offers))
         self.foreign = offers[order[: FOREIGN_LEAD + QUERIES]]
         self._direction = numpy.linalg.svd(self._films - self._films.mean(0), False)[2][0]
@@ -126,7 +126,7 @@ class Drift:
 
     def __init__(self, blends: Blends) -> None:
         self._blends = blends
-        self._papers = _embeddings(shared("er") / "dblp_acm" / "dblp.parquet")
+        self._papers = embeddings(shared("er") / "dblp_acm" / "dblp.parquet")
         self._replaced = [batch for batch in range(blends.batches) if batch % 10 < 3]
         self.queries = self._mixed(blends.batches)[:QUERIES]
         self.spare_queries = self._mixed(blends.batches + 1)
@@ -149,7 +149,7 @@ class ShortBlends:
     """Blends of the films' first principal components, without other columns."""
 
     def __init__(self, rows: int) -> None:
-        films = _embeddings(shared("movies") / "movie_embeddings.parquet")
+        films = embeddings(shared("movies") / "movie_embeddings.parquet")
         axes = numpy.linalg.svd(films, False)[2][:SHORT_DIMENSION]
         self._films = films @ axes.T
         self.batches = -(-rows // BATCH)

@@ -51,16 +51,27 @@ class Store:
         self.endpoint = f"http://127.0.0.1:{self.listener.getsockname()[1]}"
 
     def node_options(self) -> list[str]:
+        return [
+            f"--set=lake.locations=s3://{BUCKET}",
+            f"--set=lake.s3.endpoint={self.endpoint}",
+            f"--set=lake.s3.credentials-file={self._credentials()}",
+            "--set=lake.poll-interval=1h",
+        ]
+
+    def sharing_options(self) -> list[str]:
+        """These pass by the proxy, which takes no uploads."""
+        return [
+            f"--set=shared.location=s3://{BUCKET}/shared",
+            f"--set=shared.s3.endpoint=http://127.0.0.1:{self._port}",
+            f"--set=shared.s3.credentials-file={self._credentials()}",
+        ]
+
+    def _credentials(self) -> pathlib.Path:
         credentials = self.folder / "credentials"
         credentials.write_text(
             f"[default]\naws_access_key_id={KEY}\naws_secret_access_key={SECRET}\n", "ascii"
         )
-        return [
-            f"--set=lake.locations=s3://{BUCKET}",
-            f"--set=lake.s3.endpoint={self.endpoint}",
-            f"--set=lake.s3.credentials-file={credentials}",
-            "--set=lake.poll-interval=1h",
-        ]
+        return credentials
 
     def lance_options(self) -> dict[str, str]:
         return {
@@ -71,8 +82,8 @@ class Store:
             "allow_http": "true",
         }
 
-    def upload(self, folder: pathlib.Path) -> str:
-        """Copies a folder past the proxy, and returns its location."""
+    def create_bucket(self) -> fs.S3FileSystem:
+        """Returns a client that passes by the proxy."""
         client = fs.S3FileSystem(
             access_key=KEY,
             secret_key=SECRET,
@@ -81,6 +92,11 @@ class Store:
             allow_bucket_creation=True,
         )
         client.create_dir(BUCKET)
+        return client
+
+    def upload(self, folder: pathlib.Path) -> str:
+        """Copies a folder past the proxy, and returns its location."""
+        client = self.create_bucket()
         fs.copy_files(str(folder), f"{BUCKET}/{folder.name}", destination_filesystem=client)
         return f"s3://{BUCKET}/{folder.name}"
 
