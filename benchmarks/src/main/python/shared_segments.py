@@ -19,6 +19,7 @@ if TYPE_CHECKING:
 PROG = "bin/bench shared"
 WORK = kernels.WORK / "shared"
 NAME = "blends"
+FORMAT_VERSION = 17
 # The nodes, and whether they share, of each way. The first is the one to which ratios refer.
 WAYS = {"one node": (1, False), "three replicas": (3, False), "three, shared": (3, True)}
 
@@ -86,7 +87,10 @@ def _measure(count: int, is_shared: bool, rows: int, s3: "Store") -> tuple[list[
         field = {"dimension": data.DIMENSION, "metric": "cosine", "index": "ivf"}
         definition = {"name": NAME, "vectors": {"v": field}, "shared": is_shared}
         if count > 1:
-            processes.wait("the newest format version", lambda: _has_agreed(nodes[0]))
+            processes.wait(
+                "the format version of shared segments",
+                lambda: nodes[0].status()["versions"]["agreed"] >= FORMAT_VERSION,
+            )
         nodes[0].ask("/v1/collections", definition)
         before = [processes.cpu_seconds(node.process) for node in nodes]
         _stream(nodes[0], rows)
@@ -95,11 +99,6 @@ def _measure(count: int, is_shared: bool, rows: int, s3: "Store") -> tuple[list[
         stored = _bytes(s3.folder / "objects" / store.BUCKET)
         replica = max(node.shard_bytes() for node in nodes)
         return sorted(cpu, reverse=True), f"{stored / replica:.2f}" if is_shared else ""
-
-
-def _has_agreed(node: processes.Node) -> bool:
-    versions = node.status()["versions"]
-    return bool(versions["agreed"] == versions["supported"])
 
 
 def main() -> None:

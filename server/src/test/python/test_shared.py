@@ -75,7 +75,7 @@ def test_followers_adopt_encrypted_segments_after_a_rotation_and_a_kill(site: Si
     key.write_text(secrets.token_hex(32))
     nodes = start(site, 3, f"encryption.key=file:{key}")
     downloaded = 'vicinal_shared_bytes_total{direction="download"}'
-    wait(lambda: all("format version 17" in node.log.read_text() for node in nodes))
+    wait(lambda: all(node.ask("/v1/cluster")["versions"]["agreed"] >= 17 for node in nodes))
     site.store.fault = lambda request: 503 if "/rows.arrow " in request else None
     vectors = load(nodes[0])
     wait(lambda: is_published(site))
