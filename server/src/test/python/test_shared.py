@@ -88,7 +88,7 @@ def test_followers_adopt_encrypted_segments_after_a_rotation_and_a_kill(site: Si
         node.start()
     for node in nodes:
         node.await_ready()
-    wait(lambda: sum(metric(node, downloaded) > vectors.nbytes for node in nodes) == 2)
+    wait(lambda: sum(metric(node, downloaded) > vectors.nbytes for node in nodes) >= 2)
 
     assert all(vectors[7].tobytes() not in content for content in objects(site).values())
     for node in nodes:

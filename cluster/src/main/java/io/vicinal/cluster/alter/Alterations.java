@@ -65,6 +65,7 @@ public record Alterations(CollectionLifecycle lifecycle, SplitCoordinator splits
   private SplitAlteration forOlderNodes(CatalogEntry entry, UnaryOperator<SchemaVersion> change) {
     SchemaVersion from = entry.schemas().current();
     SchemaVersion to = change.apply(from);
+    lifecycle.sharing().checkChange(from.schema(), to.schema());
     if (!to.continues(from)
         || !EmbeddingSource.allIn(to.schema()).isEmpty()
         || SpecJson.needsIndexTypes(to.schema())) {

@@ -5,6 +5,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.collection.OpenCollection;
 import io.vicinal.cluster.collection.OpenCollections;
+import io.vicinal.cluster.collection.SharingGuard;
 import io.vicinal.cluster.peer.PeerJson;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.replica.DamagedReplica;
@@ -16,12 +17,14 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
 /** Tells how far the replicas on this node are with the purge of a collection. Thread safe. */
 public record LocalPurges(
     CollectionLifecycle lifecycle, OpenCollections collections, StateOffers offers) {
+  private static final String AGAIN = ". Remove the cause, and purge again";
   private static final String RETRIED = ". It is retried every minute; run it again to wait";
 
   /**
@@ -49,6 +52,7 @@ public record LocalPurges(
           ErrorCode.UNAVAILABLE, "a replica of '" + name + "' is being copied here");
     }
     boolean isDone = true;
+    boolean isShared = false;
     List<String> failures = new ArrayList<>();
     Set<String> snapshots = new HashSet<>();
     Set<UUID> staged = new HashSet<>();
@@ -60,7 +64,10 @@ public record LocalPurges(
       isDone &= shard.purge().isFinished() && !offers.keepsFilesOf(shard.group());
       files.failure().ifPresent(why -> failures.add(why + RETRIED));
       SegmentExchange exchange = shard.engine().maintenance().exchange();
-      exchange.purgeFailure().ifPresent(why -> failures.add(why + RETRIED));
+      isShared |= exchange.isInUse();
+      if (shard.isLeader()) {
+        exchange.purgeFailure().ifPresent(why -> failures.add(why + RETRIED));
+      }
       snapshots.addAll(files.snapshotsWithOwnValues());
       staged.addAll(shard.engine().transactions().parts().keySet());
     }
@@ -72,11 +79,21 @@ public record LocalPurges(
     }
     if (isDone) {
       // Its shards from before a split may be among them.
-      lifecycle
-          .deleteLeftovers()
-          .forEach(why -> failures.add(why + ". Remove the cause, and purge again"));
+      lifecycle.deleteLeftovers().forEach(why -> failures.add(why + AGAIN));
+      purgeStore(isShared).ifPresent(why -> failures.add(why + AGAIN));
     }
     return new State(isDone && failures.isEmpty(), failures, snapshots, staged);
+  }
+
+  /** Returns why the store may still have the objects of former shards. */
+  private Optional<String> purgeStore(boolean isShared) {
+    SharingGuard.Store store = lifecycle.sharing().store();
+    try {
+      store.purgeFormerShards(isShared);
+      return Optional.empty();
+    } catch (VicinalException e) {
+      return Optional.of("" + e.getMessage());
+    }
   }
 
   /** Its present name, by the latest catalog. */

@@ -42,7 +42,8 @@ record RetainedShard(String name, Function<PeerRequest, CompletableFuture<Applie
     return step instanceof Step.Apply
         || step instanceof Step.Finish
         || step instanceof Step.Discard
-        || step instanceof Step.Purge;
+        || step instanceof Step.Purge
+        || step instanceof Step.Share;
   }
 
   private CompletableFuture<Applied> refuse() {

@@ -94,11 +94,13 @@ public final class ShardPurge {
       return;
     }
     trimmedFor = entry;
-    if (!files.isPending()) {
-      beginIfDue(now);
-    } else if (files.isRewritten(entry) && engine.maintenance().exchange().isPurged(entry)) {
+    boolean isRewritten = files.isPending() && files.isRewritten(entry);
+    if (isRewritten && engine.maintenance().exchange().isPurged(entry)) {
       files.finish(entry);
       logger.info("{} is purged up to entry {}", shard.name(), entry);
+    } else if (isRewritten || !files.isPending()) {
+      // An object store that is down must not keep later deletes on the disks.
+      beginIfDue(now);
     }
   }
 

@@ -1,5 +1,8 @@
 package io.vicinal.cluster.shared;
 
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.core.engine.TimeSource;
 import io.vicinal.core.engine.collection.SegmentExchange;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.shared.SharedLedger;
@@ -22,19 +25,34 @@ final class Adopter {
   /** For how long a segment that the ledger lacks waits for the leader's. */
   static final Duration PATIENCE = Duration.ofMinutes(1);
 
+  /** A download counts as stalled after so long without a byte. */
+  private static final Duration DOWNLOADING = Duration.ofSeconds(5);
+
+  /** Without this pause, a node that cannot read the store would cause endless uploads. */
+  private static final Duration BETWEEN_REPORTS = Duration.ofHours(1);
+
   private final LedgerLog ledger;
+  private final TimeSource clock;
 
   /** The live segments that this replica has had, or has found to hold none of its records. */
   private final Set<UUID> adopted = ConcurrentHashMap.newKeySet();
 
-  /** Each is reported once, or a node that cannot read the store would cause endless uploads. */
-  private final Set<UUID> reported = ConcurrentHashMap.newKeySet();
+  /** The live jobs whose objects have proved to be damaged. */
+  private final Set<UUID> damaged = ConcurrentHashMap.newKeySet();
+
+  /** When each segment was reported as damaged, in nanoseconds. */
+  private final Map<UUID, Long> reportedAt = new ConcurrentHashMap<>();
+
+  /** When the last bytes of a download arrived, in nanoseconds. */
+  private volatile long downloadedAt;
 
   /** Since when the ledger lacks each of the other sealed segments, in nanoseconds. */
   private final Map<UUID, Long> privateSince = new HashMap<>();
 
-  Adopter(LedgerLog ledger) {
+  Adopter(LedgerLog ledger, TimeSource clock) {
     this.ledger = ledger;
+    this.clock = clock;
+    this.downloadedAt = clock.nanoTime();
   }
 
   /** Compares the sealed segments with the ledger, also while this replica leads. */
@@ -44,14 +62,19 @@ final class Adopter {
         ledger.applied().segments().stream().map(SharedSegment::uuid).collect(Collectors.toSet());
     adopted.addAll(sealed);
     adopted.retainAll(live);
+    damaged.removeIf(job -> !ledger.applied().isLive(job));
+    reportedAt.values().removeIf(time -> now - time >= BETWEEN_REPORTS.toNanos());
     privateSince.keySet().removeIf(uuid -> !sealed.contains(uuid) || live.contains(uuid));
     sealed.stream()
         .filter(uuid -> !live.contains(uuid))
         .forEach(uuid -> privateSince.putIfAbsent(uuid, now));
   }
 
-  /** The segments that have waited for too long. */
+  /** The segments that have waited for too long, unless a download is about to replace them. */
   Set<UUID> overdue(long now) {
+    if (now - downloadedAt < DOWNLOADING.toNanos()) {
+      return Set.of();
+    }
     return privateSince.entrySet().stream()
         .filter(each -> now - each.getValue() >= PATIENCE.toNanos())
         .map(Map.Entry::getKey)
@@ -65,33 +88,49 @@ final class Adopter {
     if (known.purged() < ledger.shard().engine().maintenance().purge().lastEntry()) {
       return List.of();
     }
-    return known.segments().stream().filter(each -> !adopted.contains(each.uuid())).toList();
+    return known.segments().stream()
+        .filter(each -> !adopted.contains(each.uuid()) && !damaged.contains(each.job()))
+        .toList();
   }
 
   /**
    * Adopts what is due.
    *
-   * @throws DamagedFileException after the last segment, if the objects of one were damaged
+   * @throws VicinalException at once if the store is unavailable, and after the last segment if
+   *     another one has failed
    */
   void adoptAll(SharedStore store) {
-    SegmentExchange exchange = ledger.exchange();
-    DamagedFileException damage = null;
+    VicinalException failure = null;
     for (SharedSegment segment : due()) {
       try {
-        if (isWanted(segment) && !exchange.sealed().contains(segment.uuid())) {
-          store.download(segment, ledger.folder(segment.job()), exchange);
-          adopted.add(segment.uuid());
+        adopt(segment, store);
+      } catch (VicinalException e) {
+        if (e.code() == ErrorCode.UNAVAILABLE || e.code() == ErrorCode.JOB_CANCELLED) {
+          throw e;
         }
-      } catch (DamagedFileException e) {
-        // The objects of a retired segment are deleted at once.
-        if (isWanted(segment)) {
-          report(segment);
-          damage = e;
-        }
+        failure = e;
       }
     }
-    if (damage != null) {
-      throw damage;
+    if (failure != null) {
+      throw failure;
+    }
+  }
+
+  private void adopt(SharedSegment segment, SharedStore store) {
+    SegmentExchange exchange = ledger.exchange();
+    if (!isWanted(segment) || exchange.sealed().contains(segment.uuid())) {
+      return;
+    }
+    try {
+      store.download(
+          segment, ledger.folder(segment.job()), exchange, () -> downloadedAt = clock.nanoTime());
+      adopted.add(segment.uuid());
+    } catch (DamagedFileException e) {
+      // The objects of a retired segment are deleted without a wait.
+      if (isWanted(segment)) {
+        report(segment);
+        throw e;
+      }
     }
   }
 
@@ -100,9 +139,10 @@ final class Adopter {
   }
 
   private void report(SharedSegment segment) {
-    if (!reported.contains(segment.uuid())) {
+    if (!reportedAt.containsKey(segment.uuid())) {
       ledger.reportUseless(segment.job());
-      reported.add(segment.uuid());
+      reportedAt.put(segment.uuid(), clock.nanoTime());
     }
+    damaged.add(segment.job());
   }
 }

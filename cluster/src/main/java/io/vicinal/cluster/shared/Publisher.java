@@ -11,6 +11,7 @@ import io.vicinal.core.shared.SharedLedger;
 import io.vicinal.core.shared.SharedSegment;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -37,30 +38,30 @@ final class Publisher {
   }
 
   /**
-   * Uploads the segments that the ledger lacks, and retires all others. Returns false if a merge
-   * has overtaken it.
+   * Uploads the segments that the ledger lacks, and retires those that they replace. Returns false
+   * if a merge has overtaken one of them.
    */
-  boolean publish(List<Offer> offers) {
+  boolean upload(List<Offer> offers) {
     Set<UUID> published = new HashSet<>();
     ledger.applied().segments().forEach(segment -> published.add(segment.uuid()));
     List<Offer> missing =
         offers.stream().filter(offer -> published.add(offer.descriptor().uuid())).toList();
+    boolean isComplete = true;
     for (int i = 0; i < missing.size(); i++) {
       // Followers would merge a retired segment themselves if its successor took long to arrive.
       boolean isLast = i == missing.size() - 1;
-      if (!upload(missing.get(i), isLast ? replaced(offers) : List.of())) {
-        return false;
-      }
+      isComplete &= upload(missing.get(i), isLast ? replaced(offers) : List.of());
     }
-    List<UUID> left =
-        Stream.concat(
-                replaced(offers).stream(),
-                ledger.applied().job().map(SharedLedger.Job::id).stream())
-            .toList();
+    return isComplete;
+  }
+
+  /** Retires the segments that the leader no longer has, and the job of a former leader. */
+  void retireAllBut(List<Offer> offers) {
+    Optional<UUID> open = ledger.applied().job().map(SharedLedger.Job::id);
+    List<UUID> left = Stream.concat(replaced(offers).stream(), open.stream()).toList();
     if (!left.isEmpty()) {
       ledger.submit(new LedgerChange.Retire(left));
     }
-    return true;
   }
 
   /** The jobs of the live segments that the leader no longer has. */
@@ -111,9 +112,9 @@ final class Publisher {
 
   /**
    * Deletes the objects that the ledger does not need, and retires the segments that have lost an
-   * object. Returns false if there are such segments, which must be uploaded again.
+   * object, so that they are uploaded again.
    */
-  boolean sweep() {
+  void sweep() {
     SharedLedger before = ledger.applied();
     StoredObjects stored = store.list(JobFolder.prefix(ledger.shard().group()));
     if (stored.folders().stream().anyMatch(folder -> isGarbage(folder, before))) {
@@ -134,7 +135,6 @@ final class Publisher {
           incomplete);
       ledger.submit(new LedgerChange.Retire(incomplete));
     }
-    return incomplete.isEmpty();
   }
 
   private static boolean isGarbage(JobFolder folder, SharedLedger known) {

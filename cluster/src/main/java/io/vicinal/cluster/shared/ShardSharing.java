@@ -6,12 +6,12 @@ import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.core.engine.TimeSource;
 import io.vicinal.core.engine.collection.EnginePurge;
 import io.vicinal.core.engine.collection.SegmentExchange;
+import io.vicinal.core.engine.collection.SegmentExchange.Offer;
 import io.vicinal.core.shared.LedgerChange;
 import io.vicinal.core.shared.SharedLedger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,8 +26,10 @@ import org.slf4j.LoggerFactory;
 final class ShardSharing {
   private static final Logger logger = LoggerFactory.getLogger(ShardSharing.class);
 
-  /** The pause after a failed transfer. */
+  /** The pause after a failed transfer, which doubles with each further failure. */
   static final Duration RETRY = Duration.ofSeconds(10);
+
+  private static final Duration LONGEST_RETRY = Duration.ofMinutes(1);
 
   /** A leader sweeps so often without a change, for late uploads and lost objects. */
   static final Duration SWEEP = Duration.ofMinutes(10);
@@ -43,6 +45,7 @@ final class ShardSharing {
   private volatile boolean isRunning;
   private volatile Optional<String> failure = Optional.empty();
   private long failedAt;
+  private long pause;
   private long failedPurge;
 
   /** What the last complete publication has covered; null unless this replica led since. */
@@ -58,7 +61,7 @@ final class ShardSharing {
     this.ledger = new LedgerLog(shard);
     this.exchange = ledger.exchange();
     this.purge = shard.engine().maintenance().purge();
-    this.adopter = new Adopter(ledger);
+    this.adopter = new Adopter(ledger, clock);
     this.node = node;
     this.clock = clock;
   }
@@ -75,8 +78,7 @@ final class ShardSharing {
     boolean follows = exchange.isShared() && !leads;
     adopter.observe(now);
     if (follows && node.hasStore()) {
-      // A download in progress is about to replace the segments that wait.
-      exchange.delegateAllBut(isRunning && !isFailing() ? Set.of() : adopter.overdue(now));
+      exchange.delegateAllBut(adopter.overdue(now));
     } else {
       exchange.delegateNothing();
     }
@@ -89,7 +91,7 @@ final class ShardSharing {
     }
     if (leads ? !isPublicationDue(now) : !follows || adopter.due().isEmpty()) {
       failure = Optional.empty();
-    } else if (!isFailing() || now - failedAt >= RETRY.toNanos() || hasNewPurge()) {
+    } else if (!isFailing() || now - failedAt >= pause || hasNewPurge()) {
       isRunning = true;
       transfers.execute(
           () -> transfer(leads ? this::publish : () -> adopter.adoptAll(node.store())));
@@ -101,8 +103,7 @@ final class ShardSharing {
   }
 
   private boolean isPublicationDue(long now) {
-    return exchange.isInUse()
-        && (!present(ledger.applied()).equals(published) || now - sweptAt >= SWEEP.toNanos());
+    return exchange.isInUse() && (!present(ledger.applied()).equals(published) || isSweepDue(now));
   }
 
   private Published present(SharedLedger known) {
@@ -116,6 +117,7 @@ final class ShardSharing {
       failure.ifPresent(any -> logger.info("{} shares its segments again", shard.name()));
       failure = Optional.empty();
     } catch (RuntimeException | Error e) {
+      pause = isFailing() ? Math.min(2 * pause, LONGEST_RETRY.toNanos()) : RETRY.toNanos();
       report(e);
       failedAt = clock.nanoTime();
       failedPurge = lastPurge;
@@ -149,39 +151,39 @@ final class ShardSharing {
       // The segments may still have deleted values.
       return;
     }
-    if (!node.hasStore() && !before.ledger().mayHaveObjects()) {
-      confirmPurge(before.purge());
-    }
     Publisher publisher = new Publisher(ledger, node.store());
-    if (!publisher.publish(before.isShared() ? exchange.offers() : List.of())) {
-      return;
+    List<Offer> offers = before.isShared() ? exchange.offers() : List.of();
+    // Neither a purge nor the room in the store may depend on an upload that keeps failing.
+    if (isFailing() || before.ledger().purged() < before.purge()) {
+      clean(publisher, offers, before.purge());
     }
-    long change = ledger.applied().changed();
-    boolean isPurging = ledger.applied().purged() < before.purge();
-    if (change != sweptChange || isPurging || clock.nanoTime() - sweptAt >= SWEEP.toNanos()) {
-      if (!publisher.sweep()) {
-        return;
-      }
-      sweptChange = change;
-      sweptAt = clock.nanoTime();
-    }
-    if (isPurging) {
-      // The shards from before a split or a restore have had the same values.
-      node.deleteFormerShards();
-      confirmPurge(before.purge());
-    }
+    boolean isComplete = publisher.upload(offers);
+    clean(publisher, offers, before.purge());
     if (!before.isShared()) {
       ledger.submit(new LedgerChange.End());
     }
     SharedLedger after = ledger.applied();
-    if (after.changed() == change) {
+    if (isComplete && after.changed() == sweptChange) {
       published = new Published(before.manifest(), after, before.purge(), before.isShared());
     }
   }
 
-  private void confirmPurge(long entry) {
-    if (ledger.applied().purged() < entry) {
-      ledger.submit(new LedgerChange.Purged(entry));
+  /** Leaves only the offered segments in the store, which the purge of an entry has rewritten. */
+  private void clean(Publisher publisher, List<Offer> offers, long purgeEntry) {
+    publisher.retireAllBut(offers);
+    SharedLedger known = ledger.applied();
+    boolean isPurging = known.purged() < purgeEntry;
+    if (isPurging || known.changed() != sweptChange || isSweepDue(clock.nanoTime())) {
+      publisher.sweep();
+      sweptChange = known.changed();
+      sweptAt = clock.nanoTime();
     }
+    if (isPurging && ledger.applied().changed() == sweptChange) {
+      ledger.submit(new LedgerChange.Purged(purgeEntry));
+    }
+  }
+
+  private boolean isSweepDue(long now) {
+    return now - sweptAt >= SWEEP.toNanos();
   }
 }

@@ -5,6 +5,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.SharingRules;
 import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.collection.OpenCollections;
+import io.vicinal.cluster.collection.SharingGuard;
 import io.vicinal.cluster.metadata.MetadataLog;
 import io.vicinal.cluster.node.DatabaseThreads;
 import io.vicinal.cluster.placement.Placement;
@@ -22,13 +23,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the uploads, downloads and sweeps of all shared collections on a node. Thread safe. */
-public final class SharedSegments implements AutoCloseable {
+public final class SharedSegments implements SharingGuard.Store, AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(SharedSegments.class);
 
   /** Transfers mostly wait for the store, and each holds a few MiB of heap. */
@@ -52,6 +54,9 @@ public final class SharedSegments implements AutoCloseable {
   /** The layouts that the catalog had at the last sweep. */
   private volatile Set<UUID> sweptLayouts = Set.of();
 
+  /** Whether a shared replica has left this node since a purge last looked for its objects. */
+  private final AtomicBoolean hasClosedShards = new AtomicBoolean();
+
   private volatile long sweepAt;
   private volatile boolean isSweeping;
 
@@ -72,7 +77,7 @@ public final class SharedSegments implements AutoCloseable {
   public static SharedSegments of(
       CollectionLifecycle lifecycle, OpenCollections collections, Supplier<Set<UUID>> cluster) {
     SharedSegments shared = new SharedSegments(collections, lifecycle.metadata(), cluster);
-    lifecycle.sharing().checkBy(() -> shared.store().requireOwned());
+    lifecycle.sharing().use(shared);
     return shared;
   }
 
@@ -107,6 +112,24 @@ public final class SharedSegments implements AutoCloseable {
         replicas.values().stream().filter(ShardSharing::isFailing).count());
   }
 
+  @Override
+  public void requireOwned() {
+    store().requireOwned();
+  }
+
+  @Override
+  public void purgeFormerShards(boolean isShared) {
+    boolean hasClosed = hasClosedShards.getAndSet(false);
+    try {
+      if (hasStore() && (isShared || hasClosed)) {
+        deleteFormerShards();
+      }
+    } catch (RuntimeException e) {
+      hasClosedShards.compareAndSet(false, hasClosed);
+      throw e;
+    }
+  }
+
   boolean hasStore() {
     return store.isPresent();
   }
@@ -124,7 +147,9 @@ public final class SharedSegments implements AutoCloseable {
   /** Starts the work that is due, and waits for none. For one thread, about once a second. */
   public void advance() {
     List<LocalShard> shards = collections.shards();
-    replicas.keySet().retainAll(Set.copyOf(shards));
+    if (replicas.keySet().retainAll(Set.copyOf(shards))) {
+      hasClosedShards.set(true);
+    }
     for (LocalShard shard : shards) {
       try {
         if (replicas.containsKey(shard) || shard.engine().maintenance().exchange().isInUse()) {
@@ -172,7 +197,7 @@ public final class SharedSegments implements AutoCloseable {
   }
 
   /** Deletes the objects of the shards that were dropped, split or replaced. */
-  void deleteFormerShards() {
+  private void deleteFormerShards() {
     StoredObjects stored = store().list(JobFolder.ALL);
     if (!former(stored).isEmpty()) {
       store().requireOwned();

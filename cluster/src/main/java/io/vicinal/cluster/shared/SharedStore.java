@@ -123,9 +123,11 @@ final class SharedStore {
   /**
    * Has a replica adopt a segment of the store; see {@link SegmentExchange#adopt}.
    *
+   * @param onProgress is called whenever bytes have arrived
    * @throws DamagedFileException if an object is missing, or is not what was published
    */
-  boolean download(SharedSegment segment, JobFolder folder, SegmentExchange replica) {
+  void download(
+      SharedSegment segment, JobFolder folder, SegmentExchange replica, Runnable onProgress) {
     RemoteFiles files = objects.reader();
     Map<String, Long> lengths = files.list(folder.path());
     if (lengths.size() < segment.files()) {
@@ -145,12 +147,14 @@ final class SharedStore {
                 new ObjectInput(files, folder.key(name), lengths.getOrDefault(name, 0L));
             readPieces(
                 keys.map(some -> some.decrypting(object)).orElse(object),
-                piece -> receiver.accept(name, piece));
+                piece -> {
+                  onProgress.run();
+                  receiver.accept(name, piece);
+                });
             downloaded.add(object.length());
           }
         };
-    return replica.adopt(
-        segment, lengths.values().stream().mapToLong(Long::longValue).sum(), download);
+    replica.adopt(segment, lengths.values().stream().mapToLong(Long::longValue).sum(), download);
   }
 
   private static void readPieces(ReadableFile file, Consumer<ByteBuffer> receiver) {

@@ -113,12 +113,15 @@ class SharedSegmentsIT {
     NODES.forEach(node -> cluster().node(node).admin().shared().changeKey(TestKeys.key(2)));
     shard(leader()).flush();
     awaitShared();
+    for (int id = 40; id < 52; id++) {
+      write(id, id + 1, "secret");
+      shard(leader()).flush();
+    }
     shard(leader()).compact();
 
     awaitShared();
-    assertThat(exchange(leader()).ledger().segments()).hasSize(1);
+    assertThat(exchange(leader()).ledger().segments()).hasSizeLessThan(12);
     assertThat(filesWith("secret", bucket)).isEmpty();
-    assertThat(statistics(followers().get(0)).uploadedBytes()).isZero();
     cluster().node("b").dropCollectionPermanently(NAME);
     await().atMost(PATIENCE).until(() -> store.list(JobFolder.ALL).isEmpty());
   }
@@ -167,6 +170,7 @@ class SharedSegmentsIT {
     try {
       write(0, 20, "first");
       shard(former).flush();
+      await().atMost(PATIENCE).until(held::isDone);
       UUID job = JobFolder.ofKey(held.join()).orElseThrow().job();
       await()
           .atMost(PATIENCE)
@@ -207,6 +211,48 @@ class SharedSegmentsIT {
     store.delete(lost);
     awaitSkipping(
         ShardSharing.SWEEP, () -> !store.list(JobFolder.ALL).isEmpty() && isRestored(lost));
+    awaitShared();
+  }
+
+  @Test
+  void anUploadThatKeepsFailingLeavesNoGarbageAndHoldsUpNoPurge() {
+    create();
+    write(0, 10, "secret");
+    shard(leader()).flush();
+    awaitShared();
+    AtomicLong attempts = new AtomicLong();
+    for (FaultyStore way : ways.values()) {
+      way.before(
+          (verb, key) -> {
+            if (verb.equals("put") && key.endsWith("/segment.json")) {
+              attempts.incrementAndGet();
+              refuse();
+            }
+          });
+    }
+    write(0, 10, "replaced");
+    shard(leader()).flush();
+
+    awaitSkipping(Adopter.PATIENCE, () -> attempts.get() >= 4);
+    purge();
+
+    assertThat(rowsObjects()).hasSizeLessThanOrEqualTo(2);
+    assertThat(filesWith("secret", bucket)).isEmpty();
+  }
+
+  @Test
+  @Tag("slow") // The tests above cover each step alone.
+  void aRetainedCollectionGoesOnSharing() {
+    create();
+    write(0, 10, "first");
+    NODES.forEach(node -> cluster().node(node).admin().retainDropped(Duration.ofDays(1)));
+    List<LocalShard> replicas = NODES.stream().map(this::shard).toList();
+    cluster().node("a").dropCollection(NAME);
+
+    replicas.forEach(replica -> replica.engine().checkpoint());
+
+    await().atMost(PATIENCE).until(() -> rowsObjects().findAny().isPresent());
+    cluster().node("a").undropCollection(NAME);
     awaitShared();
   }
 

@@ -28,7 +28,8 @@ import java.util.Optional;
 
 /**
  * Stores nothing beside the column, and searches it exactly. A segment has this format for a vector
- * field that was added after the segment was written.
+ * field that was added after the segment was written, and for one whose index the follower of a
+ * shared shard has left to its leader.
  */
 public final class FlatFormat implements VectorIndexFormat {
   @Override

@@ -60,8 +60,7 @@ public record SharedLedger(
     } else if (change instanceof LedgerChange.Publish publish) {
       return publishing(publish, position);
     } else if (change instanceof LedgerChange.Retire retire) {
-      return new SharedLedger(
-          without(retire.jobs()), job.filter(open -> !retire.jobs().contains(open.id())), 0, entry);
+      return retiring(retire.jobs(), entry);
     } else if (change instanceof LedgerChange.Purged done) {
       return new SharedLedger(segments, job, done.entry(), changed);
     }
@@ -75,6 +74,13 @@ public record SharedLedger(
     List<SharedSegment> live = new ArrayList<>(without(publish.retired()));
     live.add(publish.segment());
     return new SharedLedger(live, Optional.empty(), purged, position.sequenceNumber());
+  }
+
+  private SharedLedger retiring(List<UUID> jobs, long entry) {
+    // Any other job may be a former leader's, which has uploaded values from before the purge.
+    boolean areKnown = jobs.stream().allMatch(each -> isLive(each) || isOpen(each));
+    return new SharedLedger(
+        without(jobs), job.filter(open -> !jobs.contains(open.id())), areKnown ? purged : 0, entry);
   }
 
   private List<SharedSegment> without(List<UUID> jobs) {

@@ -64,6 +64,17 @@ class SharedLedgerTest {
   }
 
   @Test
+  void theStoreStaysPurgedWhenAnOpenOrALiveJobIsRetired() {
+    publish(FIRST);
+    apply(1, new LedgerChange.Purged(7));
+    apply(1, new LedgerChange.Begin(SECOND.job()));
+
+    apply(1, new LedgerChange.Retire(List.of(FIRST.job(), SECOND.job())));
+
+    assertThat(ledger.purged()).isEqualTo(7);
+  }
+
+  @Test
   void endsOnlyWithoutSegments() {
     publish(FIRST);
     apply(1, new LedgerChange.End());

@@ -72,7 +72,7 @@ public final class EnginePurge {
     Optional<Duration> within = PurgeRules.within(current.schema());
     PurgeState last = state.purge();
     if (within.isEmpty()
-        || last.isPending()
+        || (last.isPending() && !isRewritten(last.entry()))
         || now() - last.micros() < TimeUnit.MICROSECONDS.convert(within.get()) / 2) {
       return false;
     }

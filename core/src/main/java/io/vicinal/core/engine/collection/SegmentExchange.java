@@ -204,7 +204,7 @@ public final class SegmentExchange {
 
   /** Whether neither the store nor a transfer has values that the purge of an entry removes. */
   public boolean isPurged(long entry) {
-    return transferredAfter >= entry && (ledger().purged() >= entry || !isInUse());
+    return transferredAfter >= entry && (ledger().purged() >= entry || !ledger().mayHaveObjects());
   }
 
   /** Why the store has not followed the last purge, if a transfer for it has failed. */

@@ -11,9 +11,10 @@ import java.util.stream.IntStream;
 /**
  * Says how wide a graph search must be for {@linkplain io.vicinal.core.index.ForeignQueries foreign
  * queries}. Such a search fails when it ends in the wrong cluster. The ef that leads out of a
- * cluster hardly depends on k, so one curve serves every k. Immutable.
+ * cluster hardly depends on k, so one curve serves every k. A graph with frequent vectors has a
+ * second curve for k = 1, because many equal rows hide a miss at a larger k. Immutable.
  *
- * @param curves has that curve; empty if it was not measured, as in releases up to 0.3.0
+ * @param curves has those curves; empty if none was measured, as in releases up to 0.3.0
  * @param radius a query whose hits all lie within this distance is inside a cluster, as the rows
  *     are, and so is not foreign; 0 if distances do not tell
  */
