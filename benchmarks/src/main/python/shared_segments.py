@@ -1,6 +1,5 @@
 """The command bin/bench shared: what three replicas cost with and without shared segments."""
 
-import argparse
 import os
 import pathlib
 import sys

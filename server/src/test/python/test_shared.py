@@ -10,7 +10,7 @@ import pytest
 import vicinal
 from s3_store import REGION, wait
 from test_s3_backups import ADMIN, Node, Site
-from test_s3_backups import site as site  # noqa: PLC0414  (a fixture)
+from test_s3_backups import site as site  # A fixture.
 
 # The rows take more than one part of an upload.
 ROWS, DIMENSION = 6_000, 256
