@@ -1,6 +1,7 @@
 """Real nodes share the segments of a collection through MinIO."""
 
 import json
+import re
 import secrets
 import urllib.request
 from pathlib import Path
@@ -42,11 +43,15 @@ def metric(node: Node, name: str) -> float:
     return next(float(line.split()[-1]) for line in lines if line.startswith(name))
 
 
-def load(node: Node) -> np.ndarray:
+def load(node: Node, first: int = ROWS) -> np.ndarray:
+    """The first rows come with the collection, so followers get them as a copy of the shard."""
     vectors = np.random.default_rng(1).random((ROWS, DIMENSION), dtype=np.float32)
     field = {"vector": vicinal.Vector(DIMENSION, index="ivf")}
     with vicinal.connect(node.flight, api_key=ADMIN) as database:
-        database.create_collection("books", vectors, vectors=field, shared=True).flush()
+        books = database.create_collection("books", vectors[:first], vectors=field, shared=True)
+        if first < ROWS:
+            books.upsert(vectors[first:], ids=np.arange(first, ROWS))
+        books.flush()
     return vectors
 
 
@@ -74,11 +79,12 @@ def test_followers_adopt_encrypted_segments_after_a_rotation_and_a_kill(site: Si
     key = site.folder / "key"
     key.write_text(secrets.token_hex(32))
     nodes = start(site, 3, f"encryption.key=file:{key}")
+    uploaded = 'vicinal_shared_bytes_total{direction="upload"}'
     downloaded = 'vicinal_shared_bytes_total{direction="download"}'
     wait(lambda: all(node.ask("/v1/cluster")["versions"]["agreed"] >= 17 for node in nodes))
-    site.store.fault = lambda request: 503 if "/rows.arrow " in request else None
-    vectors = load(nodes[0])
-    wait(lambda: is_published(site))
+    site.store.fault = lambda request: 503 if re.match(r"GET \S+/rows.arrow ", request) else None
+    vectors = load(nodes[0], first=1)
+    wait(lambda: sum(metric(node, uploaded) for node in nodes) > vectors[1:].nbytes)
     site.rotate(key)
     for node in nodes:
         node.kill()
@@ -88,8 +94,9 @@ def test_followers_adopt_encrypted_segments_after_a_rotation_and_a_kill(site: Si
         node.start()
     for node in nodes:
         node.await_ready()
-    wait(lambda: sum(metric(node, downloaded) > vectors.nbytes for node in nodes) >= 2)
+    wait(lambda: sum(metric(node, downloaded) > vectors[1:].nbytes for node in nodes) >= 2)
 
+    assert all("has no shared.location" not in node.log.read_text() for node in nodes)
     assert all(vectors[7].tobytes() not in content for content in objects(site).values())
     for node in nodes:
         with vicinal.connect(node.flight, api_key=ADMIN, consistency="linearizable") as database:

@@ -272,7 +272,7 @@ public final class Node implements AutoCloseable {
     configuration.engine().dropRetention().ifPresent(opened.admin()::retainDropped);
     opened.admin().leaveService();
     database = opened;
-    configuration.engine().sharing().ifPresent(place -> share(opened, place, encryption));
+    share(opened.admin().shared(), encryption);
     replaceLostReplicas(opened.admin());
     opened.admin().balanceBy(configuration.cluster().replication().balance());
     configuration.keys().key().ifPresent(place -> watch(place, encryption));
@@ -311,13 +311,20 @@ public final class Node implements AutoCloseable {
     scrub.period().ifPresent(period -> opened.scrub().start(period, scrub.bytesPerSecond()));
   }
 
-  private void share(ShardedDatabase opened, NodeConfiguration.Sharing place, Encryption keys) {
+  private void share(SharedSegments shared, Encryption keys) {
+    configuration
+        .engine()
+        .sharing()
+        .ifPresentOrElse(place -> shared.use(openSharedStore(place), keys), shared::useNoStore);
+  }
+
+  private SegmentStore openSharedStore(NodeConfiguration.Sharing place) {
     SegmentStore store =
         place.location().bucket().isPresent()
             ? S3SegmentStore.open(place.location(), place.s3(), System.getenv())
             : SegmentStore.of(place.location().folder());
     sharedStore = store;
-    opened.admin().shared().use(store, keys);
+    return store;
   }
 
   private Optional<UUID> uuidOf(String collection) {

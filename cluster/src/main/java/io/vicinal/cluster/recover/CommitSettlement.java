@@ -3,7 +3,6 @@ package io.vicinal.cluster.recover;
 import io.vicinal.cluster.raft.entry.EntryType;
 import io.vicinal.cluster.raft.entry.LogEntry;
 import io.vicinal.cluster.raft.entry.StepEntries;
-import io.vicinal.core.shared.SharedLedger;
 import io.vicinal.core.transaction.AttemptFences;
 import io.vicinal.core.transaction.CommitDecision;
 import io.vicinal.core.transaction.HeldBatch;
@@ -139,6 +138,6 @@ record CommitSettlement(
         parts,
         shard.time(),
         AttemptFences.NONE,
-        SharedLedger.NONE);
+        shard.ledger().inNewLog());
   }
 }

@@ -23,7 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -51,11 +51,17 @@ public final class SharedSegments implements SharingGuard.Store, AutoCloseable {
 
   private volatile Optional<SharedStore> store = Optional.empty();
 
+  /** A node opens its replicas first, and learns only then whether it has a store. */
+  private volatile boolean isConfigured;
+
   /** The layouts that the catalog had at the last sweep. */
   private volatile Set<UUID> sweptLayouts = Set.of();
 
-  /** Whether a shared replica has left this node since a purge last looked for its objects. */
-  private final AtomicBoolean hasClosedShards = new AtomicBoolean();
+  /** How often shared replicas have left this node. The first time stands for its former runs. */
+  private final AtomicLong departures = new AtomicLong(1);
+
+  /** The number of departures whose objects a purge has deleted. */
+  private volatile long purgedDepartures;
 
   private volatile long sweepAt;
   private volatile boolean isSweeping;
@@ -97,6 +103,12 @@ public final class SharedSegments implements SharingGuard.Store, AutoCloseable {
    */
   public void use(SegmentStore objects, Encryption encryption) {
     store = Optional.of(new SharedStore(objects, cluster, encryption));
+    isConfigured = true;
+  }
+
+  /** Says that the node has no store, so that each shared replica that needs one reports that. */
+  public void useNoStore() {
+    isConfigured = true;
   }
 
   /** Wraps the data keys in the store with another key; fails if the store cannot be reached. */
@@ -119,14 +131,10 @@ public final class SharedSegments implements SharingGuard.Store, AutoCloseable {
 
   @Override
   public void purgeFormerShards(boolean isShared) {
-    boolean hasClosed = hasClosedShards.getAndSet(false);
-    try {
-      if (hasStore() && (isShared || hasClosed)) {
-        deleteFormerShards();
-      }
-    } catch (RuntimeException e) {
-      hasClosedShards.compareAndSet(false, hasClosed);
-      throw e;
+    long known = departures.get();
+    if (hasStore() && (isShared || known != purgedDepartures)) {
+      deleteFormerShards();
+      purgedDepartures = known;
     }
   }
 
@@ -146,9 +154,12 @@ public final class SharedSegments implements SharingGuard.Store, AutoCloseable {
 
   /** Starts the work that is due, and waits for none. For one thread, about once a second. */
   public void advance() {
+    if (!isConfigured) {
+      return;
+    }
     List<LocalShard> shards = collections.shards();
     if (replicas.keySet().retainAll(Set.copyOf(shards))) {
-      hasClosedShards.set(true);
+      departures.incrementAndGet();
     }
     for (LocalShard shard : shards) {
       try {

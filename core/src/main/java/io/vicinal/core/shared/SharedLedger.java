@@ -41,6 +41,11 @@ public record SharedLedger(
     return changed > 0;
   }
 
+  /** The ledger with which a recovered log begins: all objects of the shard are garbage. */
+  public SharedLedger inNewLog() {
+    return mayHaveObjects() ? new SharedLedger(List.of(), Optional.empty(), 0, 1) : NONE;
+  }
+
   /** Whether a job has written a live segment. */
   public boolean isLive(UUID upload) {
     return segments.stream().anyMatch(each -> each.job().equals(upload));

@@ -75,6 +75,19 @@ class SharedLedgerTest {
   }
 
   @Test
+  void aRecoveredLogForgetsTheSegmentsButNotThatTheStoreHasObjects() {
+    assertThat(ledger.inNewLog().mayHaveObjects()).isFalse();
+    publish(FIRST);
+    apply(1, new LedgerChange.Purged(7));
+
+    SharedLedger recovered = ledger.inNewLog();
+
+    assertThat(recovered.segments()).isEmpty();
+    assertThat(recovered.purged()).isZero();
+    assertThat(recovered.mayHaveObjects()).isTrue();
+  }
+
+  @Test
   void endsOnlyWithoutSegments() {
     publish(FIRST);
     apply(1, new LedgerChange.End());
