@@ -28,6 +28,7 @@ class ApiPackagesTest {
           "rules.PlaceholderProperty",
           "rules.PurgeRules",
           "rules.ReplaceRules",
+          "rules.SharingRules",
           "rules.SourceProperties",
           "rules.TextProperties",
           "rules.TombstoneRules",

@@ -36,6 +36,7 @@ final class TidyRules {
           Map.entry("JobDocument", "the body of an answer, whose keys are its parameters"),
           Map.entry("ModelChangeRequest", "the body of a request, whose keys are its parameters"),
           Map.entry("ScanDocument", "the body of a request, whose keys are its parameters"),
+          Map.entry("TransactionState", "what a manifest records of a log, beside the rows"),
           Map.entry("StorageOptions", "options of storage, each with a method that changes it"),
           Map.entry(
               "FusedDocument.BranchDocument", "a part of a request, whose keys are its parameters"),

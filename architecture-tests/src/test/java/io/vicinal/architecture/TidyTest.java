@@ -23,9 +23,10 @@ class TidyTest {
   private static final Reactor REACTOR = Reactor.read();
   private static final List<SourceFile> FILES = Sources.read(REACTOR);
 
-  /** Folders of the root that hold no sources of ours. */
-  private static final Set<String> GENERATED =
-      Set.of("target", ".git", ".venv", "node_modules", "shared");
+  private static final Path DATA_SETS = REACTOR.root().resolve("shared");
+
+  /** Folders that hold no sources of ours. */
+  private static final Set<String> GENERATED = Set.of("target", ".git", ".venv", "node_modules");
 
   private static final Set<String> NAMING =
       Set.of("java", "xml", "md", "sh", "py", "yaml", "yml", "properties", "html", "ipynb");
@@ -142,7 +143,7 @@ class TidyTest {
       for (Path child : children.toList()) {
         String name = child.getFileName().toString();
         if (Files.isDirectory(child)) {
-          if (!GENERATED.contains(name)) {
+          if (!GENERATED.contains(name) && !child.equals(DATA_SETS)) {
             collect(child, found);
           }
         } else if (NAMING.contains(name.substring(name.lastIndexOf('.') + 1))

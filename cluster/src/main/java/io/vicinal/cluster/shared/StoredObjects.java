@@ -1,5 +1,6 @@
 package io.vicinal.cluster.shared;
 
+import io.vicinal.core.io.ObjectStore;
 import io.vicinal.core.remote.SegmentStore;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,7 +26,7 @@ final class StoredObjects {
     for (SegmentStore.Upload upload : store.unfinished(prefix)) {
       JobFolder.ofKey(upload.key()).ifPresent(each -> listing.of(each).unfinished().add(upload));
     }
-    for (SegmentStore.Entry object : store.list(prefix)) {
+    for (ObjectStore.Entry object : store.list(prefix)) {
       JobFolder.ofKey(object.key()).ifPresent(each -> listing.of(each).keys().add(object.key()));
     }
     return listing;

@@ -3,6 +3,7 @@ package io.vicinal.cluster.shared;
 import java.util.Collection;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -18,6 +19,10 @@ final class Bucket {
 
   /** Names the segment of each key that was live at a position. The map stands for the bitmaps. */
   record Version(int position, Map<Integer, Integer> segmentOfKey) {}
+
+  Segment existing(int id) {
+    return Objects.requireNonNull(segments.get(id), "the bucket lacks a segment");
+  }
 
   boolean has(Collection<Integer> wanted) {
     return segments.keySet().containsAll(wanted);

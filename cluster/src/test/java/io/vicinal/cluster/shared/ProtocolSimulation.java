@@ -150,7 +150,7 @@ final class ProtocolSimulation {
     Set<Integer> values = new HashSet<>();
     require(
         ledger.live.stream()
-            .flatMap(id -> bucket.segments.get(id).values().values().stream())
+            .flatMap(id -> bucket.existing(id).values().values().stream())
             .allMatch(values::add),
         "a row is published twice");
   }

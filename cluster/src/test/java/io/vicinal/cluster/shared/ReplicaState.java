@@ -60,7 +60,7 @@ final class ReplicaState {
       return;
     }
     for (int id : added) {
-      Bucket.Segment segment = bucket.segments.get(id);
+      Bucket.Segment segment = bucket.existing(id);
       rows.replaceAll(
           (key, row) ->
               row.position() <= segment.position() && segment.values().containsKey(key)

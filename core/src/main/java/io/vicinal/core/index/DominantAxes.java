@@ -26,6 +26,7 @@ final class DominantAxes {
   private final List<Axis> axes = new ArrayList<>();
 
   /** A direction of length 1, and the factor that gives it a usual variance. */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared or printed.
   private record Axis(float[] direction, double damping) {}
 
   /** The axes of some centred rows, which it overwrites. */

@@ -511,7 +511,8 @@ public final class Options {
           ValueType.location(),
           "",
           "Where shared collections store their segments, as in s3://bucket/prefix or"
-              + " file:/mnt/volume/vicinal. Use the same value on all nodes, and for nothing else.");
+              + " file:/mnt/volume/vicinal. Use the same value on all nodes, and for nothing"
+              + " else.");
 
   /** The region of that bucket. */
   public static final Option<String> SHARED_S3_REGION =

@@ -11,7 +11,6 @@ import io.vicinal.core.segment.Segment;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
@@ -25,7 +24,7 @@ final class Adoption {
   private static final int ROWS_BETWEEN_CHECKS = 1024;
 
   private final SealedSegment target;
-  private final Map<Segment, List<Run>> runs = new IdentityHashMap<>();
+  private final IdentityHashMap<Segment, List<Run>> runs = new IdentityHashMap<>();
 
   /** Rows of one source and their twins in the target, which are in the same order. */
   private record Run(RoaringBitmap sourceRows, RoaringBitmap targetRows) {

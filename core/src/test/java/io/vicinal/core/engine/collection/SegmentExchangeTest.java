@@ -91,7 +91,7 @@ class SegmentExchangeTest {
   void aFollowerLeavesListsAndMergesToTheLeaderUntilItKeepsItsSegments() {
     exchange(follower).delegateAllBut(Set.of());
     for (int i = 0; i < 9; i++) {
-      upsert(10 * i, 10 * i + 10);
+      upsert(10L * i, 10L * i + 10);
       follower.checkpoint();
     }
     assertThat(exchange(follower).sealed()).hasSize(9);
