@@ -84,6 +84,10 @@ def test_followers_adopt_encrypted_segments_after_a_rotation_and_a_kill(site: Si
     wait(lambda: all(node.ask("/v1/cluster")["versions"]["agreed"] >= 17 for node in nodes))
     site.store.fault = lambda request: 503 if re.match(r"GET \S+/rows.arrow ", request) else None
     vectors = load(nodes[0], first=1)
+    for node in nodes:
+        with vicinal.connect(node.flight, api_key=ADMIN, consistency="linearizable") as database:
+            assert database["books"].count() == ROWS
+            database["books"].flush()
     wait(lambda: sum(metric(node, uploaded) for node in nodes) > vectors[1:].nbytes)
     site.rotate(key)
     for node in nodes:

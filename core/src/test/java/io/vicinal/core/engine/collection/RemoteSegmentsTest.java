@@ -410,12 +410,12 @@ class RemoteSegmentsTest {
       for (int i = 0; remote.checks.isEmpty(); i++) {
         remote.search(nearest(200 * i).withRecallTarget(0.9).returning(Projection.ID_ONLY));
       }
-      long before = cache.statistics().fetchedBytes();
+      RangeCache.Statistics before = cache.statistics();
 
       remote.checks.remove().run();
 
-      assertThat(cache.statistics().fetchedBytes() - before)
-          .isPositive()
+      assertThat(cache.statistics().hitBytes()).isGreaterThan(before.hitBytes());
+      assertThat(cache.statistics().fetchedBytes() - before.fetchedBytes())
           .isLessThan(3L * SEGMENT_ROWS * DIMENSION * Float.BYTES / 2);
     }
   }
