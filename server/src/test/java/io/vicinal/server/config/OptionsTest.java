@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -66,8 +68,21 @@ class OptionsTest {
 
   private static List<RecordComponent> leaves(Class<?> type) {
     return Arrays.stream(type.getRecordComponents())
-        .flatMap(
-            part -> part.getType().isRecord() ? leaves(part.getType()).stream() : Stream.of(part))
+        .flatMap(part -> isGroup(typeOf(part)) ? leaves(typeOf(part)).stream() : Stream.of(part))
         .toList();
+  }
+
+  /** A group of options may be absent as a whole. */
+  private static Class<?> typeOf(RecordComponent part) {
+    return part.getGenericType() instanceof ParameterizedType generic
+            && generic.getRawType() == Optional.class
+            && generic.getActualTypeArguments()[0] instanceof Class<?> present
+            && present.getNestHost() == NodeConfiguration.class
+        ? present
+        : part.getType();
+  }
+
+  private static boolean isGroup(Class<?> type) {
+    return type.isRecord() && type != LakeLocation.class;
   }
 }
