@@ -2,7 +2,6 @@ package io.vicinal.api;
 
 import io.vicinal.api.internal.rules.AnalyzerSupport;
 import io.vicinal.api.internal.rules.PurgeRules;
-import io.vicinal.api.internal.rules.SharingRules;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.api.internal.rules.TombstoneRules;
 import java.util.List;
@@ -45,7 +44,6 @@ public record CollectionSpec(String name, CollectionSchema schema, int shards) {
     schema.vectorFields().forEach(field -> SourceProperties.check(schema, field));
     TombstoneRules.checkProperty(schema);
     PurgeRules.checkProperty(schema);
-    SharingRules.checkProperty(schema);
     Expiry.in(schema);
     AnalyzerSupport.requireAll(schema);
   }

@@ -150,7 +150,6 @@ public final class ShardedDatabase implements VectorDatabase {
   @Override
   public ShardedCollection createCollection(CollectionSpec spec) {
     spec.checkNew();
-    lifecycle.sharing().checkNew(spec.schema());
     return handle(lifecycle.create(ChunkDigest.addedTo(spec)));
   }
 

@@ -33,7 +33,13 @@ public record Alterations(CollectionLifecycle lifecycle, SplitCoordinator splits
   /**
    * Gives a collection what a function makes of its current schema, and asks again if overtaken.
    */
-  public void alter(String name, UnaryOperator<SchemaVersion> change) {
+  public void alter(String name, UnaryOperator<SchemaVersion> wanted) {
+    UnaryOperator<SchemaVersion> change =
+        from -> {
+          SchemaVersion to = wanted.apply(from);
+          lifecycle.sharing().checkChange(name, from.schema(), to.schema());
+          return to;
+        };
     if (!lifecycle.peers().features().allows(Feature.SCHEMA_IDS)
         && !latest(name).schemas().hasEvolved()) {
       splits.alter(name, entry -> forOlderNodes(entry, change));
@@ -53,7 +59,6 @@ public record Alterations(CollectionLifecycle lifecycle, SplitCoordinator splits
       return true;
     }
     AnalyzerSupport.checkChange(from.schema(), alteration.to().schema());
-    lifecycle.sharing().checkChange(from.schema(), alteration.to().schema());
     boolean isDone = lifecycle.update(log -> log.alter(alteration)) == MetadataResult.DONE;
     if (isDone) {
       lifecycle.announcer().announce();
@@ -65,7 +70,6 @@ public record Alterations(CollectionLifecycle lifecycle, SplitCoordinator splits
   private SplitAlteration forOlderNodes(CatalogEntry entry, UnaryOperator<SchemaVersion> change) {
     SchemaVersion from = entry.schemas().current();
     SchemaVersion to = change.apply(from);
-    lifecycle.sharing().checkChange(from.schema(), to.schema());
     if (!to.continues(from)
         || !EmbeddingSource.allIn(to.schema()).isEmpty()
         || SpecJson.needsIndexTypes(to.schema())) {

@@ -14,6 +14,7 @@ import io.vicinal.cluster.health.Heartbeats;
 import io.vicinal.cluster.health.MonitoredLogs;
 import io.vicinal.cluster.job.Jobs;
 import io.vicinal.cluster.job.LocalJobs;
+import io.vicinal.cluster.job.LocalPurges;
 import io.vicinal.cluster.job.Purges;
 import io.vicinal.cluster.membership.ClusterKey;
 import io.vicinal.cluster.membership.JoinHandshake;
@@ -217,7 +218,8 @@ public final class NodeAssembly {
     LocalJobs local = LocalJobs.open(membership.node(), storage.directory(), collections.clock());
     closer.add(local::close);
     Jobs jobs = new Jobs(local, storage.context().nodes()::names, logs.peers());
-    servePeers(requests, storage, lifecycle, participant, jobs);
+    SharedSegments shared = startSharing(storage, lifecycle);
+    LocalPurges purges = servePeers(requests, storage, lifecycle, participant, jobs, shared);
     agreeOnVersion(storage.versions(), collections);
     threads.repeat(() -> agreeOnVersion(storage.versions(), collections));
     rebalancer.ifPresent(present -> present.nodes().announceZone());
@@ -239,8 +241,8 @@ public final class NodeAssembly {
         jobs,
         monitorHealth(storage, lifecycle.metadata()),
         scrub,
-        startSharing(storage, lifecycle),
-        new Purges(requests.purges(), jobs),
+        shared,
+        new Purges(purges, jobs),
         storage::dataDirectories,
         threads,
         closer);
@@ -248,7 +250,7 @@ public final class NodeAssembly {
 
   private SharedSegments startSharing(NodeStorage storage, CollectionLifecycle lifecycle) {
     SharedSegments shared =
-        SharedSegments.of(lifecycle, storage.collections(), storage::dataDirectories);
+        new SharedSegments(lifecycle, storage.collections(), storage::dataDirectories);
     closer.add(shared::close);
     threads.repeat(shared::advance);
     return shared;
@@ -335,20 +337,25 @@ public final class NodeAssembly {
     threads.repeat(fences::advance);
   }
 
-  private void servePeers(
+  /** Returns what tells the other nodes, and this one, how far its purges are. */
+  private LocalPurges servePeers(
       PeerRequestHandler requests,
       NodeStorage storage,
       CollectionLifecycle lifecycle,
       SplitParticipant participant,
-      Jobs jobs) {
+      Jobs jobs,
+      SharedSegments shared) {
     StateOffers offers = StateOffers.open(storage.directory());
     threads.repeat(offers::endAbandoned);
     ShardRequestHandler reads =
         new ShardRequestHandler(storage.context().memory(), options.budget(), threads.searchers());
     closer.add(reads::close);
     threads.repeat(reads::endAbandoned);
-    requests.begin(
-        lifecycle, storage.collections(), offers, reads, storage.prepared(), participant, jobs);
+    OpenCollections collections = storage.collections();
+    LocalPurges purges = new LocalPurges(lifecycle, collections, offers, shared);
+    PeerRequestHandler.Tasks tasks = new PeerRequestHandler.Tasks(jobs, purges);
+    requests.begin(lifecycle, collections, offers, reads, storage.prepared(), participant, tasks);
+    return purges;
   }
 
   /** A node whose new release cannot open a collection stays able to go back to the former one. */

@@ -54,6 +54,9 @@ final class PeerRequestHandler implements PeerHandler {
   private volatile @Nullable Opened opened;
   private volatile @Nullable MetadataLog metadata;
 
+  /** The long tasks of this node, about whose progress other nodes ask. */
+  record Tasks(Jobs jobs, LocalPurges purges) {}
+
   private record Opened(
       CollectionLifecycle lifecycle,
       OpenCollections collections,
@@ -61,7 +64,7 @@ final class PeerRequestHandler implements PeerHandler {
       ShardRequestHandler answers,
       PreparedFiles prepared,
       SplitParticipant participant,
-      Jobs jobs) {
+      Tasks tasks) {
     private CompletableFuture<Applied> lead(PeerRequest request) {
       if (request.group().equals(lifecycle.metadata().cluster())) {
         return lifecycle.metadata().answer(request);
@@ -79,10 +82,6 @@ final class PeerRequestHandler implements PeerHandler {
     private CompletableFuture<ByteBuffer> digest(PeerRequest request) {
       DigestStep step = PeerJson.decode(request.body(), DigestStep.class);
       return shard(request.group()).digest(step).thenApply(PeerJson::encode);
-    }
-
-    private LocalPurges purges() {
-      return new LocalPurges(lifecycle, collections, offers);
     }
 
     private LocalShard shard(UUID group) {
@@ -148,8 +147,8 @@ final class PeerRequestHandler implements PeerHandler {
       ShardRequestHandler answers,
       PreparedFiles prepared,
       SplitParticipant participant,
-      Jobs jobs) {
-    opened = new Opened(lifecycle, collections, offers, answers, prepared, participant, jobs);
+      Tasks tasks) {
+    opened = new Opened(lifecycle, collections, offers, answers, prepared, participant, tasks);
     handshake.begin(lifecycle);
   }
 
@@ -205,7 +204,7 @@ final class PeerRequestHandler implements PeerHandler {
         yield done(NOTHING);
       }
       case CHECK_SPLIT ->
-          done(new SplitPreflight(opened().participant(), opened().jobs()).answer(request));
+          done(new SplitPreflight(opened().participant(), opened().tasks().jobs()).answer(request));
       case HAS_LOG -> {
         if (!handshake.isIn(request.group())) {
           opened().requireLog(request.group());
@@ -216,11 +215,11 @@ final class PeerRequestHandler implements PeerHandler {
         opened().lifecycle().catchUp();
         yield done(NOTHING);
       }
-      case PURGE_STATE -> done(opened().purges().answer(request.group()));
+      case PURGE_STATE -> done(opened().tasks().purges().answer(request.group()));
       case DISK_USE -> done(DiskUse.of(keys.files(), opened().collections()).encode());
       case DISK_SHORTAGE -> done(opened().collections().disk().answer(request.body()));
-      case JOBS -> done(opened().jobs().answer(request.body()));
-      case MODELS -> done(new ModelPreflight(opened().jobs()).answer());
+      case JOBS -> done(opened().tasks().jobs().answer(request.body()));
+      case MODELS -> done(new ModelPreflight(opened().tasks().jobs()).answer());
       case CATALOG -> done(started(metadata).sendCatalog(request));
       case VERSIONS -> done(versions.answer(VersionMessage.decode(request.body())).encode());
       case LEASE_NAMES -> started(metadata).answer(request).thenApply(Applied::encode);
@@ -230,11 +229,6 @@ final class PeerRequestHandler implements PeerHandler {
       case INTRODUCE -> done(handshake.answer(request).encode());
       case DATA_KEYS -> done(StandardCharsets.UTF_8.encode(keys.share()));
     };
-  }
-
-  /** The purges of this node, once the database is open. */
-  LocalPurges purges() {
-    return opened().purges();
   }
 
   private Opened opened() {

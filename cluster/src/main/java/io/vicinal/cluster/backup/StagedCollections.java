@@ -35,7 +35,6 @@ public record StagedCollections(
 
   CollectionLayout stage(CollectionSpec spec, Duration keep, long nonce) {
     spec.checkNew();
-    lifecycle.sharing().checkNew(spec.schema());
     if (keep.isNegative() || keep.isZero() || keep.compareTo(LONGEST) > 0) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,

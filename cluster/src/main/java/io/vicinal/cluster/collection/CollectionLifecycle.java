@@ -117,7 +117,13 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
   }
 
   /** Creates an empty collection. */
-  public synchronized CollectionLayout create(CollectionSpec spec) {
+  public CollectionLayout create(CollectionSpec spec) {
+    // This may wait for an object store, and so holds no monitor.
+    sharing.checkNew(spec.name(), spec.schema());
+    return createChecked(spec);
+  }
+
+  private synchronized CollectionLayout createChecked(CollectionSpec spec) {
     awaitLatest();
     aliases().requireNone(spec.name());
     if (metadata.find(spec.name()).isPresent()) {

@@ -7,59 +7,58 @@ import io.vicinal.api.internal.rules.SharingRules;
 import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.peer.Peers;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Refuses to make a collection shared unless the cluster can share its segments. A restore passes,
- * so that every backup can be restored on every node. Thread safe.
+ * Refuses to make a collection shared if the node has a store, but the cluster cannot use it. A
+ * node without a store only warns, because earlier releases took the property with any value. A
+ * restore passes, so that every backup can be restored on every node. Thread safe.
  */
 public final class SharingGuard {
+  private static final Logger logger = LoggerFactory.getLogger(SharingGuard.class);
+
   private final Peers peers;
-  private volatile @Nullable Store store;
 
-  /** The node's store of shared segments. Each call may wait for it, and fails with its error. */
-  public interface Store {
-    /** Throws unless there is a store, and it belongs to this cluster. */
-    void requireOwned();
-
-    /**
-     * Deletes the objects of shards that were split, replaced or dropped, for a purge.
-     *
-     * @param isShared whether the purged collection is; otherwise the store is asked only if such a
-     *     shard has left this node
-     */
-    void purgeFormerShards(boolean isShared);
-  }
+  /** Throws unless the node's store belongs to this cluster. Null without a store. */
+  private volatile @Nullable Runnable ownership;
 
   SharingGuard(Peers peers) {
     this.peers = peers;
   }
 
-  /** Sets the store, while the node starts. */
-  public void use(Store ofNode) {
-    store = ofNode;
+  /** Says that the node has a store, with a check that throws unless the cluster owns it. */
+  public void useStore(Runnable requireOwned) {
+    ownership = requireOwned;
   }
 
-  /** The store that was set. */
-  public Store store() {
-    Store known = store;
-    if (known == null) {
-      throw new VicinalException(ErrorCode.UNAVAILABLE, "the node is starting");
+  /** Checks the schema of a collection that is about to be created. It may wait for the store. */
+  void checkNew(String collection, CollectionSchema schema) {
+    SharingRules.request(schema).ifPresent(value -> check(collection, schema, value));
+  }
+
+  /** Checks a change of a schema, if it sets the property. It may wait for the store. */
+  public void checkChange(String collection, CollectionSchema former, CollectionSchema next) {
+    if (!SharingRules.request(former).equals(SharingRules.request(next))) {
+      checkNew(collection, next);
     }
-    return known;
   }
 
-  /** Checks the schema of a new collection. It may wait for the store, so hold no lock. */
-  public void checkNew(CollectionSchema schema) {
-    if (SharingRules.isShared(schema)) {
-      store().requireOwned();
+  private void check(String collection, CollectionSchema schema, String value) {
+    Runnable requireOwned = ownership;
+    if (requireOwned == null) {
+      logger.warn(
+          "The property '{}' of '{}' has no effect, because this node has no shared.location",
+          SharingRules.PROPERTY,
+          collection);
+    } else if (SharingRules.isShared(schema)) {
+      requireOwned.run();
       peers.features().require(Feature.SHARED_SEGMENTS, "a shared collection");
-    }
-  }
-
-  /** As {@link #checkNew}, if a collection was not shared before. */
-  public void checkChange(CollectionSchema former, CollectionSchema next) {
-    if (!SharingRules.isShared(former)) {
-      checkNew(next);
+    } else {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "the property '%s' is '%s'; expected true or false"
+              .formatted(SharingRules.PROPERTY, value));
     }
   }
 }

@@ -5,12 +5,12 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.collection.OpenCollection;
 import io.vicinal.cluster.collection.OpenCollections;
-import io.vicinal.cluster.collection.SharingGuard;
 import io.vicinal.cluster.peer.PeerJson;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.replica.DamagedReplica;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.replica.StateOffers;
+import io.vicinal.cluster.shared.SharedSegments;
 import io.vicinal.core.engine.collection.EnginePurge;
 import io.vicinal.core.engine.collection.SegmentExchange;
 import java.nio.ByteBuffer;
@@ -23,7 +23,10 @@ import java.util.UUID;
 
 /** Tells how far the replicas on this node are with the purge of a collection. Thread safe. */
 public record LocalPurges(
-    CollectionLifecycle lifecycle, OpenCollections collections, StateOffers offers) {
+    CollectionLifecycle lifecycle,
+    OpenCollections collections,
+    StateOffers offers,
+    SharedSegments shared) {
   private static final String AGAIN = ". Remove the cause, and purge again";
   private static final String RETRIED = ". It is retried every minute; run it again to wait";
 
@@ -87,9 +90,8 @@ public record LocalPurges(
 
   /** Returns why the store may still have the objects of former shards. */
   private Optional<String> purgeStore(boolean isShared) {
-    SharingGuard.Store store = lifecycle.sharing().store();
     try {
-      store.purgeFormerShards(isShared);
+      shared.purgeFormerShards(isShared);
       return Optional.empty();
     } catch (VicinalException e) {
       return Optional.of("" + e.getMessage());

@@ -73,6 +73,10 @@ final class ShardPreview {
       slices.clear();
       return true;
     }
+    if (entry.type().isStep()) {
+      slices.clear();
+      return follow(StepEntries.decode(entry, location));
+    }
     switch (entry.type()) {
       case SLICE -> {
         ByteBuffer whole = slices.add(entry, location);
@@ -82,18 +86,6 @@ final class ShardPreview {
         slices.clear();
         return entry.parts().stream()
             .allMatch(part -> isKnown(EntryBatchFormat.schemaId(part, location)));
-      }
-      case STAGE,
-          DECIDE,
-          CLAIM,
-          APPLY,
-          FINISH,
-          PURGE,
-          DELETE_WRITERS,
-          RAISE_WRITER_LIMIT,
-          SHARE -> {
-        slices.clear();
-        return follow(StepEntries.decode(entry, location));
       }
       case KEEP_SNAPSHOT -> snapshots.add(SnapshotEntries.named(entry, location).name());
       case FORGET_SNAPSHOT -> snapshots.remove(SnapshotEntries.named(entry, location).name());

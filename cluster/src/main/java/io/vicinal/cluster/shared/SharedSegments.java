@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the uploads, downloads and sweeps of all shared collections on a node. Thread safe. */
-public final class SharedSegments implements SharingGuard.Store, AutoCloseable {
+public final class SharedSegments implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(SharedSegments.class);
 
   /** Transfers mostly wait for the store, and each holds a few MiB of heap. */
@@ -38,6 +38,7 @@ public final class SharedSegments implements SharingGuard.Store, AutoCloseable {
 
   private final OpenCollections collections;
   private final MetadataLog metadata;
+  private final SharingGuard guard;
   private final Supplier<Set<UUID>> cluster;
   private final Map<LocalShard, ShardSharing> replicas = new ConcurrentHashMap<>();
   private final ThreadPoolExecutor transfers =
@@ -76,21 +77,15 @@ public final class SharedSegments implements SharingGuard.Store, AutoCloseable {
   }
 
   /**
-   * Has the catalog refuse shared collections until there is a store.
+   * Shares nothing until it is told whether the node has a store.
    *
    * @param cluster the identities of the cluster's data directories
    */
-  public static SharedSegments of(
+  public SharedSegments(
       CollectionLifecycle lifecycle, OpenCollections collections, Supplier<Set<UUID>> cluster) {
-    SharedSegments shared = new SharedSegments(collections, lifecycle.metadata(), cluster);
-    lifecycle.sharing().use(shared);
-    return shared;
-  }
-
-  private SharedSegments(
-      OpenCollections collections, MetadataLog metadata, Supplier<Set<UUID>> cluster) {
     this.collections = collections;
-    this.metadata = metadata;
+    this.metadata = lifecycle.metadata();
+    this.guard = lifecycle.sharing();
     this.cluster = cluster;
     this.sweepAt = collections.clock().nanoTime();
     transfers.allowCoreThreadTimeOut(true);
@@ -102,7 +97,9 @@ public final class SharedSegments implements SharingGuard.Store, AutoCloseable {
    * @param encryption that of the node's files
    */
   public void use(SegmentStore objects, Encryption encryption) {
-    store = Optional.of(new SharedStore(objects, cluster, encryption));
+    SharedStore opened = new SharedStore(objects, cluster, encryption);
+    store = Optional.of(opened);
+    guard.useStore(opened::requireOwned);
     isConfigured = true;
   }
 
@@ -124,12 +121,13 @@ public final class SharedSegments implements SharingGuard.Store, AutoCloseable {
         replicas.values().stream().filter(ShardSharing::isFailing).count());
   }
 
-  @Override
-  public void requireOwned() {
-    store().requireOwned();
-  }
-
-  @Override
+  /**
+   * Deletes the objects of shards that were split, replaced or dropped, for a purge. It may wait
+   * for the store, and fails with the store's error.
+   *
+   * @param isShared whether the purged collection is shared. Otherwise the store is asked only for
+   *     the first purge since the node's start, or since a shared replica has left the node
+   */
   public void purgeFormerShards(boolean isShared) {
     long known = departures.get();
     if (hasStore() && (isShared || known != purgedDepartures)) {

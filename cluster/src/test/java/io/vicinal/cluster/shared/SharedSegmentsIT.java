@@ -283,20 +283,60 @@ class SharedSegmentsIT {
   }
 
   @Test
-  void aCollectionIsNotSharedWithoutAStoreOrInTheStoreOfAnotherCluster() {
+  void aNodeWithoutAStoreKeepsAnyValueOfThePropertyAsEarlierReleasesDid() {
     started.add(new TestCluster(folder, options(), 0, List.of("a")));
-    CollectionSpec spec = new CollectionSpec(NAME, shared(SCHEMA, "true"), 1);
-    assertThatThrownBy(() -> cluster().node("a").createCollection(spec))
-        .hasMessageContainingAll("shared.location", SharingRules.PROPERTY);
+    cluster().node("a").admin().shared().useNoStore();
+    cluster().node("a").createCollection(new CollectionSpec(NAME, shared(SCHEMA, "team"), 1));
 
+    setShared("true");
+    notes("a").upsert(records(0, 10, "first"));
+    notes("a").flush();
+
+    await().atMost(PATIENCE).until(() -> statistics("a").failingShards() == 1);
+    assertThat(Points.all(notes("a"))).isEqualTo(model);
+  }
+
+  @Test
+  void aCollectionIsNotSharedInTheStoreOfAnotherCluster() {
+    started.add(new TestCluster(folder, options(), 0, List.of("a")));
     new StoreOwner(store, Set.of(UUID.randomUUID())).claim();
     connect("a");
-    cluster().node("a").createCollection(new CollectionSpec(NAME, SCHEMA, 1));
+    CollectionSpec spec = new CollectionSpec(NAME, shared(SCHEMA, "true"), 1);
 
-    assertThatThrownBy(() -> setShared("true")).hasMessageContaining("another cluster");
+    assertThatThrownBy(() -> cluster().node("a").createCollection(spec))
+        .hasMessageContaining("another cluster");
     assertThatThrownBy(() -> cluster().node("a").stageCollection(spec, Duration.ofHours(1)))
         .hasMessageContaining("another cluster");
+    cluster().node("a").createCollection(new CollectionSpec(NAME, SCHEMA, 1));
+    assertThatThrownBy(() -> setShared("true")).hasMessageContaining("another cluster");
     assertThatThrownBy(() -> setShared("yes")).hasMessageContaining("expected true or false");
+  }
+
+  @Test
+  void theFirstPurgeAfterARestartDeletesTheObjectsOfAFormerShard() {
+    started.add(new TestCluster(folder, options(), 0, List.of("a")));
+    connect("a");
+    await()
+        .atMost(PATIENCE)
+        .until(() -> cluster().node("a").status().versions().agreed() == Feature.NEWEST_VERSION);
+    cluster().node("a").createCollection(new CollectionSpec(NAME, shared(SCHEMA, "true"), 1));
+    notes("a").upsert(records(0, 10, "secret"));
+    notes("a").flush();
+    await().atMost(PATIENCE).until(() -> !filesWith("secret", bucket).isEmpty());
+    way("a").before((verb, key) -> refuse());
+    cluster().node("a").dropCollectionPermanently(NAME);
+    cluster().node("a").createCollection(new CollectionSpec(NAME, SCHEMA, 1));
+    cluster().stop("a");
+    cluster().start("a");
+    FaultyStore down = new FaultyStore(store);
+    down.before((verb, key) -> refuse());
+    cluster().node("a").admin().shared().use(down, encryption);
+
+    assertThatThrownBy(this::purge).hasMessageContaining("the store is down");
+    down.before((verb, key) -> {});
+    purge();
+
+    assertThat(filesWith("secret", bucket)).isEmpty();
   }
 
   private void start() {

@@ -17,7 +17,6 @@ import io.vicinal.api.internal.rules.ChunkingProperties;
 import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.api.internal.rules.PurgeRules;
-import io.vicinal.api.internal.rules.SharingRules;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.api.internal.rules.TextProperties;
 import io.vicinal.api.internal.rules.TombstoneRules;
@@ -107,7 +106,6 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
     ChunkingProperties.checkChange(schema, next, column -> nameIn(next, nextIds, column));
     SourceProperties.checkChange(schema, next);
     PurgeRules.checkChange(schema, next);
-    SharingRules.checkChange(schema, next);
     if (!expirySettings(next).equals(expirySettings(schema))) {
       Expiry.in(next);
     }
