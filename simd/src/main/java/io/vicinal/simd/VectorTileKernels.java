@@ -184,6 +184,12 @@ final class VectorTileKernels implements TileKernels {
   }
 
   @Override
+  public void fusedProducts(
+      float[] slice, int count, float[] panel, int first, int width, float[] sums) {
+    products(slice, count, panel, first, width, sums);
+  }
+
+  @Override
   public void differences(
       float[] slice, int count, float[] panel, int first, int width, float[] sums) {
     for (int row = 0; row < count; row += 4) {

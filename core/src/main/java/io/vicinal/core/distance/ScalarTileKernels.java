@@ -79,6 +79,46 @@ final class ScalarTileKernels implements TileKernels {
   }
 
   @Override
+  public void fusedProducts(
+      float[] slice, int count, float[] panel, int first, int width, float[] sums) {
+    for (int row = 0; row < count; row++) {
+      fusedProducts(slice, row * SLICE, panel, first, width, sums, row * QUERIES);
+    }
+  }
+
+  private static void fusedProducts(
+      float[] slice, int at, float[] panel, int first, int width, float[] sums, int to) {
+    float s0 = sums[to];
+    float s1 = sums[to + 1];
+    float s2 = sums[to + 2];
+    float s3 = sums[to + 3];
+    float s4 = sums[to + 4];
+    float s5 = sums[to + 5];
+    float s6 = sums[to + 6];
+    float s7 = sums[to + 7];
+    for (int i = 0; i < width; i++) {
+      float x = slice[at + i];
+      int q = (first + i) * QUERIES;
+      s0 = FusedMultiplyAdd.of(x, panel[q], s0);
+      s1 = FusedMultiplyAdd.of(x, panel[q + 1], s1);
+      s2 = FusedMultiplyAdd.of(x, panel[q + 2], s2);
+      s3 = FusedMultiplyAdd.of(x, panel[q + 3], s3);
+      s4 = FusedMultiplyAdd.of(x, panel[q + 4], s4);
+      s5 = FusedMultiplyAdd.of(x, panel[q + 5], s5);
+      s6 = FusedMultiplyAdd.of(x, panel[q + 6], s6);
+      s7 = FusedMultiplyAdd.of(x, panel[q + 7], s7);
+    }
+    sums[to] = s0;
+    sums[to + 1] = s1;
+    sums[to + 2] = s2;
+    sums[to + 3] = s3;
+    sums[to + 4] = s4;
+    sums[to + 5] = s5;
+    sums[to + 6] = s6;
+    sums[to + 7] = s7;
+  }
+
+  @Override
   public void differences(
       float[] slice, int count, float[] panel, int first, int width, float[] sums) {
     for (int row = 0; row < count; row++) {

@@ -47,6 +47,12 @@ public interface TileKernels {
    */
   void products(float[] slice, int count, float[] panel, int first, int width, float[] sums);
 
+  /**
+   * As {@link #products}, but adds each unrounded product to its sum in turn. All kernels then
+   * agree on the sums, so an index does not depend on the virtual machine that builds it.
+   */
+  void fusedProducts(float[] slice, int count, float[] panel, int first, int width, float[] sums);
+
   /** Adds {@code −Σ |row_i − query_i|}; otherwise as above. */
   void differences(float[] slice, int count, float[] panel, int first, int width, float[] sums);
 

@@ -66,7 +66,8 @@ sealed interface CentroidPanels {
           Arrays.fill(sums, 0);
           for (int first = 0; first < centre.length; first += width) {
             int components = Math.min(width, centre.length - first);
-            products(slices[first / width], rows, panels[panel], first, components, sums);
+            TILES.fusedProducts(
+                slices[first / width], rows, panels[panel], first, components, sums);
           }
         }
       };
@@ -77,24 +78,6 @@ sealed interface CentroidPanels {
       for (int first = 0; first < centre.length; first += width) {
         int count = Math.min(width, centre.length - first);
         System.arraycopy(vector, first, slices[first / width], row * width, count);
-      }
-    }
-
-    /** The scalar tiles round each product, so a JVM without the Vector API fuses in float64. */
-    private static void products(
-        float[] slice, int rows, float[] panel, int first, int width, float[] sums) {
-      if (Kernels.best() != Kernels.scalar()) {
-        TILES.products(slice, rows, panel, first, width, sums);
-        return;
-      }
-      for (int row = 0; row < rows; row++) {
-        for (int i = 0; i < width; i++) {
-          double component = slice[row * TILES.sliceWidth() + i];
-          for (int lane = 0; lane < LANES; lane++) {
-            int at = row * LANES + lane;
-            sums[at] = (float) (component * panel[(first + i) * LANES + lane] + sums[at]);
-          }
-        }
       }
     }
   }

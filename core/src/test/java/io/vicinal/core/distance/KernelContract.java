@@ -198,6 +198,7 @@ public interface KernelContract {
     float[] panel = gaussian(random, queries * width);
     float[] rows = gaussian(random, count * width);
     float[] products = new float[count * queries];
+    float[] fused = new float[count * queries];
     float[] differences = new float[count * queries];
     float[] slice = gaussian(random, count * tiles.sliceWidth());
     for (int first = 0; first < width; first += tiles.sliceWidth()) {
@@ -206,21 +207,25 @@ public interface KernelContract {
         System.arraycopy(rows, row * width + first, slice, row * tiles.sliceWidth(), some);
       }
       tiles.products(slice, count, panel, first, some, products);
+      tiles.fusedProducts(slice, count, panel, first, some, fused);
       tiles.differences(slice, count, panel, first, some, differences);
     }
     for (int row = 0; row < count; row++) {
       for (int query = 0; query < queries; query++) {
         double product = 0;
+        float fusedProduct = 0;
         double difference = 0;
         double magnitude = 0;
         for (int i = 0; i < width; i++) {
           double x = rows[row * width + i];
           double q = panel[i * queries + query];
           product += x * q;
+          fusedProduct = Math.fma((float) x, (float) q, fusedProduct);
           difference += Math.abs(x - q);
           magnitude += Math.abs(x * q) + Math.abs(x - q);
         }
         String place = "width %d, row %d, query %d, seed %d".formatted(width, row, query, SEED);
+        assertThat(fused[row * queries + query]).as(place).isEqualTo(fusedProduct);
         assertThat((double) products[row * queries + query])
             .as(place)
             .isEqualTo(product, within(width * 0x1p-24 * magnitude));
