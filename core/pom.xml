@@ -138,4 +138,40 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Gives the unit tests the kernels that a node uses, which saves a third of their time. The
+         module simd depends on this one, so it must have been compiled before. -->
+    <profile>
+      <id>vector-kernels</id>
+      <activation>
+        <property>
+          <name>vicinal.kernels</name>
+          <value>vector</value>
+        </property>
+      </activation>
+      <properties>
+        <!-- The width of the vectors decides the rounding, which must not vary with the machine. -->
+        <vicinal.test.flags>-XX:MaxVectorSize=32</vicinal.test.flags>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <additionalClasspathElements>
+                    <element>${project.basedir}/../simd/target/classes</element>
+                  </additionalClasspathElements>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

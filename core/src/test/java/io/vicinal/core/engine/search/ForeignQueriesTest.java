@@ -83,13 +83,13 @@ class ForeignQueriesTest {
   @CsvSource({
     "NEAR_DUPLICATES, COSINE, HNSW",
     "A_THIRD_ZEROS, EUCLIDEAN, HNSW",
-    "LONG_NEAR_DUPLICATES, COSINE, IVF",
     "FAR_FROM_THE_ORIGIN, DOT, IVF"
   })
   @FullRunSource({
     "NEAR_DUPLICATES, COSINE, IVF",
     "A_THIRD_ZEROS, EUCLIDEAN, IVF",
     "LONG_NEAR_DUPLICATES, COSINE, HNSW",
+    "LONG_NEAR_DUPLICATES, COSINE, IVF",
     "FAR_FROM_THE_ORIGIN, DOT, HNSW"
   })
   void theFirstQueriesReachTheirTarget(Rows rows, Metric metric, IndexType index) {
