@@ -76,15 +76,8 @@ public record VectorField(
     if (index == IndexType.IVF && !allowsIvf(metric, dimension, storage)) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          ("vector field '%s' has index ivf with metric %s, dimension %d and storage %s; expected"
-                  + " index auto or hnsw under manhattan, above dimension %d, and with storage"
-                  + " memory")
-              .formatted(
-                  name,
-                  lower(metric),
-                  dimension,
-                  lower(storage),
-                  Quantization.Scheme.MAX_DIMENSION));
+          "vector field '%s' has index ivf, which does not support %s; use index auto or hnsw"
+              .formatted(name, obstacleToIvf(metric, dimension, storage)));
     }
   }
 
@@ -181,6 +174,15 @@ public record VectorField(
 
   private static boolean allowsIvf(Metric metric, int dimension, Storage storage) {
     return Quantization.Scheme.RABITQ.suits(metric, dimension) && storage != Storage.MEMORY;
+  }
+
+  private static String obstacleToIvf(Metric metric, int dimension, Storage storage) {
+    if (storage == Storage.MEMORY) {
+      return "storage memory";
+    }
+    return dimension > Quantization.Scheme.MAX_DIMENSION
+        ? "dimension %d, above %d".formatted(dimension, Quantization.Scheme.MAX_DIMENSION)
+        : "metric " + lower(metric);
   }
 
   /** This field for records that may lack the vector. */

@@ -26,11 +26,24 @@ public final class NearestName {
             () -> "expected " + (known.isEmpty() ? "none" : "one of " + String.join(", ", known)));
   }
 
-  /** Whether at least half of the letters are right, or the beginning, or all but their case. */
+  /**
+   * Whether at least half of the letters are right, or the beginning, or the first word, or all but
+   * their case.
+   */
   private static boolean isAlike(String typed, String name) {
     return name.startsWith(typed)
+        || isFirstWord(name, typed)
         || name.equalsIgnoreCase(typed)
         || 2 * mistakes(typed, name) <= Math.max(typed.length(), name.length());
+  }
+
+  /** As {@code ef} is of {@code efSearch} and of {@code ef_search}. */
+  private static boolean isFirstWord(String word, String text) {
+    if (!text.startsWith(word) || text.length() == word.length()) {
+      return false;
+    }
+    char next = text.charAt(word.length());
+    return next == '_' || Character.isUpperCase(next);
   }
 
   /** How many characters to insert, remove or replace to turn one text into another. */

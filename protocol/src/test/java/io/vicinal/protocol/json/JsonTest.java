@@ -23,6 +23,7 @@ class JsonTest {
       value = {
         "{'vektor': [1], 'k': 1}              | unknown key 'vektor'; did you mean 'vector'?",
         "{'vector': [1], 'k': 1, 'efs': 4}    | unknown key 'efs'; did you mean 'ef'?",
+        "{'vector': [1], 'efSearch': 4}       | unknown key 'efSearch'; did you mean 'ef'?",
         "{'vector': [1]}                      | key 'k' is missing",
         "{'k': 1}                             | 'vector', 'vectors', 'sparse' and 'recommend'",
         "{'vector': [1], 'k': '1'}            | at k: \"1\"; expected a whole number",
