@@ -255,7 +255,7 @@ public final class Node implements AutoCloseable {
         RestService.start(
             configuration.rest(),
             identity,
-            served(gate, this::servedDatabase, metrics),
+            served(gate, this::servedDatabase, metrics, admission),
             readiness,
             metrics,
             AccessLog.CLIENTS);
@@ -294,7 +294,7 @@ public final class Node implements AutoCloseable {
         FlightOptions.loopback(0)
             .listeningOn(configuration.flight().host(), configuration.flight().port())
             .with(identity);
-    flight = startFlight(gate, batches, options, metrics, AccessLog.CLIENTS);
+    flight = startFlight(gate, batches, options, metrics, AccessLog.CLIENTS, admission);
     LOG.info("Arrow Flight listens on {}:{}", options.host(), flightPort());
     readiness.warmingUp();
     warmUp.start(new WarmUpHost(withExternals(sharded.withoutCache())));
@@ -386,7 +386,8 @@ public final class Node implements AutoCloseable {
     return opened.gate();
   }
 
-  private Served served(Gate callers, Supplier<BatchDatabase> batches, NodeMetrics counters) {
+  private Served served(
+      Gate callers, Supplier<BatchDatabase> batches, NodeMetrics counters, Admission memory) {
     return new Served(
         callers,
         caller -> new Interceptor(batches.get(), caller, counters).database(),
@@ -395,7 +396,7 @@ public final class Node implements AutoCloseable {
         this::clusterStatus,
         this::admin,
         this::flightPort,
-        admission,
+        memory,
         models,
         name -> batches.get().collection(name).schemas(),
         this::servedBackfills,
@@ -407,11 +408,12 @@ public final class Node implements AutoCloseable {
       BatchDatabase batches,
       FlightOptions options,
       NodeMetrics counters,
-      AccessLog log) {
+      AccessLog log,
+      Admission memory) {
     ObservedCalls observer = new ObservedCalls(counters, log);
     FlightAccess guarded = request -> new Interceptor(batches, callers.identify(request), counters);
     return FlightService.start(
-        guarded.embeddingWith(models), options, started(database).allocator(), observer, admission);
+        guarded.embeddingWith(models), options, started(database).allocator(), observer, memory);
   }
 
   /** This node, as its warm-up sees it. */
@@ -448,7 +450,8 @@ public final class Node implements AutoCloseable {
     NodeMetrics unseen = NodeMetrics.create(NodeVersion.current(), Optional::empty, List::of);
     Gate own = Gate.ofReader(key, unseen.observeAccess(List::of));
     FlightOptions loopback = FlightOptions.loopback(0);
-    FlightService ownFlight = startFlight(own, batches, loopback, unseen, AccessLog.NONE);
+    Admission memory = admission.forWarmUp();
+    FlightService ownFlight = startFlight(own, batches, loopback, unseen, AccessLog.NONE, memory);
     try {
       NodeConfiguration.Rest options =
           new NodeConfiguration.Rest(loopback.host(), 0, loopback.maxMessageBytes(), 1);
@@ -456,7 +459,7 @@ public final class Node implements AutoCloseable {
           RestService.start(
               options,
               Optional.empty(),
-              served(own, () -> batches, unseen),
+              served(own, () -> batches, unseen, memory),
               readiness,
               unseen,
               AccessLog.NONE),

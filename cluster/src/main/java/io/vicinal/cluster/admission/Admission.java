@@ -19,11 +19,26 @@ import io.vicinal.core.memory.Reservation;
 public final class Admission {
   private final MemoryBudget budget;
   private final long limit;
+  private final boolean isWarmUp;
 
   /** The admission to a budget's share for requests. */
   public Admission(MemoryBudget budget) {
+    this(budget, false);
+  }
+
+  private Admission(MemoryBudget budget, boolean isWarmUp) {
     this.budget = budget;
     this.limit = budget.limit(REQUESTS);
+    this.isWarmUp = isWarmUp;
+  }
+
+  /** The admission to the same memory for the requests with which a node warms itself up. */
+  public Admission forWarmUp() {
+    return new Admission(budget, true);
+  }
+
+  boolean isWarmUp() {
+    return isWarmUp;
   }
 
   /** The account of a new request, which holds nothing yet. The caller closes it. */

@@ -163,6 +163,11 @@ public final class RequestAccount implements AutoCloseable {
     }
 
     @Override
+    public boolean isWarmUp() {
+      return admission.isWarmUp();
+    }
+
+    @Override
     public RequestMeter part() {
       return new Meter(retryable);
     }

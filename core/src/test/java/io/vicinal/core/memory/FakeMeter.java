@@ -5,8 +5,20 @@ import io.vicinal.api.internal.request.RequestMeter;
 /** Records the peak memory of a request whose client may leave. For one thread. */
 public final class FakeMeter implements RequestMeter {
   private boolean isGone;
+  private boolean isWarmUp;
   private long taken;
   private long peak;
+
+  public static FakeMeter ofWarmUp() {
+    FakeMeter meter = new FakeMeter();
+    meter.isWarmUp = true;
+    return meter;
+  }
+
+  @Override
+  public boolean isWarmUp() {
+    return isWarmUp;
+  }
 
   public void leave() {
     isGone = true;

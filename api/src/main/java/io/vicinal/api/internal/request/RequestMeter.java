@@ -52,6 +52,11 @@ public interface RequestMeter extends AutoCloseable {
     return false;
   }
 
+  /** Whether the node has sent the request itself, so that it says nothing about its clients. */
+  default boolean isWarmUp() {
+    return false;
+  }
+
   /** Another meter of the same request, for memory that is freed earlier than the rest. */
   RequestMeter part();
 

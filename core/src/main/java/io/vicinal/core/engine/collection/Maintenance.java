@@ -2,6 +2,7 @@ package io.vicinal.core.engine.collection;
 
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.api.internal.schema.SchemaMapping;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.Lifetime;
@@ -302,7 +303,9 @@ public final class Maintenance {
   void searched(EngineSearch search, SearchRequest request) {
     state.indexer().searched();
     long until = checkpoints.manifestVersion() + SEARCHED_MANIFESTS;
-    if (searchedUntil != until) {
+    // A warm-up must not make a load merge, or make a follower index, for searches that nobody
+    // sends.
+    if (searchedUntil != until && !RequestMeter.current().isWarmUp()) {
       searchedUntil = until;
     }
     if (search.isCalibrationDue(request)) {

@@ -19,6 +19,7 @@ import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.FaultyDirectory.Operation;
 import io.vicinal.core.io.ReadableFile;
+import io.vicinal.core.memory.FakeMeter;
 import io.vicinal.core.shared.SharedSegment;
 import io.vicinal.testkit.Sample;
 import java.nio.ByteBuffer;
@@ -127,6 +128,17 @@ class SegmentExchangeTest {
     follower.checkpoint();
 
     assertThat(exchange(follower).offers()).hasSize(1);
+  }
+
+  @Test
+  void theSearchesOfAWarmUpMakeNoFollowerIndex() {
+    upsert(0, 10);
+    assertThat(FakeMeter.ofWarmUp().call(() -> nearestTo(3))).isEqualTo(RecordId.of(3));
+    exchange(follower).delegateAllBut(Set.of());
+
+    follower.checkpoint();
+
+    assertThat(exchange(follower).offers()).isEmpty();
   }
 
   @Test
