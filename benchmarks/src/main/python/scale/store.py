@@ -49,6 +49,9 @@ class Store:
         self.exchanges: list[Exchange] = []
         self.listener = socket.create_server(("127.0.0.1", 0))
         self.endpoint = f"http://127.0.0.1:{self.listener.getsockname()[1]}"
+        self.upload_listener = socket.create_server(("127.0.0.1", 0))
+        # Whether the proxy of uploads breaks every connection off.
+        self.is_down = False
 
     def node_options(self) -> list[str]:
         return [
@@ -58,11 +61,11 @@ class Store:
             "--set=lake.poll-interval=1h",
         ]
 
-    def sharing_options(self) -> list[str]:
-        """These pass by the proxy, which takes no uploads."""
+    def sharing_options(self, *, is_distant: bool = False) -> list[str]:
+        port = self.upload_listener.getsockname()[1] if is_distant else self._port
         return [
             f"--set=shared.location=s3://{BUCKET}/shared",
-            f"--set=shared.s3.endpoint=http://127.0.0.1:{self._port}",
+            f"--set=shared.s3.endpoint=http://127.0.0.1:{port}",
             f"--set=shared.s3.credentials-file={self._credentials()}",
         ]
 
@@ -126,6 +129,21 @@ class Store:
         server.close()
         client.close()
 
+    async def relay_uploads(
+        self, requests: asyncio.StreamReader, client: asyncio.StreamWriter
+    ) -> None:
+        """Serves one connection, whose requests may have bodies. It delays all that is sent."""
+        answers, server = await asyncio.open_connection("127.0.0.1", self._port, limit=CHUNK_BYTES)
+
+        async def copy(source: asyncio.StreamReader, to: asyncio.StreamWriter, ms: int) -> None:
+            # A client may close a connection at any time, and so may the end of the store.
+            with contextlib.suppress(ConnectionError, asyncio.CancelledError):
+                while (chunk := await source.read(CHUNK_BYTES)) and not self.is_down:
+                    asyncio.get_running_loop().call_later(ms / 1000, to.write, chunk)
+            to.close()
+
+        await asyncio.gather(copy(requests, server, DELAY_MILLIS), copy(answers, client, 0))
+
 
 def _minio() -> pathlib.Path:
     installer = kernels.ROOT / "test-kit" / "src" / "main" / "python" / "conda_forge.py"
@@ -157,8 +175,11 @@ def running(folder: pathlib.Path) -> Iterator[Store]:
     try:
         processes.wait(f"MinIO; see {log}", lambda: "API:" in log.read_text("utf-8"))
         store = Store(folder, port)
-        proxy = asyncio.start_server(store.relay, sock=store.listener, backlog=CONNECTIONS)
-        loop.run_until_complete(proxy)
+        for relay, listener in (
+            (store.relay, store.listener),
+            (store.relay_uploads, store.upload_listener),
+        ):
+            loop.run_until_complete(asyncio.start_server(relay, sock=listener, backlog=CONNECTIONS))
         threading.Thread(target=loop.run_forever, daemon=True).start()
         yield store
     finally:

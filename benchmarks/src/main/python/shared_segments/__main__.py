@@ -1,0 +1,60 @@
+"""Reads the options, starts MinIO, and writes the page of the results."""
+
+import argparse
+import os
+import sys
+
+import kernels
+from ann import commandline, environment, options, page
+from ann.commandline import positive
+
+from cluster import processes
+
+PROG = "bin/bench shared"
+WORK = kernels.WORK / "shared"
+
+
+def parser() -> commandline.Parser:
+    made = commandline.Parser(
+        PROG,
+        "Streams rows into an inverted file on one node, on three replicas, and on three replicas\n"
+        "that share their segments through MinIO. Linux only.",
+        "Writes shared.md or shared-serving.md. Takes up to twenty minutes.",
+    )
+    add = made.add_argument
+    add("--rows", type=positive, default=600_000, metavar="N", help="default 600000")
+    add("--serving", action="store_true", help="time small writes and searches instead")
+    options.add_out(add, "the page goes")
+    return made
+
+
+def measure(settings: argparse.Namespace) -> tuple[str, list[str]]:
+    """The first words of the page, and its table."""
+    from scale import data, store
+
+    from shared_segments import load, serving
+
+    with store.running(WORK / "store") as s3:
+        s3.create_bucket()
+        if settings.serving:
+            lines = serving.compare(s3, WORK / "nodes")
+        else:
+            lines = load.compare(settings.rows, s3, WORK / "nodes")
+    rows = "Rows" if settings.serving else f"{settings.rows:,} rows"
+    return f"{rows} of {data.DIMENSION} components. Each node has 2 GiB of heap.", lines
+
+
+def main() -> None:
+    settings = parser().parse_args()
+    environment.enter("shared_segments")
+    for distribution in ("pyarrow", "lancedb"):
+        environment.install(distribution)
+    os.environ["VICINAL_JAVA_OPTS"] = f"{processes.JAVA_OPTIONS} -Xmx2g"
+    words, lines = measure(settings)
+    command = commandline.command(parser(), settings, options.PLACES)
+    name = "shared-serving" if settings.serving else "shared"
+    page.write(settings.out, name, words, lines, command)
+
+
+if __name__ == "__main__":
+    sys.exit(commandline.run(PROG, main))

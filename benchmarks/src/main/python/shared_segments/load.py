@@ -1,0 +1,58 @@
+"""The CPU time of a load on one node, on three replicas, and on three that share."""
+
+import pathlib
+
+from ann import tables
+from ann.commandline import say
+from scale import data, store
+
+from cluster import processes
+from shared_segments import collection
+
+NAME = "blends"
+# The nodes, and whether they share, of each way. The first is the one to which ratios refer.
+WAYS = {"one node": (1, False), "three replicas": (3, False), "three, shared": (3, True)}
+
+
+def _load(nodes: list[processes.Node], rows: int) -> list[tuple[float, float]]:
+    """The CPU seconds of each node, and those of its JIT compilers among them."""
+    films = collection.films()
+    before = [processes.cpu_seconds(node.process) for node in nodes]
+    compiled = [processes.compiler_seconds(node.process) for node in nodes]
+    with collection.stream(nodes[0], NAME, collection.batch(films, 0).schema) as write:
+        for number in range(-(-rows // data.BATCH)):
+            write(collection.batch(films, number))
+    collection.flush(nodes, NAME)
+    after = collection.cpu_at_rest(nodes)
+    return [
+        (after[place] - before[place], processes.compiler_seconds(node.process) - compiled[place])
+        for place, node in enumerate(nodes)
+    ]
+
+
+def _bytes(folder: pathlib.Path) -> int:
+    return sum(file.stat().st_size for file in folder.rglob("*") if file.is_file())
+
+
+def compare(rows: int, s3: store.Store, folder: pathlib.Path) -> list[str]:
+    lines, alone = [], 0.0
+    for way, (count, is_shared) in WAYS.items():
+        say(way)
+        flags = s3.sharing_options() if is_shared else []
+        with processes.cluster(count, folder, options=flags) as nodes:
+            collection.create(nodes, NAME, is_shared=is_shared)
+            cpu, compilers = zip(*sorted(_load(nodes, rows), reverse=True), strict=True)
+            stored = _bytes(s3.folder / "objects" / store.BUCKET)
+            share = stored / max(node.shard_bytes() for node in nodes)
+        alone = alone or sum(cpu)
+        lines.append(
+            [
+                way,
+                " + ".join(f"{each:.0f}" for each in cpu),
+                " + ".join(f"{each:.0f}" for each in compilers),
+                f"{sum(cpu) / alone:.2f}",
+                f"{share:.2f}" if is_shared else "",
+            ]
+        )
+    heads = ["way", "CPU of each node, s", "of which JIT", "against one node"]
+    return list(tables.table([*heads, "store against one replica"], lines))
