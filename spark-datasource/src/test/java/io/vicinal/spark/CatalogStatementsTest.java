@@ -9,6 +9,7 @@ import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.SparseField;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.internal.rules.SharingRules;
 import io.vicinal.server.Node;
 import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.Setting;
@@ -114,6 +115,20 @@ final class CatalogStatementsTest {
               "{\"collection\":\"t\"},\"count\":3",
               "{\"collection\":\"t\"},\"count\":2");
     }
+  }
+
+  @Test
+  void aTableAsksForSharedSegmentsByItsProperty() {
+    spark.sql(
+        "CREATE TABLE vec.lake TBLPROPERTIES ('primary-key' = 'id', 'vicinal.shared' = 'true') AS"
+            + " SELECT 1L AS id, array(1F, 2F) AS v");
+    assertThat(SharingRules.isShared(spark.database().collection("lake").schema())).isTrue();
+
+    spark.sql("ALTER TABLE vec.lake UNSET TBLPROPERTIES ('vicinal.shared')");
+    assertThat(SharingRules.isShared(spark.database().collection("lake").schema())).isFalse();
+
+    spark.sql("ALTER TABLE vec.lake SET TBLPROPERTIES ('vicinal.shared' = 'true')");
+    assertThat(SharingRules.isShared(spark.database().collection("lake").schema())).isTrue();
   }
 
   @Test

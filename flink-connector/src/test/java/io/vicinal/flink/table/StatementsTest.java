@@ -5,6 +5,7 @@ import static org.apache.flink.util.ExceptionUtils.stringifyException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vicinal.api.internal.rules.SharingRules;
 import io.vicinal.flink.SmallCluster;
 import io.vicinal.flink.TestNode;
 import io.vicinal.flink.Warnings;
@@ -144,6 +145,17 @@ final class StatementsTest {
 
     sql.executeSql("DELETE FROM tenants WHERE tenant = '1'").await();
     assertThat(numbers("tenants")).containsExactly(4);
+  }
+
+  @Test
+  void aTableAsksForSharedSegmentsByItsProperty() {
+    TableEnvironment sql = session(EnvironmentSettings.inStreamingMode());
+
+    create(sql, "lake", COLUMNS, "'property.vicinal.shared' = 'true'");
+    assertThat(SharingRules.isShared(node.collection("lake").schema())).isTrue();
+
+    sql.executeSql("ALTER TABLE lake SET ('property.vicinal.shared' = 'false')");
+    assertThat(SharingRules.isShared(node.collection("lake").schema())).isFalse();
   }
 
   @Test
