@@ -23,7 +23,8 @@
     <!-- Whatever the file system's order is: in this one no long test is left for the end. -->
     <surefire.runOrder>alphabetical</surefire.runOrder>
     <!-- Under its usual name it would hold for those, too, who use the jar of these tests. -->
-    <vicinal.test.flags>-Dlogback.configurationFile=logback-core.xml</vicinal.test.flags>
+    <vicinal.test.flags>-Dlogback.configurationFile=logback-core.xml ${vicinal.kernel.flags}</vicinal.test.flags>
+    <vicinal.kernel.flags></vicinal.kernel.flags>
   </properties>
 
   <dependencies>
@@ -152,7 +153,7 @@
       </activation>
       <properties>
         <!-- The width of the vectors decides the rounding, which must not vary with the machine. -->
-        <vicinal.test.flags>-XX:MaxVectorSize=32</vicinal.test.flags>
+        <vicinal.kernel.flags>-XX:MaxVectorSize=32</vicinal.kernel.flags>
       </properties>
       <build>
         <plugins>

@@ -48,9 +48,10 @@ public final class SharingGuard {
     Runnable requireOwned = ownership;
     if (requireOwned == null) {
       logger.warn(
-          "The property '{}' of '{}' has no effect, because this node has no shared.location",
-          SharingRules.PROPERTY,
-          collection);
+          "The collection '{}' has the property '{}', but this node has no shared.location, so its"
+              + " replicas build their own segments; set that option on every node",
+          collection,
+          SharingRules.PROPERTY);
     } else if (SharingRules.isShared(schema)) {
       requireOwned.run();
       peers.features().require(Feature.SHARED_SEGMENTS, "a shared collection");

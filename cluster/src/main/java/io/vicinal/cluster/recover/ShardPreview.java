@@ -73,10 +73,6 @@ final class ShardPreview {
       slices.clear();
       return true;
     }
-    if (entry.type().isStep()) {
-      slices.clear();
-      return follow(StepEntries.decode(entry, location));
-    }
     switch (entry.type()) {
       case SLICE -> {
         ByteBuffer whole = slices.add(entry, location);
@@ -87,11 +83,35 @@ final class ShardPreview {
         return entry.parts().stream()
             .allMatch(part -> isKnown(EntryBatchFormat.schemaId(part, location)));
       }
+      case STAGE,
+          DECIDE,
+          CLAIM,
+          APPLY,
+          FINISH,
+          PURGE,
+          DELETE_WRITERS,
+          RAISE_WRITER_LIMIT,
+          SHARE -> {
+        slices.clear();
+        return follow(StepEntries.decode(entry, location));
+      }
       case KEEP_SNAPSHOT -> snapshots.add(SnapshotEntries.named(entry, location).name());
       case FORGET_SNAPSHOT -> snapshots.remove(SnapshotEntries.named(entry, location).name());
       case FREEZE -> freeze.freeze(FreezeEntries.split(entry, location));
       case THAW -> freeze.thaw(FreezeEntries.split(entry, location));
-      default -> {
+      case CREATE_COLLECTION,
+          ALTER_COLLECTION,
+          RENAME_COLLECTION,
+          SPLIT,
+          DROP_COLLECTION,
+          CREATE_EXTERNAL,
+          DROP_EXTERNAL,
+          CREATE_KEY,
+          REVOKE_KEY,
+          REPLACE_KEY,
+          SET_ALIAS,
+          MOVE_SHARD,
+          CHANGE_NODES -> {
         // It changes neither transactions nor snapshots.
       }
     }

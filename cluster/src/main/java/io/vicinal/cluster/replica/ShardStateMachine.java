@@ -94,10 +94,6 @@ final class ShardStateMachine implements ReplicatedStateMachine {
       slices.clear();
       return Freeze.refusal();
     }
-    if (entry.type().isStep()) {
-      slices.clear();
-      return StepEntries.result(step(position, StepEntries.decode(entry, location)));
-    }
     return switch (entry.type()) {
       case WRITE -> {
         slices.clear();
@@ -109,12 +105,37 @@ final class ShardStateMachine implements ReplicatedStateMachine {
             ? NO_RESULT
             : apply(position, LogEntry.decode(whole, location), location);
       }
+      case STAGE,
+          DECIDE,
+          CLAIM,
+          APPLY,
+          FINISH,
+          PURGE,
+          DELETE_WRITERS,
+          RAISE_WRITER_LIMIT,
+          SHARE -> {
+        slices.clear();
+        yield StepEntries.result(step(position, StepEntries.decode(entry, location)));
+      }
       case KEEP_SNAPSHOT ->
           keep(SnapshotEntries.named(entry, location), SnapshotEntries.position(entry, location));
       case FORGET_SNAPSHOT -> forget(SnapshotEntries.named(entry, location));
       case FREEZE -> freeze.freeze(FreezeEntries.split(entry, location));
       case THAW -> freeze.thaw(FreezeEntries.split(entry, location));
-      default -> throw new DamagedFileException(location, 0, "a write", entry.type().name());
+      case CREATE_COLLECTION,
+          ALTER_COLLECTION,
+          RENAME_COLLECTION,
+          SPLIT,
+          DROP_COLLECTION,
+          CREATE_EXTERNAL,
+          DROP_EXTERNAL,
+          CREATE_KEY,
+          REVOKE_KEY,
+          REPLACE_KEY,
+          SET_ALIAS,
+          MOVE_SHARD,
+          CHANGE_NODES ->
+          throw new DamagedFileException(location, 0, "a write", entry.type().name());
     };
   }
 

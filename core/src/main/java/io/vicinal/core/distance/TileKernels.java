@@ -49,7 +49,8 @@ public interface TileKernels {
 
   /**
    * As {@link #products}, but adds each unrounded product to its sum in turn. All kernels then
-   * agree on the sums, so an index does not depend on the virtual machine that builds it.
+   * agree on the sums, so an index does not depend on the virtual machine that builds it. Only a
+   * processor without FMA rounds twice, which changes a sum in rare cases.
    */
   void fusedProducts(float[] slice, int count, float[] panel, int first, int width, float[] sums);
 

@@ -1,8 +1,6 @@
 package io.vicinal.cluster.raft.entry;
 
-import java.util.EnumSet;
 import java.util.Optional;
-import java.util.Set;
 
 /** What an entry does. The codes are a part of the format and are never used again. */
 public enum EntryType {
@@ -75,10 +73,6 @@ public enum EntryType {
   /** Changes the ledger of a shard's shared segments; see {@link StepEntries}. */
   SHARE(38);
 
-  private static final Set<EntryType> STEPS =
-      EnumSet.of(
-          STAGE, DECIDE, CLAIM, APPLY, FINISH, PURGE, DELETE_WRITERS, RAISE_WRITER_LIMIT, SHARE);
-
   private final int code;
 
   EntryType(int code) {
@@ -88,11 +82,6 @@ public enum EntryType {
   /** What stands for it in an entry. */
   public int code() {
     return code;
-  }
-
-  /** Whether a shard's engine applies it as a step, which {@link StepEntries} decodes. */
-  public boolean isStep() {
-    return STEPS.contains(this);
   }
 
   static Optional<EntryType> of(int code) {

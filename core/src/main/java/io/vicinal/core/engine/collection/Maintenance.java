@@ -301,15 +301,20 @@ public final class Maintenance {
 
   /** Calibrates the segments that could not say how wide to search; later searches are faster. */
   void searched(EngineSearch search, SearchRequest request) {
-    state.indexer().searched();
-    long until = checkpoints.manifestVersion() + SEARCHED_MANIFESTS;
-    // A warm-up must not make a load merge, or make a follower index, for searches that nobody
-    // sends.
-    if (searchedUntil != until && !RequestMeter.current().isWarmUp()) {
-      searchedUntil = until;
+    // A warm-up must neither slow a load down, nor make it merge, nor make a follower index.
+    if (!RequestMeter.current().isWarmUp()) {
+      noteClient();
     }
     if (search.isCalibrationDue(request)) {
       calibrating.start(() -> calibrate(search.schema(), request.vectorField()));
+    }
+  }
+
+  private void noteClient() {
+    state.indexer().searched();
+    long until = checkpoints.manifestVersion() + SEARCHED_MANIFESTS;
+    if (searchedUntil != until) {
+      searchedUntil = until;
     }
   }
 
