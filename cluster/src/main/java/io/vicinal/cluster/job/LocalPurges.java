@@ -91,7 +91,11 @@ public record LocalPurges(
   /** Returns why the store may still have the objects of former shards. */
   private Optional<String> purgeStore(boolean isShared) {
     try {
-      shared.purgeFormerShards(isShared);
+      if (isShared) {
+        shared.purgeFormerShards();
+      } else {
+        shared.purgeFormerShardsIfAnyLeft();
+      }
       return Optional.empty();
     } catch (VicinalException e) {
       return Optional.of("" + e.getMessage());

@@ -124,15 +124,22 @@ public final class SharedSegments implements AutoCloseable {
   /**
    * Deletes the objects of shards that were split, replaced or dropped, for a purge. It may wait
    * for the store, and fails with the store's error.
-   *
-   * @param isShared whether the purged collection is shared. Otherwise the store is asked only for
-   *     the first purge since the node's start, or since a shared replica has left the node
    */
-  public void purgeFormerShards(boolean isShared) {
+  public void purgeFormerShards() {
     long known = departures.get();
-    if (hasStore() && (isShared || known != purgedDepartures)) {
+    if (hasStore()) {
       deleteFormerShards();
       purgedDepartures = known;
+    }
+  }
+
+  /**
+   * As {@link #purgeFormerShards}, for a collection that is not shared at present. It asks the
+   * store only the first time after the node's start, or after a shared replica has left the node.
+   */
+  public void purgeFormerShardsIfAnyLeft() {
+    if (departures.get() != purgedDepartures) {
+      purgeFormerShards();
     }
   }
 
