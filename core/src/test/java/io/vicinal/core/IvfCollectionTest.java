@@ -4,6 +4,9 @@ import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
@@ -30,6 +33,7 @@ import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.encryption.TestKeys;
 import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.engine.collection.EngineFixture;
+import io.vicinal.core.engine.merge.Compactor;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.ReadableFile;
@@ -54,6 +58,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Collections whose segments have inverted files, by choice or for lack of memory. */
 class IvfCollectionTest {
@@ -184,8 +189,21 @@ class IvfCollectionTest {
       awaitWay(books, Way.GRAPH_WALK);
 
       Demand others = new Demand(0, 0, budget.limit(MemoryPart.SEALED));
-      budget.addDemand(others);
-      awaitWay(books, Way.POSTINGS);
+      ListAppender<ILoggingEvent> logged = new ListAppender<>();
+      Logger logger = (Logger) LoggerFactory.getLogger(Compactor.class);
+      logged.start();
+      logger.addAppender(logged);
+      try {
+        budget.addDemand(others);
+        awaitWay(books, Way.POSTINGS);
+      } finally {
+        logger.detachAppender(logged);
+      }
+
+      assertThat(logged.list)
+          .map(ILoggingEvent::getFormattedMessage)
+          .filteredOn(line -> line.contains("changes from graphs to inverted files"))
+          .hasSize(1);
       awaitWay(few, Way.GRAPH_WALK);
       budget.addDemand(Demand.NONE.minus(others));
     }

@@ -84,6 +84,20 @@ public record IndexChoice(MemoryBudget budget, BooleanSupplier isAllowed, KnownS
     return outdated;
   }
 
+  /** The names of the fields for which {@code auto} replaces graphs of these segments by lists. */
+  public List<String> leavingGraphs(SchemaVersion version, List<SegmentView> segments) {
+    return version.schema().vectorFields().stream()
+        .filter(field -> current(version, field).index() == IndexType.AUTO)
+        .filter(field -> type(version, field, segments) == IndexType.IVF)
+        .filter(
+            field ->
+                segments.stream()
+                    .flatMap(segment -> stored(segment, version, field).stream())
+                    .anyMatch(format -> !format.staysOnDisk()))
+        .map(VectorField::name)
+        .toList();
+  }
+
   private boolean lacksIndex(SegmentView view) {
     return view.segment() instanceof SealedSegment sealed
         && view.liveRows() > 0
