@@ -73,11 +73,12 @@ public record VectorField(
               + "; expected none or auto under manhattan and above dimension "
               + Quantization.Scheme.MAX_DIMENSION);
     }
-    if (index == IndexType.IVF && !allowsIvf(metric, dimension, storage)) {
+    Optional<String> obstacle = obstacleToIvf(metric, dimension, storage);
+    if (index == IndexType.IVF && obstacle.isPresent()) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           "vector field '%s' has index ivf, which does not support %s; use index auto or hnsw"
-              .formatted(name, obstacleToIvf(metric, dimension, storage)));
+              .formatted(name, obstacle.get()));
     }
   }
 
@@ -169,20 +170,20 @@ public record VectorField(
 
   /** Whether its metric, dimension and storage allow {@link IndexType#IVF}. */
   public boolean allowsIvf() {
-    return allowsIvf(metric, dimension, storage);
+    return obstacleToIvf(metric, dimension, storage).isEmpty();
   }
 
-  private static boolean allowsIvf(Metric metric, int dimension, Storage storage) {
-    return Quantization.Scheme.RABITQ.suits(metric, dimension) && storage != Storage.MEMORY;
-  }
-
-  private static String obstacleToIvf(Metric metric, int dimension, Storage storage) {
+  private static Optional<String> obstacleToIvf(Metric metric, int dimension, Storage storage) {
     if (storage == Storage.MEMORY) {
-      return "storage memory";
+      return Optional.of("storage memory");
     }
-    return dimension > Quantization.Scheme.MAX_DIMENSION
-        ? "dimension %d, above %d".formatted(dimension, Quantization.Scheme.MAX_DIMENSION)
-        : "metric " + lower(metric);
+    if (Quantization.Scheme.RABITQ.suits(metric, dimension)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        dimension > Quantization.Scheme.MAX_DIMENSION
+            ? "dimension %d, above %d".formatted(dimension, Quantization.Scheme.MAX_DIMENSION)
+            : "metric " + lower(metric));
   }
 
   /** This field for records that may lack the vector. */

@@ -84,16 +84,12 @@ public record IndexChoice(MemoryBudget budget, BooleanSupplier isAllowed, KnownS
     return outdated;
   }
 
-  /** The names of the fields for which {@code auto} replaces graphs of these segments by lists. */
+  /** The names of the fields that {@code auto} gives their first lists, for lack of heap. */
   public List<String> leavingGraphs(SchemaVersion version, List<SegmentView> segments) {
     return version.schema().vectorFields().stream()
         .filter(field -> current(version, field).index() == IndexType.AUTO)
         .filter(field -> type(version, field, segments) == IndexType.IVF)
-        .filter(
-            field ->
-                segments.stream()
-                    .flatMap(segment -> stored(segment, version, field).stream())
-                    .anyMatch(format -> !format.staysOnDisk()))
+        .filter(field -> !hasLists(version, field, segments))
         .map(VectorField::name)
         .toList();
   }
@@ -112,13 +108,18 @@ public record IndexChoice(MemoryBudget budget, BooleanSupplier isAllowed, KnownS
     if (current.index() != IndexType.AUTO || !current.allowsIvf() || rows < LEAST_ROWS / 2) {
       return current.index();
     }
-    boolean hasLists =
-        segments.stream()
-            .flatMap(segment -> stored(segment, version, field).stream())
-            .anyMatch(VectorIndexFormat::staysOnDisk);
     boolean isTooLarge =
         rows >= LEAST_ROWS && budget.demand().wanted() > budget.limit(MemoryPart.SEALED);
-    return hasLists || (isTooLarge && isAllowed.getAsBoolean()) ? IndexType.IVF : IndexType.AUTO;
+    return hasLists(version, field, segments) || (isTooLarge && isAllowed.getAsBoolean())
+        ? IndexType.IVF
+        : IndexType.AUTO;
+  }
+
+  private static boolean hasLists(
+      SchemaVersion version, VectorField field, List<SegmentView> segments) {
+    return segments.stream()
+        .flatMap(segment -> stored(segment, version, field).stream())
+        .anyMatch(VectorIndexFormat::staysOnDisk);
   }
 
   private VectorField current(SchemaVersion version, VectorField field) {
