@@ -100,7 +100,10 @@ def main() -> None:
     # A missing data set is refused before minutes of embedding.
     shared("text")
     # Before the node starts, because this may build its jars.
-    wordnet.make()
+    if settings.model:
+        wordnet.make_texts()
+    else:
+        wordnet.make()
     try:
         with processes.cluster(1, WORK / "node", options=["--set=search.cache=none"]) as (node,):
             words, lines = measure(settings, node)

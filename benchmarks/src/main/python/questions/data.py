@@ -36,7 +36,7 @@ class Corpus:
     """The definitions themselves, or blends of them if more rows are wanted than there are."""
 
     def __init__(self, rows: int, model: str | None = None) -> None:
-        wordnet.make()
+        wordnet.make_texts()
         embeddings = Embeddings(model)
         self._folder = embeddings.folder
         lines = wordnet.TEXTS.read_text(encoding="utf-8").splitlines()

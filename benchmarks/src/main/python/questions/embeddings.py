@@ -25,6 +25,7 @@ class Embeddings:
 
     def of_definitions(self, texts: Sequence[str], start: int, end: int) -> Any:
         if self._model is None:
+            wordnet.make()
             return texmex.read(wordnet.VECTORS)[start:end]
         return self.of(f"definitions-{start}-{end}", texts[start:end])
 

@@ -21,7 +21,8 @@ def parser() -> commandline.Parser:
     made = commandline.Parser(
         PROG,
         "Measures a node whose collection is larger than its heap, beside LanceDB. Linux only.",
-        "Writes scale.md. Takes about 40 minutes, and 20 GB of disk for a million rows.",
+        "Writes scale-load.md and scale.md. Takes about 40 minutes, and 20 GB of disk for a\n"
+        "million rows.",
     )
     add = made.add_argument
     add("--rows", type=positive, default=1_000_000, metavar="N", help="default 1000000")
@@ -29,12 +30,13 @@ def parser() -> commandline.Parser:
     add("--index", choices=["auto", "hnsw", "ivf"], default="auto", help="default auto")
     add("--no-peers", action="store_true", help="leave LanceDB out")
     add("--no-store", action="store_true", help="leave the trials on S3 out")
+    add("--load", action="store_true", help="measure only the load and the start")
     add(
         "--growth",
         action="store_true",
         help="instead compare directories of --rows and of ten times as many; scale-growth.md",
     )
-    options.add_out(add, "scale.md goes")
+    options.add_out(add, "the pages go")
     return made
 
 
@@ -43,21 +45,36 @@ def _with_heap(mebibytes: int) -> None:
     os.environ["VICINAL_JAVA_OPTS"] = f"{flags} -Xmx{mebibytes}m"
 
 
-def _beside_lance(settings: argparse.Namespace) -> tuple[str, list[str]]:
-    """The first words of the page, and its tables."""
+def _write(settings: argparse.Namespace, name: str, words: str, lines: list[str]) -> None:
+    command = commandline.command(parser(), settings, options.PLACES)
+    page.write(settings.out, name, words, lines, command)
+
+
+def _beside_lance(settings: argparse.Namespace) -> None:
     from scale import data, engines, lake, store, trials
 
     _with_heap(settings.heap)
     blends = data.Blends(settings.rows)
     lance = None if settings.no_peers else engines.Lance(WORK / "lance")
+    words = (
+        f"{blends.rows:,} rows of {data.DIMENSION} components and {data.TEXT_BYTES} bytes of text."
+        f" The node has {settings.heap} MiB of heap."
+    )
     with contextlib.ExitStack() as running:
-        s3 = None if settings.no_store else running.enter_context(store.running(WORK / "store"))
+        running.callback(shutil.rmtree, WORK / "lance", ignore_errors=True)
+        has_store = not (settings.no_store or settings.load)
+        s3 = running.enter_context(store.running(WORK / "store")) if has_store else None
         # The same queries are sent to two collections, of which only one would cache results.
         flags = ["--set=search.cache=none", processes.USUAL_WARM_UP]
         flags += s3.node_options() if s3 else []
         (node,) = running.enter_context(processes.cluster(1, WORK / "node", options=flags))
         vicinal = engines.Vicinal(node, settings.index)
-        columns, efforts = trials.compare([vicinal, lance] if lance else [vicinal], blends)
+        both: list[engines.Engine] = [vicinal, lance] if lance else [vicinal]
+        loads = {engine.name: trials.load_and_start(engine, blends) for engine in both}
+        _write(settings, "scale-load", words, _table("", loads))
+        if settings.load:
+            return
+        columns, efforts = trials.compare(both, blends)
         effort, segments = efforts[vicinal.name], vicinal.segments()
         filters = trials.filters(vicinal, blends, effort)
         remote = lake.compare(s3, vicinal, lance, blends, efforts) if s3 else {}
@@ -65,12 +82,7 @@ def _beside_lance(settings: argparse.Namespace) -> tuple[str, list[str]]:
         filters.append(trials.churn(vicinal, blends, effort))
         vicinal.drop()
         shares = [trials.share_of_checks(vicinal, blends, index) for index in ("ivf", "hnsw")]
-    shutil.rmtree(WORK / "lance", ignore_errors=True)
-    words = (
-        f"{blends.rows:,} rows of {data.DIMENSION} components and {data.TEXT_BYTES} bytes of text."
-        f" The node has {settings.heap} MiB of heap, and ends with {segments} segments."
-    )
-    return words, [
+    lines = [
         *_table("", columns),
         "",
         *tables.table(["filter", "recall@10", "CPU, ms", "against none", "if new"], filters),
@@ -80,9 +92,10 @@ def _beside_lance(settings: argparse.Namespace) -> tuple[str, list[str]]:
         *tables.table([f"index of {trials.CHECKED_ROWS:,} rows", "CPU of recall checks"], shares),
         *(["", *_table(f"on S3, {store.DELAY_MILLIS} ms away", remote)] if remote else []),
     ]
+    _write(settings, "scale", f"{words} It ends with {segments} segments.", lines)
 
 
-def _growth(settings: argparse.Namespace) -> tuple[str, list[str]]:
+def _growth(settings: argparse.Namespace) -> None:
     from scale import data, growth
 
     _with_heap(growth.HEAP_MIB)
@@ -91,7 +104,7 @@ def _growth(settings: argparse.Namespace) -> tuple[str, list[str]]:
         f"Spark builds directories of rows with {data.SHORT_DIMENSION} components. A node with"
         f" {growth.HEAP_MIB} MiB of heap attaches each, with a cache of a tenth of its size."
     )
-    return words, _table("", columns)
+    _write(settings, "scale-growth", words, _table("", columns))
 
 
 def _table(title: str, columns: dict[str, dict[str, str]]) -> list[str]:
@@ -103,13 +116,16 @@ def _table(title: str, columns: dict[str, dict[str, str]]) -> list[str]:
 def main() -> None:
     settings = parser().parse_args()
     environment.enter("scale")
-    for distribution in ("pyarrow", "lancedb", "pyspark"):
+    for distribution in ("pyarrow", "lancedb"):
         environment.install(distribution)
-    # It builds the node too, which must neither be stale nor lose its jars while it runs.
-    spark_session.jar()
-    words, lines = _growth(settings) if settings.growth else _beside_lance(settings)
-    command = commandline.command(parser(), settings, options.PLACES)
-    page.write(settings.out, "scale-growth" if settings.growth else "scale", words, lines, command)
+    if settings.growth or not settings.load:
+        environment.install("pyspark")
+        # It builds the node too, which must neither be stale nor lose its jars while it runs.
+        spark_session.jar()
+    if settings.growth:
+        _growth(settings)
+    else:
+        _beside_lance(settings)
 
 
 if __name__ == "__main__":

@@ -11,7 +11,7 @@ import re
 import select
 import shutil
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any, Protocol
 
 import lancedb
@@ -99,6 +99,38 @@ def resident(folder: pathlib.Path) -> Iterator[None]:
         yield
 
 
+@contextlib.contextmanager
+def stream(node: processes.Node, collection: str, schema: Any) -> Iterator[Callable[[Any], None]]:
+    """Gives a function that writes a batch, and returns when it is acknowledged."""
+    descriptor = flight.FlightDescriptor.for_path(collection)
+    with flight.connect(f"grpc://127.0.0.1:{node.flight}") as client:
+        writer, acknowledgements = client.do_put(descriptor, schema)
+
+        def write(rows: Any) -> None:
+            writer.write_batch(rows)
+            if acknowledgements.read() is None:
+                # Closing the stream raises what ended it, if the node has said so.
+                raise Refused(f"node {node.name} has ended the stream to {collection}")
+
+        with writer:
+            yield write
+
+
+def await_idle(nodes: list[processes.Node], seconds: int = IDLE_SECONDS) -> None:
+    """Until no node has merged or checked the recall for so long."""
+    began = busy_at = time.monotonic()
+    # The heartbeats between replicas take about as much again.
+    share = IDLE_SHARE if len(nodes) == 1 else 2 * IDLE_SHARE
+    while time.monotonic() - busy_at < seconds:
+        if busy_at - began > LONGEST_MERGE_SECONDS:
+            raise Refused(f"waited {LONGEST_MERGE_SECONDS} s for the nodes to be idle")
+        before = [processes.cpu_seconds(node.process) for node in nodes]
+        time.sleep(IDLE_SECONDS)
+        after = [processes.cpu_seconds(node.process) for node in nodes]
+        if max(now - then for then, now in zip(before, after, strict=True)) >= share * IDLE_SECONDS:
+            busy_at = time.monotonic()
+
+
 class Vicinal:
     name = "Vicinal"
 
@@ -131,14 +163,9 @@ class Vicinal:
     def upsert(self, batches: Iterator[Any]) -> None:
         """Returns when the rows are sealed and merged."""
         first = next(batches)
-        descriptor = flight.FlightDescriptor.for_path(self.collection)
-        with flight.connect(f"grpc://127.0.0.1:{self.node.flight}") as client:
-            writer, acknowledgements = client.do_put(descriptor, first.schema)
-            with writer:
-                for batch in itertools.chain([first], batches):
-                    writer.write_batch(batch)
-                    if acknowledgements.read() is None:
-                        break  # Closing the stream raises what ended it.
+        with stream(self.node, self.collection, first.schema) as write:
+            for batch in itertools.chain([first], batches):
+                write(batch)
         self.node.ask(f"{self.path}/flush", b"")
         self.await_idle(REST_SECONDS)
 
@@ -154,15 +181,7 @@ class Vicinal:
                 raise Refused(f"cannot drop {self.collection}: {answer.read()!r}")
 
     def await_idle(self, seconds: int = IDLE_SECONDS) -> None:
-        """Until no merge and no check of recall has run for so long."""
-        began = busy_at = time.monotonic()
-        while time.monotonic() - busy_at < seconds:
-            if busy_at - began > LONGEST_MERGE_SECONDS:
-                raise Refused(f"waited {LONGEST_MERGE_SECONDS} s for the node to be idle")
-            before = self.cpu_seconds()
-            time.sleep(IDLE_SECONDS)
-            if self.cpu_seconds() - before >= IDLE_SHARE * IDLE_SECONDS:
-                busy_at = time.monotonic()
+        await_idle([self.node], seconds)
 
     def stop(self) -> None:
         self.node.kill()

@@ -93,7 +93,7 @@ def _cold(engine: Engine, blends: Blends, effort: Effort) -> tuple[float, float]
     return statistics.median(millis), statistics.median(read)
 
 
-def _load_and_start(engine: Engine, blends: Blends) -> dict[str, str]:
+def load_and_start(engine: Engine, blends: Blends) -> dict[str, str]:
     say(f"{engine.name}: loading {blends.rows:,} rows")
     cpu, written = engine.cpu_seconds(), io_bytes(engine, "write_bytes")
     engine.load(blends)
@@ -118,8 +118,8 @@ def _load_and_start(engine: Engine, blends: Blends) -> dict[str, str]:
 def compare(
     engines: list[Engine], blends: Blends
 ) -> tuple[dict[str, dict[str, str]], dict[str, Effort]]:
-    """The column of each engine, and the effort that it was searched with."""
-    columns = {engine.name: _load_and_start(engine, blends) for engine in engines}
+    """The column of each loaded engine, and the effort that it was searched with."""
+    columns: dict[str, dict[str, str]] = {engine.name: {} for engine in engines}
     efforts = {}
     with contextlib.ExitStack() as locked:
         for engine in engines:

@@ -4,7 +4,7 @@ import pathlib
 
 from ann import tables
 from ann.commandline import say
-from scale import data, store
+from scale import data, engines, store
 
 from cluster import processes
 from shared_segments import collection
@@ -16,14 +16,14 @@ WAYS = {"one node": (1, False), "three replicas": (3, False), "three, shared": (
 
 def _load(nodes: list[processes.Node], rows: int) -> list[tuple[float, float]]:
     """The CPU seconds of each node, and those of its JIT compilers among them."""
-    films = collection.films()
     before = [processes.cpu_seconds(node.process) for node in nodes]
     compiled = [processes.compiler_seconds(node.process) for node in nodes]
-    with collection.stream(nodes[0], NAME, collection.batch(films, 0).schema) as write:
+    with engines.stream(nodes[0], NAME, collection.batch(0).schema) as write:
         for number in range(-(-rows // data.BATCH)):
-            write(collection.batch(films, number))
+            write(collection.batch(number))
     collection.flush(nodes, NAME)
-    after = collection.cpu_at_rest(nodes)
+    engines.await_idle(nodes, engines.REST_SECONDS)
+    after = [processes.cpu_seconds(node.process) for node in nodes]
     return [
         (after[place] - before[place], processes.compiler_seconds(node.process) - compiled[place])
         for place, node in enumerate(nodes)

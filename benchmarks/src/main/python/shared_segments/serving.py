@@ -31,7 +31,7 @@ def _round(nodes: list[processes.Node], name: str, batches: list[Any]) -> list[f
     millis = []
     with contextlib.ExitStack() as streams:
         writers = itertools.cycle(
-            [streams.enter_context(collection.stream(n, name, batches[0].schema)) for n in nodes]
+            [streams.enter_context(engines.stream(n, name, batches[0].schema)) for n in nodes]
         )
         collection.flush(nodes, name)
         for batch in batches:
@@ -39,17 +39,16 @@ def _round(nodes: list[processes.Node], name: str, batches: list[Any]) -> list[f
                 began = time.perf_counter()
                 next(writers)(batch.slice(first, ROWS_OF_WRITE))
                 millis.append(1000 * (time.perf_counter() - began))
-    collection.cpu_at_rest(nodes, PAUSE_SECONDS)
+    engines.await_idle(nodes, PAUSE_SECONDS)
     return millis
 
 
 def _acknowledgements(nodes: list[processes.Node], rounds: range) -> list[float]:
     """The 99th percentile of each collection, over all rounds."""
-    films = collection.films()
     millis: dict[str, list[float]] = {name: [] for name in NAMES}
     for number in rounds:
         numbers = range(number * BATCHES_OF_ROUND, (number + 1) * BATCHES_OF_ROUND)
-        batches = [collection.batch(films, each) for each in numbers]
+        batches = [collection.batch(each) for each in numbers]
         for name in sorted(NAMES, reverse=number % 2 == 1):
             millis[name] += _round(nodes, name, batches)
     return [float(numpy.percentile(each, 99)) for each in millis.values()]
@@ -83,7 +82,7 @@ def compare(s3: store.Store, folder: pathlib.Path) -> list[str]:
         say("searches")
         for name in NAMES:
             collection.flush(nodes, name)
-        collection.cpu_at_rest(nodes)
+        engines.await_idle(nodes, engines.REST_SECONDS)
         searches = trials.alternate([_searches(nodes, name) for name in NAMES])
         say("writes while the store is down")
         s3.is_down = True
