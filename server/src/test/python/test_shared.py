@@ -3,6 +3,7 @@
 import json
 import re
 import secrets
+import urllib.error
 import urllib.request
 from pathlib import Path
 
@@ -53,6 +54,28 @@ def load(node: Node, first: int = ROWS) -> np.ndarray:
             books.upsert(vectors[first:], ids=np.arange(first, ROWS))
         books.flush()
     return vectors
+
+
+def test_a_node_without_a_store_refuses_the_key_but_keeps_the_property(site: Site) -> None:
+    (node,) = site.start(1)
+    definition = {"name": "books", "vectors": {"v": {"dimension": 2}}}
+    refusal = "shared is true, but this node has no shared.location"
+
+    def create(**more):
+        body = json.dumps(definition | more).encode()
+        headers = {"Authorization": f"Bearer {ADMIN}", "Content-Type": "application/json"}
+        request = urllib.request.Request(f"http://{node.rest}/v1/collections", body, headers)
+        with urllib.request.urlopen(request) as response:
+            return json.load(response)
+
+    with pytest.raises(vicinal.InvalidInputError, match=refusal):
+        load(node)
+    with pytest.raises(urllib.error.HTTPError) as refused:
+        create(shared=True)
+    created = create(properties={"vicinal.shared": "true"})
+
+    assert refusal in refused.value.read().decode()
+    assert created["collection"]["properties"] == {"vicinal.shared": "true"}
 
 
 def test_the_store_gets_the_files_of_a_segment_once_it_allows_that(site: Site) -> None:

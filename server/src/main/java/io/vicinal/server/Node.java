@@ -413,7 +413,11 @@ public final class Node implements AutoCloseable {
     ObservedCalls observer = new ObservedCalls(counters, log);
     FlightAccess guarded = request -> new Interceptor(batches, callers.identify(request), counters);
     return FlightService.start(
-        guarded.embeddingWith(models), options, started(database).allocator(), observer, memory);
+        guarded.onNode(models, () -> admin().shared().requireStore()),
+        options,
+        started(database).allocator(),
+        observer,
+        memory);
   }
 
   /** This node, as its warm-up sees it. */

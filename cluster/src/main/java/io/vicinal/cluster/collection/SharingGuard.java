@@ -39,7 +39,8 @@ public final class SharingGuard {
 
   /** Checks a change of a schema, if it sets the property. It may wait for the store. */
   public void checkChange(String collection, CollectionSchema former, CollectionSchema next) {
-    if (!SharingRules.request(former).equals(SharingRules.request(next))) {
+    boolean staysShared = SharingRules.isShared(former) && SharingRules.isShared(next);
+    if (!staysShared && !SharingRules.request(former).equals(SharingRules.request(next))) {
       checkNew(collection, next);
     }
   }

@@ -143,6 +143,16 @@ public final class SharedSegments implements AutoCloseable {
     }
   }
 
+  /** Refuses a request for a shared collection if the node has no store. */
+  public void requireStore() {
+    if (!hasStore()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "shared is true, but this node has no shared.location; set that option on every node, or"
+              + " leave out shared");
+    }
+  }
+
   boolean hasStore() {
     return store.isPresent();
   }

@@ -227,6 +227,20 @@ public record CollectionDocument(
         shared);
   }
 
+  /**
+   * As {@link #toSpec()}, for a node that is to create the collection.
+   *
+   * @param requireStore throws if the node has no store. It runs for the key {@code shared}, but
+   *     not for the property, which earlier releases took from any client
+   */
+  public CollectionSpec toSpec(Runnable requireStore) {
+    CollectionSpec spec = toSpec();
+    if (Boolean.TRUE.equals(shared)) {
+      requireStore.run();
+    }
+    return spec;
+  }
+
   /** What the document describes; ranges are checked here. */
   public CollectionSpec toSpec() {
     SchemaCost.chargeShards(

@@ -71,6 +71,7 @@ import io.vicinal.server.flight.call.CallMemory;
 import io.vicinal.server.flight.call.Limits;
 import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
+import io.vicinal.server.flight.collection.FlightAccess;
 import io.vicinal.server.text.DocumentModels;
 import io.vicinal.server.text.TextInput;
 import io.vicinal.server.text.TextIntake;
@@ -147,13 +148,15 @@ final class FlightActions {
   private final boolean tellsSchemaIds;
   private final BufferAllocator allocator;
   private final DocumentModels models;
+  private final Runnable requireSharedStore;
 
   FlightActions(
       BatchDatabase batches,
       ProtocolVersion version,
       BufferAllocator allocator,
-      DocumentModels models) {
-    this.models = models;
+      FlightAccess node) {
+    this.models = node.models();
+    this.requireSharedStore = node::requireSharedStore;
     this.version = version;
     this.tellsSchemaIds = version.isAtLeast(ProtocolVersion.SCHEMA_IDS);
     this.batches = batches;
@@ -249,8 +252,8 @@ final class FlightActions {
   }
 
   private CollectionDescription create(byte[] body) {
-    CollectionSpec spec = Json.readRequest(body, CollectionDocument.class, "collection").toSpec();
-    return describe(database.createCollection(spec));
+    CollectionDocument wanted = Json.readRequest(body, CollectionDocument.class, "collection");
+    return describe(database.createCollection(wanted.toSpec(requireSharedStore)));
   }
 
   private Object document(String type, byte[] body) {
@@ -445,7 +448,8 @@ final class FlightActions {
 
   private CollectionDescription stage(byte[] body) {
     CollectionStaging wanted = Json.readRequest(body, CollectionStaging.class, "body");
-    return describe(database.stageCollection(wanted.collection().toSpec(), wanted.keep()));
+    CollectionSpec spec = wanted.collection().toSpec(requireSharedStore);
+    return describe(database.stageCollection(spec, wanted.keep()));
   }
 
   private CollectionReference openCheckpoint(byte[] body) {

@@ -259,8 +259,7 @@ final class VicinalFlightProducer implements FlightProducer {
       return SearchAction.run(batches, body, version, limits.allocator());
     }
     if (!action.equals(Actions.SEARCH_TABLE)) {
-      FlightActions actions =
-          new FlightActions(batches, version, limits.allocator(), access.models());
+      FlightActions actions = new FlightActions(batches, version, limits.allocator(), access);
       return CurrentAttempt.call(CallOrigin.attempt(context), () -> actions.run(action, body));
     }
     return new TableSearchAction(

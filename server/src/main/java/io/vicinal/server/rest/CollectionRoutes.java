@@ -35,9 +35,11 @@ final class CollectionRoutes {
   private static final String PURGE = "purge";
 
   private final Function<Caller, VectorDatabase> database;
+  private final Runnable requireSharedStore;
 
-  CollectionRoutes(Function<Caller, VectorDatabase> database) {
+  CollectionRoutes(Function<Caller, VectorDatabase> database, Runnable requireSharedStore) {
     this.database = database;
+    this.requireSharedStore = requireSharedStore;
   }
 
   List<Route> routes() {
@@ -63,7 +65,7 @@ final class CollectionRoutes {
   private void create(Exchange exchange) {
     exchange.advise(Remedy.SCHEMA);
     exchange.allowParameters();
-    CollectionSpec spec = exchange.body(CollectionDocument.class).toSpec();
+    CollectionSpec spec = exchange.body(CollectionDocument.class).toSpec(requireSharedStore);
     exchange.answer(201, describe(database.apply(exchange.caller()).createCollection(spec)));
   }
 

@@ -83,7 +83,9 @@ public final class RestService implements AutoCloseable, ReadinessWatch.Listener
       Readiness readiness,
       NodeMetrics metrics) {
     return Stream.of(
-            new CollectionRoutes(served.database()).routes(),
+            new CollectionRoutes(
+                    served.database(), () -> served.admin().get().shared().requireStore())
+                .routes(),
             new RecordRoutes(
                     served.database(), served.models(), served.schemas(), configuration.scanLimit())
                 .routes(),

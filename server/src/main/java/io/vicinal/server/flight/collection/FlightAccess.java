@@ -20,8 +20,11 @@ public interface FlightAccess {
     return DocumentModels.NONE;
   }
 
-  /** The same access, to a node with those models. */
-  default FlightAccess embeddingWith(DocumentModels models) {
+  /** Throws if the node has no store for shared collections. */
+  default void requireSharedStore() {}
+
+  /** The same access, to a node with those models and that check of its store. */
+  default FlightAccess onNode(DocumentModels models, Runnable requireSharedStore) {
     return new FlightAccess() {
       @Override
       public BatchDatabase open(ClientRequest request) {
@@ -31,6 +34,11 @@ public interface FlightAccess {
       @Override
       public DocumentModels models() {
         return models;
+      }
+
+      @Override
+      public void requireSharedStore() {
+        requireSharedStore.run();
       }
     };
   }
