@@ -36,11 +36,29 @@ class ChaosIT {
     // To fill the memory of three nodes would take all of the time.
     List<Fault.Kind> kinds =
         Hosting.PROCESSES.faults(3).stream()
+            .filter(kind -> !kind.isOfStore())
             .filter(kind -> kind != Fault.Kind.MEMORY_FULL && !OF_MAINTENANCE.contains(kind))
             .toList();
     ChaosTrial trial =
         new ChaosTrial(TrialPlan.chaos(3, kinds, TIME), Seed.ofRun().value(), System.out);
     trial.run(folder);
+    System.out.println(trial.summary());
+  }
+
+  @Test
+  @Tag("slow") // SharedSegmentsIT has these faults in one process.
+  @Timeout(value = 15, unit = TimeUnit.MINUTES)
+  @EnabledOnOs(OS.LINUX)
+  void sharedCollectionsSurviveFaultsOfTheStoreAndOfTheNodes(@TempDir Path folder)
+      throws Exception {
+    List<Fault.Kind> kinds =
+        List.of(
+            Fault.Kind.STORE_OUTAGE, Fault.Kind.DAMAGED_OBJECT, Fault.Kind.KILL, Fault.Kind.PAUSE);
+    ChaosTrial trial =
+        new ChaosTrial(TrialPlan.chaos(3, kinds, TIME), Seed.ofRun().value(), System.out);
+
+    trial.run(folder);
+
     System.out.println(trial.summary());
   }
 

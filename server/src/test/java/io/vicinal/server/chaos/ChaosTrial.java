@@ -87,6 +87,7 @@ final class ChaosTrial {
       clients
           .names()
           .ifPresent(names -> await("an alias").atMost(PATIENCE).until(names.renames()::hasAlias));
+      Optional<StoreAudit> audit = cluster.store().map(StoreAudit::new);
       long end = System.nanoTime() + plan.time().toNanos();
       while (System.nanoTime() - end < 0 || faults() < plan.faults()) {
         LongSupplier answers =
@@ -94,6 +95,7 @@ final class ChaosTrial {
         meet(schedule.next(), cluster, clients, new Random(random.nextLong()));
         requireCommits(clients.transactions(), cluster);
         awaitAnswers(answers, plan.histories().calls());
+        audit.ifPresent(store -> store.requireReferencedObjects(cluster.members()));
       }
       say("everything stops, and starts again for a look at what is there");
       clients.stop();
@@ -105,7 +107,7 @@ final class ChaosTrial {
       cluster.begin(last, random);
       cluster.end(last);
       cluster.awaitReady();
-      checkRemains(cluster, clients);
+      checkRemains(cluster, clients, audit);
     } finally {
       // Also beside another failure, which they may explain.
       problems.stream().distinct().limit(PROBLEMS_SHOWN).forEach(this::say);
@@ -125,7 +127,7 @@ final class ChaosTrial {
     checked.append(", at most " + unready + " s until all nodes were ready after a fault");
   }
 
-  private void checkRemains(Cluster cluster, Clients clients)
+  private void checkRemains(Cluster cluster, Clients clients, Optional<StoreAudit> audit)
       throws IOException, InterruptedException {
     clients
         .moves()
@@ -142,6 +144,7 @@ final class ChaosTrial {
     long commits = clients.transactions().stream().mapToLong(TransactionClient::acknowledged).sum();
     checked.append(", " + commits + " transactions");
     clients.columns().ifPresent(client -> checkColumns(client, cluster));
+    audit.ifPresent(store -> checked.append(", " + store.requireSettled(cluster.members())));
     long records = Remains.flushAndKill(cluster.members());
     // First, since the digests open the files for writing.
     if (plan.kinds().stream().anyMatch(Fault.Kind::isDamage)) {

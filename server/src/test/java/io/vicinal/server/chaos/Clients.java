@@ -2,14 +2,17 @@ package io.vicinal.server.chaos;
 
 import static org.awaitility.Awaitility.await;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.TableLayout;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.SharingRules;
 import io.vicinal.testkit.history.HistoryClient;
 import io.vicinal.testkit.history.HistoryRun;
 import java.time.Duration;
@@ -21,6 +24,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -62,6 +66,8 @@ final class Clients implements AutoCloseable {
 
   private final int lanes;
   private final int slowdown;
+  private final boolean isShared;
+  private final List<VectorCollection> shared = new CopyOnWriteArrayList<>();
   private final Progress progress;
   private final Queue<String> problems;
   private final List<VectorDatabase> connections = new ArrayList<>();
@@ -101,6 +107,7 @@ final class Clients implements AutoCloseable {
       Queue<String> problems) {
     this.lanes = plan.histories().abreast();
     this.slowdown = plan.slowdown();
+    this.isShared = plan.isShared();
     this.progress = progress;
     this.problems = problems;
     this.damages = cluster.damages();
@@ -152,6 +159,21 @@ final class Clients implements AutoCloseable {
         plan.has(Fault.Kind.SCHEMA_CHANGE)
             ? Optional.of(beginColumns(members.get(0), new Random(random.nextLong())))
             : Optional.empty();
+    if (isShared) {
+      Random own = new Random(random.nextLong());
+      repeat(() -> flush(shared.get(own.nextInt(shared.size()))), RARE_PAUSE_MILLIS);
+    }
+  }
+
+  /** Has one node seal its replicas, so that replicas seal at different entries. */
+  private static void flush(VectorCollection collection) {
+    try {
+      collection.flush();
+    } catch (VicinalException e) {
+      if (!isOfFault(e)) {
+        throw e;
+      }
+    }
   }
 
   private BalancedWriters beginBalanced(Balancer balancer, List<Member> members) {
@@ -188,13 +210,25 @@ final class Clients implements AutoCloseable {
     return client;
   }
 
-  private List<VectorCollection> create(CollectionSpec spec, Member through) {
+  private List<VectorCollection> create(CollectionSpec plain, Member through) {
+    CollectionSpec spec = isShared ? shared(plain) : plain;
     try (VectorDatabase database = through.connectPatiently()) {
       untilServed(Executors.callable(database.createCollection(spec)::awaitLatest, spec));
     }
-    return connections.stream()
-        .map(connection -> untilServed(() -> connection.collection(spec.name())))
-        .toList();
+    List<VectorCollection> opened =
+        connections.stream()
+            .map(connection -> untilServed(() -> connection.collection(spec.name())))
+            .toList();
+    if (isShared) {
+      shared.addAll(opened);
+    }
+    return opened;
+  }
+
+  private static CollectionSpec shared(CollectionSpec plain) {
+    CollectionSchema schema = plain.schema();
+    TableLayout layout = schema.layout().withProperties(Map.of(SharingRules.PROPERTY, "true"));
+    return new CollectionSpec(plain.name(), schema.withLayout(layout), plain.shards());
   }
 
   /**

@@ -44,6 +44,7 @@ final class Cluster implements AutoCloseable {
   private final List<Volume> volumes = new ArrayList<>();
   private final VolumeRestore restore = new VolumeRestore();
   private Optional<Balancer> balancer = Optional.empty();
+  private Optional<SharedFolder> store = Optional.empty();
 
   private Cluster(Network network) {
     this.network = network;
@@ -63,6 +64,9 @@ final class Cluster implements AutoCloseable {
                 ? HostNetwork.create(plan.nodes())
                 : new RelayNetwork(plan.nodes()));
     try {
+      if (plan.isShared()) {
+        cluster.store = Optional.of(SharedFolder.create(folder));
+      }
       for (int node = 0; node < plan.nodes(); node++) {
         cluster.add(plan, node, folder.resolve(Network.name(node)));
       }
@@ -100,6 +104,7 @@ final class Cluster implements AutoCloseable {
     if (plan.has(Fault.Kind.KEY_ROTATION)) {
       process.set("encryption.key", "file:" + process.keyFile());
     }
+    store.ifPresent(shared -> process.set("shared.location", shared.location()));
     if (plan.hosting() == Hosting.HOSTS) {
       process.scrubEvery(Duration.ofSeconds(plan.slowdown()));
     }
@@ -131,6 +136,11 @@ final class Cluster implements AutoCloseable {
   /** What is in front of the nodes, if they are on separate hosts. */
   Optional<Balancer> balancer() {
     return balancer;
+  }
+
+  /** Where the nodes share their segments, if they do. */
+  Optional<SharedFolder> store() {
+    return store;
   }
 
   DamageLedger damages() {
@@ -209,6 +219,8 @@ final class Cluster implements AutoCloseable {
       }
       case KEY_ROTATION -> KeyRotation.rotate(processes, random);
       case SCHEMA_CHANGE -> columns.makeRound(members().get(random.nextInt(living.size())));
+      case STORE_OUTAGE -> unmountStore();
+      case DAMAGED_OBJECT -> store.orElseThrow().damageObject(random);
       case MEMORY_FULL -> Ballast.fill(members().get(0), random);
       case SLOW_FSYNC -> machines(fault).forEach(machine -> machine.delaySyncs(SYNC_DELAY));
       case CLOCK_JUMP -> machines(fault).forEach(machine -> machine.shiftClock(jump(random)));
@@ -226,6 +238,21 @@ final class Cluster implements AutoCloseable {
     if (fault.kind().isOfMachine() && members.size() == Member.REPLICAS) {
       await(fault + " is felt").atMost(START).until(machines(fault).get(0)::wasFelt);
     }
+  }
+
+  private void unmountStore() throws IOException {
+    store.orElseThrow().unmount();
+    await("a transfer fails")
+        .atMost(START)
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .until(
+            () -> {
+              double failing = 0;
+              for (ProcessMember process : processes()) {
+                failing += process.metric("vicinal_shared_failing_replicas");
+              }
+              return failing > 0;
+            });
   }
 
   private void restartOnFullDisk(int node) throws IOException {
@@ -282,7 +309,9 @@ final class Cluster implements AutoCloseable {
         }
       }
       case MEMORY_FULL -> Ballast.drop(members().get(0));
+      case STORE_OUTAGE -> store.orElseThrow().mount();
       case ROLLING_RESTART,
+          DAMAGED_OBJECT,
           FLIPPED_BIT,
           DELETED_FILE,
           LOST_NODE,

@@ -69,6 +69,10 @@ record Fault(Kind kind, List<Integer> nodes, Duration length, boolean patient) {
     KEY_ROTATION,
     /** Columns are added, renamed, widened and dropped. */
     SCHEMA_CHANGE,
+    /** The {@link SharedFolder} is not mounted on any node. */
+    STORE_OUTAGE,
+    /** An object of the {@link SharedFolder} is deleted, or a bit changes in it. */
+    DAMAGED_OBJECT,
     /** Two nodes cannot reach each other, and both reach all others. */
     BROKEN_LINK,
     /** A firewall drops what comes to the Raft port of a node. */
@@ -97,8 +101,14 @@ record Fault(Kind kind, List<Integer> nodes, Duration length, boolean patient) {
     boolean isOfProcess() {
       return isOfMachine()
           || isDamage()
+          || isOfStore()
           || EnumSet.of(KILL, POWER_FAILURE, PAUSE, MEMORY_FULL).contains(this)
           || EnumSet.of(LOST_NODE, KEY_ROTATION, SCHEMA_CHANGE).contains(this);
+    }
+
+    /** Whether it takes a store. A trial with such a fault has shared collections. */
+    boolean isOfStore() {
+      return this == STORE_OUTAGE || this == DAMAGED_OBJECT;
     }
 
     boolean isDamage() {
@@ -110,11 +120,15 @@ record Fault(Kind kind, List<Integer> nodes, Duration length, boolean patient) {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Those of a list with commas, or "all" that are possible. */
+    /** Those of a list with commas, where "all" stands for the possible ones without a store. */
     static List<Kind> parse(String options, List<Kind> possible) {
-      return options.equals("all")
-          ? possible
-          : Stream.of(options.split(",", -1)).map(option -> named(option, possible)).toList();
+      return Stream.of(options.split(",", -1))
+          .flatMap(
+              option ->
+                  option.equals("all")
+                      ? possible.stream().filter(kind -> !kind.isOfStore())
+                      : Stream.of(named(option, possible)))
+          .toList();
     }
 
     private static Kind named(String option, List<Kind> possible) {
@@ -168,6 +182,7 @@ record Fault(Kind kind, List<Integer> nodes, Duration length, boolean patient) {
             case BROKEN_LINK -> 2;
             case POWER_FAILURE, ROLLING_RESTART, ALL_DISKS_FULL, RESTORED_VOLUMES -> living.size();
             case LATENCY, RESETS, LOSS, MEMORY_FULL, KEY_ROTATION, SCHEMA_CHANGE -> 0;
+            case STORE_OUTAGE, DAMAGED_OBJECT -> 0;
           };
       if (kind == Kind.LOST_NODE) {
         living.remove(all.get(0));

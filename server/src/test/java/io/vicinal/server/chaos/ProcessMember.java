@@ -212,6 +212,18 @@ final class ProcessMember implements Member {
     }
   }
 
+  /** The value of a metric without labels. */
+  double metric(String name) throws IOException {
+    try (InputStream answer = rest("/metrics").toURL().openStream()) {
+      return new String(answer.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> line.startsWith(name + " "))
+          .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+          .findFirst()
+          .orElseThrow();
+    }
+  }
+
   private File log() {
     return folder.resolve("log").toFile();
   }

@@ -93,6 +93,11 @@ record TrialPlan(
     return kinds.stream().anyMatch(Fault.Kind::isOfMachine);
   }
 
+  /** Whether the nodes have a store, through which the collections share their segments. */
+  boolean isShared() {
+    return kinds.stream().anyMatch(Fault.Kind::isOfStore);
+  }
+
   boolean has(Fault.Kind kind) {
     return kinds.contains(kind);
   }

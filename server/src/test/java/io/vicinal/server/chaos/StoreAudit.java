@@ -1,0 +1,150 @@
+package io.vicinal.server.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.vicinal.api.VectorDatabase;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.SharingRules;
+import io.vicinal.core.catalog.Catalog;
+import io.vicinal.core.catalog.CatalogEntry;
+import io.vicinal.core.io.FileSystemDirectory;
+import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.manifest.Manifest;
+import io.vicinal.core.manifest.ManifestStore;
+import io.vicinal.core.shared.SharedSegment;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.awaitility.core.ThrowingRunnable;
+
+/**
+ * Compares the store of a trial with the ledgers in the nodes' manifests. The nodes run meanwhile,
+ * so each check waits for a moment at which it holds.
+ */
+final class StoreAudit {
+  private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+  private final SharedFolder store;
+  private final Set<UUID> published = new HashSet<>();
+
+  StoreAudit(SharedFolder store) {
+    this.store = store;
+  }
+
+  /** Requires that the store has all objects of all live segments. Clients may write meanwhile. */
+  void requireReferencedObjects(List<Member> members) {
+    awaitSuccess(
+        "every referenced object exists",
+        () -> {
+          flush(members.get(0));
+          Map<UUID, Integer> referenced = referenced(manifests(members));
+          assertThat(store.objects()).containsAllEntriesOf(referenced);
+          published.addAll(referenced.keySet());
+        });
+  }
+
+  /**
+   * Requires that the store has no other objects, and that every replica has only segments of the
+   * store. No client may write. Returns the result for people.
+   */
+  String requireSettled(List<Member> members) {
+    awaitSuccess(
+        "the store and the replicas agree",
+        () -> {
+          members.forEach(StoreAudit::flush);
+          Map<String, List<Manifest>> shards = manifests(members);
+          assertThat(store.objects()).isNotEmpty().isEqualTo(referenced(shards));
+          shards.forEach(StoreAudit::requireAdopted);
+        });
+    return "%d shared segments seen complete, and only the %d live ones left in the store"
+        .formatted(published.size(), store.objects().size());
+  }
+
+  private static void requireAdopted(String shard, List<Manifest> replicas) {
+    for (Manifest replica : replicas) {
+      assertThat(replica.segments().stream().map(segment -> segment.descriptor()))
+          .as("the segments of a replica of " + shard)
+          .isSubsetOf(live(replicas).stream().map(SharedSegment::descriptor).toList());
+    }
+  }
+
+  private static void awaitSuccess(String what, ThrowingRunnable check) {
+    await(what)
+        .pollInSameThread()
+        .pollInterval(Duration.ofSeconds(1))
+        .atMost(PATIENCE)
+        // A node may be electing, or may replace a manifest while it is read.
+        .ignoreException(VicinalException.class)
+        .untilAsserted(check);
+  }
+
+  /** Brings the ledgers in a node's manifests up to date. */
+  private static void flush(Member member) {
+    try (VectorDatabase database = member.connectPatiently()) {
+      for (CatalogEntry entry : sharedEntries(files(member))) {
+        database.collection(entry.spec().name()).awaitLatest();
+        database.collection(entry.spec().name()).flush();
+      }
+    }
+  }
+
+  private static Map<UUID, Integer> referenced(Map<String, List<Manifest>> shards) {
+    return shards.values().stream()
+        .flatMap(replicas -> live(replicas).stream())
+        .collect(Collectors.toMap(SharedSegment::job, SharedSegment::files));
+  }
+
+  private static List<SharedSegment> live(List<Manifest> replicas) {
+    return replicas.stream()
+        .max(Comparator.comparingLong(manifest -> manifest.position().sequenceNumber()))
+        .orElseThrow()
+        .transactions()
+        .ledger()
+        .segments();
+  }
+
+  /** The newest manifest of each replica, by the name of its shard. */
+  private static Map<String, List<Manifest>> manifests(List<Member> members) {
+    Map<String, List<Manifest>> shards = new TreeMap<>();
+    for (Member member : members) {
+      StorageDirectory data = files(member);
+      for (CatalogEntry entry : sharedEntries(data)) {
+        for (int shard = 0; shard < entry.spec().shards(); shard++) {
+          if (entry.isOn(member.toString(), shard)) {
+            shards
+                .computeIfAbsent(entry.spec().name() + ", shard " + shard, any -> new ArrayList<>())
+                .add(newest(data.subdirectory(entry.directory()), "shard-" + shard));
+          }
+        }
+      }
+    }
+    return shards;
+  }
+
+  private static Manifest newest(StorageDirectory collection, String shard) {
+    // Asking for a directory that a repair has removed would create it.
+    assertThat(collection.subdirectories()).contains(shard);
+    StorageDirectory files = collection.subdirectory(shard);
+    List<Long> versions = ManifestStore.versions(files);
+    assertThat(versions).as("the manifests in " + files.location()).isNotEmpty();
+    return ManifestStore.read(files, versions.get(versions.size() - 1));
+  }
+
+  private static StorageDirectory files(Member member) {
+    return member.encryption().inspect(FileSystemDirectory.open(member.data())).files();
+  }
+
+  private static List<CatalogEntry> sharedEntries(StorageDirectory data) {
+    return Catalog.inspect(data).entries().stream()
+        .filter(entry -> SharingRules.isShared(entry.spec().schema()))
+        .toList();
+  }
+}
