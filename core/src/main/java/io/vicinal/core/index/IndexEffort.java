@@ -11,8 +11,8 @@ import io.vicinal.api.VectorField;
  *     or more, and infinite if they need an exact search
  * @param leastEf the narrowest search of a graph under the default recall target; 0 for an effort
  *     that a request or a field has set
- * @param hasMargin whether to allow for queries that are harder than the rows; false once a check
- *     has shown that they are not
+ * @param hasMargin whether the queries may be harder than the rows; false once a check has shown
+ *     that its sample is not
  * @param maxDistance beyond which the request discards hits, so a target need not hold there
  */
 public record IndexEffort(
@@ -42,6 +42,14 @@ public record IndexEffort(
   /** Whether neither the request nor the field has set it. */
   public boolean isDefault() {
     return leastEf > 0;
+  }
+
+  /**
+   * Whether a search allows for queries that are unlike the rows. The default always does, because
+   * a check may never sample such queries if they are few or repeat themselves.
+   */
+  public boolean allowsForForeignQueries() {
+    return hasMargin || isDefault();
   }
 
   /** Whether it asks for a recall, which must hold whatever that costs. */

@@ -81,15 +81,11 @@ record IvfRecall(RecallCurves ofRows, RecallCurves ofForeign) {
     return ofRows.ef(tried, 1 - Math.max(LEAST_MISSED, missed)).orElse(0);
   }
 
-  /**
-   * The default always allows for foreign queries, since those that come before the next check
-   * would otherwise find far too little.
-   */
   private int targetEf(IndexEffort effort, int k) {
     SearchEffort.RecallTarget target = (SearchEffort.RecallTarget) effort.asked();
     double recall = 1 - MISSED * (1 - target.recall());
     int likeRows = efOf(ofRows, recall, k);
-    if (!effort.hasMargin() && !effort.isDefault()) {
+    if (!effort.allowsForForeignQueries()) {
       return likeRows;
     }
     return ofForeign.recall().isEmpty()

@@ -156,7 +156,8 @@ public final class RecallCalibrator {
    * runs them. The trials scan all vectors, which a search must not wait for if they are mapped.
    */
   private ForeignRecall foreign(RecallCalibration known, IndexEffort effort) {
-    boolean isMissing = effort.hasTarget() && effort.hasMargin() && !known.foreign().isMeasured();
+    boolean isMissing =
+        effort.hasTarget() && effort.allowsForForeignQueries() && !known.foreign().isMeasured();
     if (!isMissing || !(vectors instanceof HeapVectors)) {
       return known.foreign();
     }
@@ -240,7 +241,8 @@ public final class RecallCalibrator {
       int k) {
     double ef = ofRows * effort.widening();
     double foreignEf = 0;
-    if (effort.hasMargin() && effort.asked() instanceof SearchEffort.RecallTarget target) {
+    if (effort.allowsForForeignQueries()
+        && effort.asked() instanceof SearchEffort.RecallTarget target) {
       double weight = Math.min(1, Math.sqrt(rows / FULL_MARGIN_ROWS));
       ef *= 1 + weight * margin(target, k);
       ef *= Float.isFinite(known.slack(k, (int) Math.ceil(ef))) ? 1 : 1 + weight * FIXED_EF_MARGIN;

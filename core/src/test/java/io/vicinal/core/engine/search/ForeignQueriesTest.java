@@ -32,6 +32,8 @@ import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.vector.SearchPlan;
 import io.vicinal.testkit.FullRunSource;
+import java.util.Arrays;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
@@ -123,6 +125,26 @@ class ForeignQueriesTest {
           .as("the trials of a copy")
           .isNotEqualTo(ForeignRecall.NONE);
       assertThat(recall(engine, 10, request -> request.withRecallTarget(0.99))).isGreaterThan(0.97);
+    }
+  }
+
+  @Test
+  void foreignQueriesReachTheDefaultAfterACheckHasDroppedTheMargin() {
+    try (CollectionEngine engine = filled(Rows.NEAR_DUPLICATES, Metric.COSINE, IndexType.HNSW)) {
+      engine.checkpoint();
+      IndexEffort checked = new IndexEffort(SearchEffort.RecallTarget.DEFAULT, 1, 64, false);
+      DoubleSummaryStatistics recall = new DoubleSummaryStatistics();
+      try (CheckedShard shard = engine.reader().openSearcher()) {
+        for (int i = 0; i < QUERIES; i++) {
+          DenseVector query = DenseVector.of(anywhere());
+          SearchRequest request = SearchRequest.nearest("v", query, 10);
+          double last =
+              engine.reader().search(request.in(SearchMode.EXACT)).neighbors().get(9).distance();
+          Arrays.stream(shard.distances(shard.segments(), request, List.of(query), checked).get(0))
+              .forEach(distance -> recall.accept(distance <= last * (1 + 1e-6) ? 1 : 0));
+        }
+      }
+      assertThat(recall.getAverage()).isGreaterThan(0.93);
     }
   }
 
