@@ -33,7 +33,7 @@ import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.encryption.TestKeys;
 import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.engine.collection.EngineFixture;
-import io.vicinal.core.engine.merge.Compactor;
+import io.vicinal.core.engine.memory.IndexChoice;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.ReadableFile;
@@ -175,6 +175,22 @@ class IvfCollectionTest {
     }
   }
 
+  /** How often some work logs that auto leaves graphs. */
+  private static long changesOfIndex(Runnable work) {
+    ListAppender<ILoggingEvent> logged = new ListAppender<>();
+    Logger logger = (Logger) LoggerFactory.getLogger(IndexChoice.class);
+    logged.start();
+    logger.addAppender(logged);
+    try {
+      work.run();
+    } finally {
+      logger.detachAppender(logged);
+    }
+    return logged.list.stream()
+        .filter(line -> line.getFormattedMessage().contains("from graphs to inverted files"))
+        .count();
+  }
+
   @Test
   void autoLeavesGraphsOnlyInALargeCollectionThatOutgrowsTheHeapAndStaysSo() {
     MemoryBudget budget = MemoryBudget.ofHeap(256 << 20);
@@ -189,30 +205,26 @@ class IvfCollectionTest {
       awaitWay(books, Way.GRAPH_WALK);
 
       Demand others = new Demand(0, 0, budget.limit(MemoryPart.SEALED));
-      ListAppender<ILoggingEvent> logged = new ListAppender<>();
-      Logger logger = (Logger) LoggerFactory.getLogger(Compactor.class);
-      logged.start();
-      logger.addAppender(logged);
-      try {
-        budget.addDemand(others);
-        awaitWay(books, Way.POSTINGS);
-      } finally {
-        logger.detachAppender(logged);
-      }
+      Runnable outgrow =
+          () -> {
+            budget.addDemand(others);
+            awaitWay(books, Way.POSTINGS);
+          };
 
-      assertThat(logged.list)
-          .map(ILoggingEvent::getFormattedMessage)
-          .filteredOn(line -> line.contains("changes from graphs to inverted files"))
-          .hasSize(1);
+      assertThat(changesOfIndex(outgrow)).isOne();
       awaitWay(few, Way.GRAPH_WALK);
       budget.addDemand(Demand.NONE.minus(others));
     }
 
-    try (EmbeddedDatabase database = EmbeddedDatabase.open(folder, options)) {
-      EmbeddedCollection books = database.collection("books");
-      load(books, 50_000, 53_000);
-      assertFinds(books, 52_001, Way.POSTINGS);
-    }
+    Runnable goOn =
+        () -> {
+          try (EmbeddedDatabase database = EmbeddedDatabase.open(folder, options)) {
+            EmbeddedCollection books = database.collection("books");
+            load(books, 50_000, 53_000);
+            assertFinds(books, 52_001, Way.POSTINGS);
+          }
+        };
+    assertThat(changesOfIndex(goOn)).as("in a shard that has lists").isZero();
   }
 
   @ParameterizedTest

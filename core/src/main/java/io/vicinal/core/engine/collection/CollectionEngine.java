@@ -178,7 +178,8 @@ public final class CollectionEngine implements AutoCloseable {
       SegmentVersions segmentVersions = options.segmentVersions();
       KnownSchemas known = new KnownSchemas(schemas);
       IndexChoice indexes =
-          new IndexChoice(options.budget(), segmentVersions.allowsVersion2(), known);
+          new IndexChoice(
+              options.budget(), segmentVersions.allowsVersion2(), known, directory.location());
       EngineState state = EngineState.of(known, memory, indexer, saved, indexes, freed);
       BuildOptions building = BuildOptions.onCaller(lifetime::requireOpen);
       state.damage().whenFound(() -> DamageMark.write(directory));

@@ -17,7 +17,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Chooses the indexes that a shard writes from now on. Thread safe.
@@ -25,26 +29,70 @@ import java.util.function.BooleanSupplier;
  * <p>Under {@code auto}, a large shard changes to IVF when the graphs and vectors of the whole
  * process no longer fit the heap. It stays so while it is large, since it then frees the very
  * memory whose lack it was chosen for.
- *
- * @param budget of the process
- * @param isAllowed whether every node that may get the shard's segments can read IVF and text
- *     indexes
- * @param schemas of the collection; the current one says what a field asks for
  */
-public record IndexChoice(MemoryBudget budget, BooleanSupplier isAllowed, KnownSchemas schemas) {
+public final class IndexChoice {
+  private static final Logger logger = LoggerFactory.getLogger(IndexChoice.class);
+
   /**
    * A smaller shard keeps its graphs: they take little memory, and lists would save little. A shard
    * that has lists keeps them down to half as many rows.
    */
   static final int LEAST_ROWS = 50_000;
 
-  /** The format of each dense field of a version, by its name, in a shard of these segments. */
+  private final MemoryBudget budget;
+  private final BooleanSupplier isAllowed;
+  private final KnownSchemas schemas;
+  private final String location;
+
+  /** The fields whose change to inverted files has been logged. */
+  private final Set<String> announced = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Creates the choice of the shard at a location.
+   *
+   * @param budget of the process
+   * @param isAllowed whether every node that may get the shard's segments can read IVF and text
+   *     indexes
+   * @param schemas of the collection; the current one says what a field asks for
+   */
+  public IndexChoice(
+      MemoryBudget budget, BooleanSupplier isAllowed, KnownSchemas schemas, String location) {
+    this.budget = budget;
+    this.isAllowed = isAllowed;
+    this.schemas = schemas;
+    this.location = location;
+  }
+
+  /** The budget of the process. */
+  public MemoryBudget budget() {
+    return budget;
+  }
+
+  /**
+   * The format of each dense field of a version, by its name, in a shard of these segments. Every
+   * writer of a segment asks here, so this logs when {@code auto} first leaves graphs.
+   */
   public Map<String, VectorIndexFormat> formats(SchemaVersion version, List<SegmentView> segments) {
     Map<String, VectorIndexFormat> formats = new HashMap<>();
     for (VectorField field : version.schema().vectorFields()) {
-      formats.put(field.name(), IndexFormats.of(type(version, field, segments)));
+      IndexType type = type(version, field, segments);
+      if (type != current(version, field).index() && !hasLists(version, field, segments)) {
+        announceLists(field.name());
+      }
+      formats.put(field.name(), IndexFormats.of(type));
     }
     return formats;
+  }
+
+  private void announceLists(String field) {
+    if (announced.add(field)) {
+      logger.warn(
+          "The field '{}' of {} changes from graphs to inverted files, because the node's graphs"
+              + " and vectors have outgrown its heap. To keep graphs, set the field's index to hnsw"
+              + " and give the node more heap",
+          field,
+          location);
+    }
   }
 
   /** The text indexes that the current schema declares, by the names in a version. */
@@ -82,16 +130,6 @@ public record IndexChoice(MemoryBudget budget, BooleanSupplier isAllowed, KnownS
       }
     }
     return outdated;
-  }
-
-  /** The names of the fields that {@code auto} gives their first lists, for lack of heap. */
-  public List<String> leavingGraphs(SchemaVersion version, List<SegmentView> segments) {
-    return version.schema().vectorFields().stream()
-        .filter(field -> current(version, field).index() == IndexType.AUTO)
-        .filter(field -> type(version, field, segments) == IndexType.IVF)
-        .filter(field -> !hasLists(version, field, segments))
-        .map(VectorField::name)
-        .toList();
   }
 
   private boolean lacksIndex(SegmentView view) {

@@ -35,7 +35,6 @@ import io.vicinal.core.text.TextIndexes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
@@ -84,9 +83,6 @@ public final class Compactor {
 
   /** The compaction whose indexes are being built, until it is given up. */
   private final AtomicReference<@Nullable MergeTarget> building = new AtomicReference<>();
-
-  /** The fields whose change to inverted files has been logged. */
-  private final Set<String> announced = ConcurrentHashMap.newKeySet();
 
   public Compactor(
       EngineState state,
@@ -364,24 +360,11 @@ public final class Compactor {
 
   private Job choose(CheckpointState saved, Occasion occasion, Reservation reservation) {
     MergeTarget target = target(saved, occasion);
-    IndexChoice indexes = state.indexChoice();
-    indexes.leavingGraphs(target.version(), saved.segments()).forEach(this::announceLists);
-    List<SegmentView> outdated = indexes.outdated(target.version(), saved.segments());
+    List<SegmentView> outdated = state.indexChoice().outdated(target.version(), saved.segments());
     return new Job(
         memory.choose(
             own(saved.segments(), occasion), own(outdated, occasion), target, reservation),
         target);
-  }
-
-  private void announceLists(String field) {
-    if (announced.add(field)) {
-      logger.warn(
-          "The field '{}' of {} changes from graphs to inverted files, because the node's graphs"
-              + " and vectors have outgrown its heap. To keep graphs, set the field's index to hnsw"
-              + " and give the node more heap",
-          field,
-          checkpoints.location());
-    }
   }
 
   /** Leaves out the segments that are the leader's to merge, unless a caller asks this replica. */
