@@ -30,8 +30,9 @@ def parser() -> commandline.Parser:
     add("--index", choices=["auto", "hnsw", "ivf"], default="auto", help="default auto")
     add("--no-peers", action="store_true", help="leave LanceDB out")
     add("--no-store", action="store_true", help="leave the trials on S3 out")
-    add("--load", action="store_true", help="measure only the load and the start")
-    add(
+    part = made.add_mutually_exclusive_group().add_argument
+    part("--load", action="store_true", help="measure only the load and the start")
+    part(
         "--growth",
         action="store_true",
         help="instead compare directories of --rows and of ten times as many; scale-growth.md",
@@ -118,7 +119,7 @@ def main() -> None:
     environment.enter("scale")
     for distribution in ("pyarrow", "lancedb"):
         environment.install(distribution)
-    if settings.growth or not settings.load:
+    if not settings.load:
         environment.install("pyspark")
         # It builds the node too, which must neither be stale nor lose its jars while it runs.
         spark_session.jar()

@@ -39,6 +39,7 @@ public final class SharingGuard {
 
   /** Checks a change of a schema, if it sets the property. It may wait for the store. */
   public void checkChange(String collection, CollectionSchema former, CollectionSchema next) {
+    // The property ignores case, so its text can change while the collection stays shared.
     boolean staysShared = SharingRules.isShared(former) && SharingRules.isShared(next);
     if (!staysShared && !SharingRules.request(former).equals(SharingRules.request(next))) {
       checkNew(collection, next);
