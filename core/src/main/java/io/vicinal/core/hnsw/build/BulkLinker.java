@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Rows with the vector of an earlier one wait until the end, and become copies.
- *   <li>Rows above the ground, one in m, are inserted by walks. They get the long edges that tie
- *       clusters together.
+ *   <li>Rows above the ground, one in m, and the first rows of a small graph are inserted by walks.
+ *       They get the long edges that tie clusters together.
  *   <li>The others are linked in rounds of random rows, none larger than the graph: a {@link
  *       CandidateScan}, then {@link RoundLinks}. A row that these cannot serve is inserted by a
  *       walk.
@@ -62,6 +62,12 @@ public final class BulkLinker {
 
   /** Nodes that the first round finds in the graph at least. */
   private static final int SEEDS = 256;
+
+  /**
+   * With sketches, so many first nodes are inserted by full searches. While the graph is this
+   * sparse, they get the edges between topics, which neither rounds nor narrow searches add.
+   */
+  private static final int WIDE_SEEDS = 4096;
 
   /** Longer lists of candidates take more memory than is promised, and are left to walks. */
   private static final int MOST_CANDIDATES = 512;
@@ -278,13 +284,21 @@ public final class BulkLinker {
     void link(int[] rows, int[] nodes, Partition cells, int probes) {
       int[] upper = Arrays.stream(rows).filter(row -> graph.drawLevel(row) > 0).toArray();
       int[] ground = Arrays.stream(rows).filter(row -> graph.drawLevel(row) == 0).toArray();
-      int next = Math.min(ground.length, Math.max(0, SEEDS - nodes.length - upper.length));
+      int seeds = Math.max(0, (cells.isSketched() ? WIDE_SEEDS : SEEDS) - nodes.length);
+      int next = Math.min(ground.length, Math.max(0, seeds - upper.length));
       int[] walked =
           IntStream.concat(Arrays.stream(upper), Arrays.stream(ground, 0, next)).toArray();
       // These walks are for the long edges, and the rounds add near ones. Only wide walks tie
       // small clusters together, but a partition of such clusters has no sketches.
-      insert(
-          walked, cells.isSketched() ? narrowed(NARROW_SHARE, NARROW_SHARE_ABOVE) : narrowed(2, 1));
+      if (cells.isSketched()) {
+        int wide = Math.min(walked.length, seeds);
+        insert(Arrays.copyOf(walked, wide), Breadth.of(parameters.efConstruction()));
+        insert(
+            Arrays.copyOfRange(walked, wide, walked.length),
+            narrowed(NARROW_SHARE, NARROW_SHARE_ABOVE));
+      } else {
+        insert(walked, narrowed(2, 1));
+      }
       place(walked, cells, rows[0]);
       place(nodes, cells, rows[0]);
       int all = nodes.length + rows.length;
