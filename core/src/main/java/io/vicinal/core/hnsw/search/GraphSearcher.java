@@ -8,7 +8,7 @@ import io.vicinal.core.vector.QueryRanks;
 import java.util.function.IntPredicate;
 
 /**
- * Searches a graph: greedy descent through the upper layers, and the searches of one layer. Any
+ * Searches a graph: the descent through the upper layers, and the searches of one layer. Any
  * thread; no locks. The results lie in the pool of the scratch, nearest first.
  *
  * <p>A query is a vector or its code ({@link QueryRanks}), and the ranks are exact or estimated.
@@ -33,6 +33,15 @@ public final class GraphSearcher {
   private static final double EXPANDED = 0.7;
 
   private static final int LEAST_EXPANDED = 64;
+
+  /** Up to this ef, a search descends greedily. */
+  private static final int GREEDY_EF = 24;
+
+  /** Layer 1 is searched with the ef beyond {@link #GREEDY_EF}, divided by this. */
+  private static final int LAYER_1_SHARE = 3;
+
+  /** Higher layers are searched with the ef of layer 1, divided by this. */
+  private static final int HIGHER_SHARE = 4;
 
   private final HnswGraph graph;
   private final IndexVectors vectors;
@@ -67,10 +76,40 @@ public final class GraphSearcher {
     return nearest;
   }
 
+  /**
+   * Finds the entry points of a search of layer 0, and returns their number; they lie in {@link
+   * Scratch#entries}, nearest first. A wide search keeps several candidates in the upper layers
+   * too. A greedy descent often leads a query between two topics to the farther one, and few edges
+   * of layer 0 lead out of a topic.
+   */
+  int enter(QueryRanks query, int ef, Scratch scratch) {
+    long entry = graph.entry();
+    int width = (Math.min(ef, MOST_ADAPTIVE_EF) - GREEDY_EF) / LAYER_1_SHARE;
+    if (width <= 1) {
+      return enterAt(descend(query, entry, 0, scratch), scratch);
+    }
+    int entries = enterAt(HnswGraph.entryNode(entry), scratch);
+    for (int level = HnswGraph.entryLevel(entry); level > 0; level--) {
+      scratch.pool.reset(level == 1 ? width : Math.max(1, width / HIGHER_SHARE));
+      expand(query, entries, level, scratch);
+      entries = Math.min(scratch.pool.size(), scratch.entries.length);
+      for (int i = 0; i < entries; i++) {
+        scratch.entries[i] = scratch.pool.node(i);
+      }
+    }
+    return entries;
+  }
+
+  /** Makes a node the only entry point, and returns their number. */
+  static int enterAt(int node, Scratch scratch) {
+    scratch.entries[0] = node;
+    return 1;
+  }
+
   /** Finds about the {@code ef} nearest nodes of the ground layer (algorithm 2 of the paper). */
   public void search(QueryRanks query, int ef, Scratch scratch) {
     scratch.pool.reset(ef);
-    expand(query, descend(query, graph.entry(), 0, scratch), 0, scratch);
+    expand(query, enterAt(descend(query, graph.entry(), 0, scratch), scratch), 0, scratch);
   }
 
   /**
@@ -81,7 +120,7 @@ public final class GraphSearcher {
   public void walkForNeighbors(QueryRanks query, int start, int level, int ef, Scratch scratch) {
     scratch.pool.reset(ef);
     scratch.pool.expandAtMost(Math.max(LEAST_EXPANDED, (int) Math.ceil(EXPANDED * ef)));
-    expand(query, start, level, scratch);
+    expand(query, enterAt(start, scratch), level, scratch);
   }
 
   /**
@@ -89,11 +128,12 @@ public final class GraphSearcher {
    * those that are not farther than {@code slack} times the rank of the k-th; see {@code
    * RankProfile}.
    *
+   * @param entries the result of {@link #enter}
    * @param slack infinite for a walk of that ef
    */
-  void walkWithin(QueryRanks query, int start, int k, int ef, float slack, Scratch scratch) {
+  void walkWithin(QueryRanks query, int entries, int k, int ef, float slack, Scratch scratch) {
     limit(query, k, ef, slack, scratch.pool);
-    expand(query, start, 0, scratch);
+    expand(query, entries, 0, scratch);
   }
 
   private void limit(QueryRanks query, int k, int ef, float slack, CandidatePool pool) {
@@ -107,10 +147,13 @@ public final class GraphSearcher {
     }
   }
 
-  private void expand(QueryRanks query, int start, int level, Scratch scratch) {
+  private void expand(QueryRanks query, int entries, int level, Scratch scratch) {
     CandidatePool pool = scratch.pool;
-    begin(scratch, start);
-    pool.offer(Candidates.of(rank(query, start, scratch), start));
+    begin(scratch, entries);
+    rankBatch(query, entries, scratch);
+    for (int i = 0; i < entries; i++) {
+      pool.offer(Candidates.of(scratch.ranks[i], scratch.batch[i]));
+    }
     for (int node = pool.expandNearest(); node != IntTable.NONE; node = pool.expandNearest()) {
       int count = unseenNeighbors(node, level, scratch);
       touchList(pool.nearestUnexpanded(), level, scratch);
@@ -135,7 +178,7 @@ public final class GraphSearcher {
    */
   void walkAccepted(
       QueryRanks query,
-      int start,
+      int entries,
       int k,
       int ef,
       float slack,
@@ -145,15 +188,14 @@ public final class GraphSearcher {
     CandidateHeap frontier = scratch.frontier;
     TwoHops hops = scratch.twoHops;
     long mostDistances =
-        hops.isGuarded() && !hasNearMatches(query, start, k, accept, scratch)
+        hops.isGuarded() && !hasNearMatches(query, k, accept, scratch)
             ? hops.abandon()
             : scratch.mostDistances;
     limit(query, k, ef, slack, pool);
     frontier.clear();
-    begin(scratch, start);
-    scratch.batch[0] = start;
-    // Two hops from the start may not reach the matches that the guard has found.
-    int count = hops.isGuarded() ? scratch.gaps.addUnseenMatches(scratch, 1) : 1;
+    begin(scratch, entries);
+    // Two hops from the entry points may not reach the matches that the guard has found.
+    int count = hops.isGuarded() ? scratch.gaps.addUnseenMatches(scratch, entries) : entries;
     ExpandedRanks expanded = scratch.expanded;
     expanded.clear();
     float kth = Float.POSITIVE_INFINITY;
@@ -201,8 +243,8 @@ public final class GraphSearcher {
    * unfiltered walk compares. In many dimensions, the former lie far beyond the rows nearest to the
    * query.
    */
-  private boolean hasNearMatches(
-      QueryRanks query, int start, int k, IntPredicate accept, Scratch scratch) {
+  private boolean hasNearMatches(QueryRanks query, int k, IntPredicate accept, Scratch scratch) {
+    int start = scratch.entries[0];
     if (!scratch.twoHops.hasMatchesAround(graph, start, accept, scratch)) {
       return false;
     }
@@ -225,7 +267,7 @@ public final class GraphSearcher {
     CandidatePool pool = scratch.pool;
     MatchGaps gaps = scratch.gaps;
     pool.reset(ef);
-    begin(scratch, start);
+    begin(scratch, 1);
     pool.offer(Candidates.of(rank(query, start, scratch), start));
     gaps.add(pool.sorted()[0], accept);
     for (int node = pool.expandNearest(); node != IntTable.NONE; node = pool.expandNearest()) {
@@ -247,9 +289,13 @@ public final class GraphSearcher {
         && copies.hasAccepted(node, k);
   }
 
-  private void begin(Scratch scratch, int start) {
+  /** Puts the first entry points into the batch, as the only nodes that were seen. */
+  private void begin(Scratch scratch, int entries) {
     forgetSeen(scratch);
-    scratch.visited.add(start);
+    for (int i = 0; i < entries; i++) {
+      scratch.batch[i] = scratch.entries[i];
+      scratch.visited.add(scratch.entries[i]);
+    }
   }
 
   private void forgetSeen(Scratch scratch) {

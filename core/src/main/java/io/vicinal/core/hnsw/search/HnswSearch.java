@@ -288,8 +288,8 @@ public final class HnswSearch {
       scratch.mostDistances = before + (long) scan;
       QueryRanks query =
           codes == null ? scratch.vectorQuery : scratch.codedQuery(codes).set(scratch.prepared, 0);
-      int start = walk.descend(query, graph.entry(), 0, scratch);
-      walk.walkAccepted(query, start, k, ef, Float.POSITIVE_INFINITY, accept, scratch);
+      int entries = walk.enter(query, ef, scratch);
+      walk.walkAccepted(query, entries, k, ef, Float.POSITIVE_INFINITY, accept, scratch);
       scratch.distancesOfCodes += codes == null ? 0 : scratch.distances - before;
     }
     if (scratch.distancesOfCodes > 0) {
@@ -362,12 +362,12 @@ public final class HnswSearch {
 
   private void walk(
       QueryRanks query, int k, int ef, @Nullable IntPredicate accept, Scratch scratch) {
-    int start = walk.descend(query, graph.entry(), 0, scratch);
+    int entries = walk.enter(query, ef, scratch);
     float slack = index.slack(k, Math.min(ef, GraphSearcher.MOST_ADAPTIVE_EF));
     if (accept == null) {
-      walk.walkWithin(query, start, k, ef, slack, scratch);
+      walk.walkWithin(query, entries, k, ef, slack, scratch);
     } else {
-      walk.walkAccepted(query, start, k, ef, slack, accept, scratch);
+      walk.walkAccepted(query, entries, k, ef, slack, accept, scratch);
     }
   }
 }

@@ -67,6 +67,9 @@ public final class Scratch {
   /** A list of neighbours that outlives the next batch. */
   public final int[] hop;
 
+  /** The nodes at which the search of a layer begins. */
+  final int[] entries;
+
   /** Where the lists of the nodes of a list lie. */
   final int[] places;
 
@@ -100,6 +103,7 @@ public final class Scratch {
     batch = new int[2 * maxDegree];
     ranks = new float[2 * maxDegree];
     hop = new int[maxDegree];
+    entries = new int[maxDegree];
     places = new int[2 * maxDegree];
     links = new int[maxDegree];
     list = new long[2 * maxDegree];

@@ -11,6 +11,8 @@ import io.vicinal.core.vector.VectorQuery;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class GraphSearcherTest {
   private static final int NODES = 9;
@@ -32,10 +34,45 @@ class GraphSearcherTest {
     IntPredicate accept = node -> node != 1 && node != 2;
     scratch.twoHops.begin(accept, null);
     new GraphSearcher(graph, vectors)
-        .walkAccepted(query, 0, 8, 8, Float.POSITIVE_INFINITY, accept, scratch);
+        .walkAccepted(
+            query,
+            GraphSearcher.enterAt(0, scratch),
+            8,
+            8,
+            Float.POSITIVE_INFINITY,
+            accept,
+            scratch);
 
     assertThat(IntStream.range(0, scratch.pool.size()).map(scratch.pool::node))
         .containsExactly(0, 3, 4, 5, 6, 7, 8);
+  }
+
+  /** Node 2 is nearest to the query. Only layer 1 leads there, through the farthest node. */
+  @ParameterizedTest
+  @CsvSource({"24, false, 0", "64, false, 2", "64, true, 2"})
+  void onlyAWideSearchLeavesALocalMinimumOfLayer1(int ef, boolean isFiltered, int nearest) {
+    HnswGraph graph = new HnswGraph(new HnswParameters(2, 8, 8, 2, 4, 1), 1, NODES);
+    HeapVectors vectors = new HeapVectors(MetricDistance.of(Metric.EUCLIDEAN), 1, NODES);
+    float[] places = {2, 3, 1};
+    for (int node = 0; node < places.length; node++) {
+      vectors.append((row, into, at) -> into[at] = places[row], node);
+      graph.allocate(node, 1);
+    }
+    graph.enter(0, 1);
+    graph.links(1).set(graph.row(0, 1), 0, 1);
+    graph.links(1).set(graph.row(1, 1), 0, 2);
+
+    Scratch scratch = new Scratch.Pool(1, 4, vectors).borrow();
+    VectorQuery query = scratch.vectorQuery.set(new float[vectors.width()], 0);
+    GraphSearcher searcher = new GraphSearcher(graph, vectors);
+    int entries = searcher.enter(query, ef, scratch);
+    if (isFiltered) {
+      searcher.walkAccepted(query, entries, 1, ef, Float.POSITIVE_INFINITY, n -> n != 1, scratch);
+    } else {
+      searcher.walkWithin(query, entries, 1, ef, Float.POSITIVE_INFINITY, scratch);
+    }
+
+    assertThat(scratch.pool.node(0)).isEqualTo(nearest);
   }
 
   /** Links a node to neighbours that have no others, or few. */
