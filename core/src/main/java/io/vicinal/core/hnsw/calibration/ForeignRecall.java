@@ -31,6 +31,14 @@ public record ForeignRecall(RecallCurves curves, float radius) {
    */
   private static final int BEYOND_TRIALS = 2;
 
+  /**
+   * The share of what a search may miss that a trial may miss, since real queries can be harder.
+   */
+  private static final double MISSED = 0.7;
+
+  /** Trials cannot vouch for fewer misses. */
+  private static final double LEAST_MISSED = 0.01;
+
   /** The radius is a little more than the rank within which most rows have their neighbors. */
   private static final double MOST_ROWS = 0.9;
 
@@ -50,7 +58,7 @@ public record ForeignRecall(RecallCurves curves, float radius) {
   static ForeignRecall measure(HeldOutQueries trials, MetricDistance metric, double recall) {
     // A frequent vector can be all neighbors of a query, and a search that misses it finds none.
     IntStream ks = trials.hasFrequentVectors() ? IntStream.of(1, K) : IntStream.of(K);
-    List<RecallCurve> curves = ks.mapToObj(k -> trials.sampleForeign(k, recall)).toList();
+    List<RecallCurve> curves = ks.mapToObj(k -> trials.sampleForeign(k, ofTrials(recall))).toList();
     return curves.get(0).points().isEmpty()
         ? NONE
         : new ForeignRecall(new RecallCurves(curves), radius(trials, metric));
@@ -84,7 +92,15 @@ public record ForeignRecall(RecallCurves curves, float radius) {
 
   /** The ef for k neighbors at a recall; 0 if nothing was measured. */
   double ef(int k, double recall) {
-    return curves.recall().stream().mapToDouble(curve -> ef(curve, k, recall)).max().orElse(0);
+    return curves.recall().stream()
+        .mapToDouble(curve -> ef(curve, k, ofTrials(recall)))
+        .max()
+        .orElse(0);
+  }
+
+  /** The recall that trials must have for a target. */
+  private static double ofTrials(double target) {
+    return Math.max(target, 1 - Math.max(LEAST_MISSED, MISSED * (1 - target)));
   }
 
   private static double ef(RecallCurve curve, int k, double recall) {

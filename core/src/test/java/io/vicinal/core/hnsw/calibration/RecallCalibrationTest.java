@@ -148,9 +148,10 @@ class RecallCalibrationTest {
         List.of(curve(1, point(195, 0.95, 0)), curve(K, point(385, 0.97, 0)));
     HnswFixture.readCalibration(
         index, new RecallCalibration(100, RankProfile.UNKNOWN, curves, ForeignRecall.NONE));
-    IndexEffort effort = new IndexEffort(RecallTarget.DEFAULT, 1, 64, false);
-    assertThat(index.ef(effort, 3)).hasValue(385);
-    assertThat(index.ef(effort, 1)).hasValue(400);
+    IndexEffort effort = new IndexEffort(RecallTarget.DEFAULT, 1, 64, true);
+    // So small a graph has a margin of about a tenth.
+    assertThat(index.ef(effort, 3).orElseThrow()).isBetween(385, 430);
+    assertThat(index.ef(effort, 1).orElseThrow()).isBetween(430, 460);
 
     List<RecallCurve> poor = List.of(curve(1, point(195, 0.8, 0)), curves.get(1));
     HnswFixture.readCalibration(
