@@ -8,7 +8,8 @@ import vicinal
 from pyarrow import parquet
 
 FOLDERS = (each / "shared/data" for each in Path(__file__).resolve().parents)
-DATA = next(filter(Path.is_dir, FOLDERS), None)
+PARTS = ("er", "movies", "stream")
+DATA = next((each for each in FOLDERS if all((each / part).is_dir() for part in PARTS)), None)
 K = 10
 
 
@@ -17,7 +18,7 @@ def embeddings(file):
 
 
 @pytest.mark.slow  # Needs the real data sets.
-@pytest.mark.skipif(DATA is None, reason="needs shared/data")
+@pytest.mark.skipif(DATA is None, reason="needs er, movies and stream in shared/data")
 @pytest.mark.parametrize("index", ["hnsw", "ivf"])
 @pytest.mark.parametrize("file", ["er/abt_buy/abt.parquet", "er/dblp_acm/dblp.parquet"])
 def test_the_default_finds_the_neighbors_of_queries_between_two_topics(db, name, index, file):

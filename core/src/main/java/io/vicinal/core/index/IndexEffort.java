@@ -45,8 +45,8 @@ public record IndexEffort(
   }
 
   /**
-   * Whether a search allows for queries that are unlike the rows. The default always does, because
-   * a check may never sample such queries if they are few or repeat themselves.
+   * Whether a search allows for queries that are unlike the rows. The default does after any check,
+   * because a check may never sample such queries if they are few or repeat themselves.
    */
   public boolean allowsForForeignQueries() {
     return hasMargin || isDefault();

@@ -76,7 +76,8 @@ public final class IndexChoice {
     Map<String, VectorIndexFormat> formats = new HashMap<>();
     for (VectorField field : version.schema().vectorFields()) {
       IndexType type = type(version, field, segments);
-      if (type != current(version, field).index() && !hasLists(version, field, segments)) {
+      boolean isAuto = current(version, field).index() == IndexType.AUTO;
+      if (isAuto && type == IndexType.IVF && !hasLists(version, field, segments)) {
         announceLists(field.name());
       }
       formats.put(field.name(), IndexFormats.of(type));

@@ -92,10 +92,7 @@ public record ForeignRecall(RecallCurves curves, float radius) {
 
   /** The ef for k neighbors at a recall; 0 if nothing was measured. */
   double ef(int k, double recall) {
-    return curves.recall().stream()
-        .mapToDouble(curve -> ef(curve, k, ofTrials(recall)))
-        .max()
-        .orElse(0);
+    return curves.recall().stream().mapToDouble(curve -> ef(curve, k, recall)).max().orElse(0);
   }
 
   /** The recall that trials must have for a target. */
@@ -103,7 +100,9 @@ public record ForeignRecall(RecallCurves curves, float radius) {
     return Math.max(target, 1 - Math.max(LEAST_MISSED, MISSED * (1 - target)));
   }
 
-  private static double ef(RecallCurve curve, int k, double recall) {
-    return curve.ef(recall).orElse(BEYOND_TRIALS * curve.widestEf()) + k - curve.k();
+  private static double ef(RecallCurve curve, int k, double target) {
+    // A few trials can vouch for the target, but not for more, even if they miss nothing.
+    int untried = (curve.ef(target).isPresent() ? 1 : BEYOND_TRIALS) * curve.widestEf();
+    return curve.ef(ofTrials(target)).orElse(untried) + k - curve.k();
   }
 }

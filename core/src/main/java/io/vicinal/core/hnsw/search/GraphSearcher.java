@@ -34,7 +34,7 @@ public final class GraphSearcher {
 
   private static final int LEAST_EXPANDED = 64;
 
-  /** Up to this ef, a search descends greedily. */
+  /** The part of an ef that does not widen the search of the upper layers. */
   private static final int GREEDY_EF = 24;
 
   /** Layer 1 is searched with the ef beyond {@link #GREEDY_EF}, divided by this. */
@@ -149,7 +149,7 @@ public final class GraphSearcher {
 
   private void expand(QueryRanks query, int entries, int level, Scratch scratch) {
     CandidatePool pool = scratch.pool;
-    begin(scratch, entries);
+    begin(scratch, entries, node -> true);
     rankBatch(query, entries, scratch);
     for (int i = 0; i < entries; i++) {
       pool.offer(Candidates.of(scratch.ranks[i], scratch.batch[i]));
@@ -193,7 +193,8 @@ public final class GraphSearcher {
             : scratch.mostDistances;
     limit(query, k, ef, slack, pool);
     frontier.clear();
-    begin(scratch, entries);
+    // Two hops do not lead through a rejected node that counts as seen.
+    begin(scratch, entries, node -> !hops.skips(node));
     // Two hops from the entry points may not reach the matches that the guard has found.
     int count = hops.isGuarded() ? scratch.gaps.addUnseenMatches(scratch, entries) : entries;
     ExpandedRanks expanded = scratch.expanded;
@@ -267,7 +268,7 @@ public final class GraphSearcher {
     CandidatePool pool = scratch.pool;
     MatchGaps gaps = scratch.gaps;
     pool.reset(ef);
-    begin(scratch, 1);
+    begin(scratch, 1, node -> true);
     pool.offer(Candidates.of(rank(query, start, scratch), start));
     gaps.add(pool.sorted()[0], accept);
     for (int node = pool.expandNearest(); node != IntTable.NONE; node = pool.expandNearest()) {
@@ -289,12 +290,14 @@ public final class GraphSearcher {
         && copies.hasAccepted(node, k);
   }
 
-  /** Puts the first entry points into the batch, as the only nodes that were seen. */
-  private void begin(Scratch scratch, int entries) {
+  /** Puts the first entry points into the batch, and makes some of them the only nodes seen. */
+  private void begin(Scratch scratch, int entries, IntPredicate isSeen) {
     forgetSeen(scratch);
     for (int i = 0; i < entries; i++) {
       scratch.batch[i] = scratch.entries[i];
-      scratch.visited.add(scratch.entries[i]);
+      if (isSeen.test(scratch.entries[i])) {
+        scratch.visited.add(scratch.entries[i]);
+      }
     }
   }
 

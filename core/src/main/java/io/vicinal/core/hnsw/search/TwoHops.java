@@ -93,6 +93,11 @@ final class TwoHops {
     return filter != null;
   }
 
+  /** Whether the present walk looks through a node, instead of comparing it. */
+  boolean skips(int node) {
+    return filter != null && !filter.test(node);
+  }
+
   /** Also lets go of the filter, whose memory its cache accounts for. */
   void end() {
     filter = null;

@@ -47,17 +47,31 @@ class GraphSearcherTest {
         .containsExactly(0, 3, 4, 5, 6, 7, 8);
   }
 
+  /** Entry point 1 is too far to be expanded, and is the only way from node 0 to node 2. */
+  @Test
+  void twoHopsLeadThroughARejectedEntryPoint() {
+    HnswGraph graph = new HnswGraph(new HnswParameters(2, 8, 8, 2, 4, 1), 1, NODES);
+    HeapVectors vectors = line(graph, 0, 2, 3, 1);
+    link(graph, 1, 0, 2);
+
+    Scratch scratch = new Scratch.Pool(1, 4, vectors).borrow();
+    VectorQuery query = scratch.vectorQuery.set(new float[vectors.width()], 0);
+    IntPredicate accept = node -> node != 1;
+    scratch.twoHops.begin(accept, null);
+    scratch.entries[0] = 0;
+    scratch.entries[1] = 1;
+    new GraphSearcher(graph, vectors)
+        .walkAccepted(query, 2, 1, 1, Float.POSITIVE_INFINITY, accept, scratch);
+
+    assertThat(scratch.pool.node(0)).isEqualTo(2);
+  }
+
   /** Node 2 is nearest to the query. Only layer 1 leads there, through the farthest node. */
   @ParameterizedTest
   @CsvSource({"24, false, 0", "64, false, 2", "64, true, 2"})
   void onlyAWideSearchLeavesALocalMinimumOfLayer1(int ef, boolean isFiltered, int nearest) {
     HnswGraph graph = new HnswGraph(new HnswParameters(2, 8, 8, 2, 4, 1), 1, NODES);
-    HeapVectors vectors = new HeapVectors(MetricDistance.of(Metric.EUCLIDEAN), 1, NODES);
-    float[] places = {2, 3, 1};
-    for (int node = 0; node < places.length; node++) {
-      vectors.append((row, into, at) -> into[at] = places[row], node);
-      graph.allocate(node, 1);
-    }
+    HeapVectors vectors = line(graph, 1, 2, 3, 1);
     graph.enter(0, 1);
     graph.links(1).set(graph.row(0, 1), 0, 1);
     graph.links(1).set(graph.row(1, 1), 0, 2);
@@ -73,6 +87,16 @@ class GraphSearcherTest {
     }
 
     assertThat(scratch.pool.node(0)).isEqualTo(nearest);
+  }
+
+  /** Gives a graph nodes of one level, which lie at some places of a line. */
+  private static HeapVectors line(HnswGraph graph, int level, float... places) {
+    HeapVectors vectors = new HeapVectors(MetricDistance.of(Metric.EUCLIDEAN), 1, NODES);
+    for (int node = 0; node < places.length; node++) {
+      vectors.append((row, into, at) -> into[at] = places[row], node);
+      graph.allocate(node, level);
+    }
+    return vectors;
   }
 
   /** Links a node to neighbours that have no others, or few. */
