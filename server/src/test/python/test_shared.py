@@ -58,7 +58,7 @@ def load(node: Node, first: int = ROWS) -> np.ndarray:
 
 def test_a_node_without_a_store_refuses_the_key_but_keeps_the_property(site: Site) -> None:
     (node,) = site.start(1)
-    definition = {"name": "books", "vectors": {"v": {"dimension": 2}}}
+    definition = {"name": "books", "vectors": {"v": {"dimension": 2, "metric": "cosine"}}}
     refusal = "shared is true, but this node has no shared.location"
 
     def create(**more):
