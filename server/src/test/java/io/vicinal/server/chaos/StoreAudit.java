@@ -9,10 +9,15 @@ import io.vicinal.api.internal.rules.SharingRules;
 import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.io.FileSystemDirectory;
+import io.vicinal.core.io.ReadableFile;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.manifest.Manifest;
 import io.vicinal.core.manifest.ManifestStore;
+import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.shared.SharedSegment;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,6 +40,9 @@ final class StoreAudit {
   private final SharedFolder store;
   private final Set<UUID> published = new HashSet<>();
 
+  /** The newest manifest of a replica, and the UUIDs of its segments. */
+  private record Replica(Manifest manifest, List<UUID> segments) {}
+
   StoreAudit(SharedFolder store) {
     this.store = store;
   }
@@ -45,7 +53,7 @@ final class StoreAudit {
         "every referenced object exists",
         () -> {
           flush(members.get(0));
-          Map<UUID, Integer> referenced = referenced(manifests(members));
+          Map<UUID, Integer> referenced = referenced(replicas(members));
           assertThat(store.objects()).containsAllEntriesOf(referenced);
           published.addAll(referenced.keySet());
         });
@@ -60,7 +68,7 @@ final class StoreAudit {
         "the store and the replicas agree",
         () -> {
           members.forEach(StoreAudit::flush);
-          Map<String, List<Manifest>> shards = manifests(members);
+          Map<String, List<Replica>> shards = replicas(members);
           assertThat(store.objects()).isNotEmpty().isEqualTo(referenced(shards));
           shards.forEach(StoreAudit::requireAdopted);
         });
@@ -68,11 +76,11 @@ final class StoreAudit {
         .formatted(published.size(), store.objects().size());
   }
 
-  private static void requireAdopted(String shard, List<Manifest> replicas) {
-    for (Manifest replica : replicas) {
-      assertThat(replica.segments().stream().map(segment -> segment.descriptor()))
+  private static void requireAdopted(String shard, List<Replica> replicas) {
+    for (Replica replica : replicas) {
+      assertThat(replica.segments())
           .as("the segments of a replica of " + shard)
-          .isSubsetOf(live(replicas).stream().map(SharedSegment::descriptor).toList());
+          .isSubsetOf(live(replicas).stream().map(SharedSegment::uuid).toList());
     }
   }
 
@@ -96,14 +104,15 @@ final class StoreAudit {
     }
   }
 
-  private static Map<UUID, Integer> referenced(Map<String, List<Manifest>> shards) {
+  private static Map<UUID, Integer> referenced(Map<String, List<Replica>> shards) {
     return shards.values().stream()
         .flatMap(replicas -> live(replicas).stream())
         .collect(Collectors.toMap(SharedSegment::job, SharedSegment::files));
   }
 
-  private static List<SharedSegment> live(List<Manifest> replicas) {
+  private static List<SharedSegment> live(List<Replica> replicas) {
     return replicas.stream()
+        .map(Replica::manifest)
         .max(Comparator.comparingLong(manifest -> manifest.position().sequenceNumber()))
         .orElseThrow()
         .transactions()
@@ -111,9 +120,9 @@ final class StoreAudit {
         .segments();
   }
 
-  /** The newest manifest of each replica, by the name of its shard. */
-  private static Map<String, List<Manifest>> manifests(List<Member> members) {
-    Map<String, List<Manifest>> shards = new TreeMap<>();
+  /** The replicas of each shard, by the name of the shard. */
+  private static Map<String, List<Replica>> replicas(List<Member> members) {
+    Map<String, List<Replica>> shards = new TreeMap<>();
     for (Member member : members) {
       StorageDirectory data = files(member);
       for (CatalogEntry entry : sharedEntries(data)) {
@@ -129,13 +138,28 @@ final class StoreAudit {
     return shards;
   }
 
-  private static Manifest newest(StorageDirectory collection, String shard) {
+  private static Replica newest(StorageDirectory collection, String shard) {
     // Asking for a directory that a repair has removed would create it.
     assertThat(collection.subdirectories()).contains(shard);
     StorageDirectory files = collection.subdirectory(shard);
     List<Long> versions = ManifestStore.versions(files);
     assertThat(versions).as("the manifests in " + files.location()).isNotEmpty();
-    return ManifestStore.read(files, versions.get(versions.size() - 1));
+    Manifest manifest = ManifestStore.read(files, versions.get(versions.size() - 1));
+    List<String> folders =
+        manifest.segments().stream().map(each -> SegmentDescriptor.directory(each.id())).toList();
+    assertThat(files.subdirectories()).containsAll(folders);
+    return new Replica(
+        manifest, folders.stream().map(files::subdirectory).map(StoreAudit::uuid).toList());
+  }
+
+  /** The checksum of a descriptor does not identify a segment, since it covers the local id. */
+  private static UUID uuid(StorageDirectory segment) {
+    try (ReadableFile file = segment.open(SegmentDescriptor.FILE)) {
+      ByteBuffer json = ByteBuffer.allocate((int) file.length());
+      file.read(0, json);
+      return StoredJson.parse(new String(json.array(), StandardCharsets.UTF_8), file.location())
+          .uuid("uuid");
+    }
   }
 
   private static StorageDirectory files(Member member) {
