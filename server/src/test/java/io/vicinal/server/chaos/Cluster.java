@@ -193,14 +193,8 @@ final class Cluster implements AutoCloseable {
           member.pause();
         }
       }
-      case ISOLATION -> {
-        network.cut(fault.nodes(), everybody());
-        network.cut(everybody(), fault.nodes());
-      }
-      case SPLIT -> {
-        network.cut(fault.nodes(), others);
-        network.cut(others, fault.nodes());
-      }
+      case ISOLATION -> cutBothWays(fault.nodes(), everybody());
+      case SPLIT -> cutBothWays(fault.nodes(), others);
       case DEAFNESS -> network.cut(others, fault.nodes());
       case SILENCE -> network.cut(fault.nodes(), others);
       case LATENCY -> network.slowDown(LATENCY);
@@ -238,6 +232,11 @@ final class Cluster implements AutoCloseable {
     if (fault.kind().isOfMachine() && members.size() == Member.REPLICAS) {
       await(fault + " is felt").atMost(START).until(machines(fault).get(0)::wasFelt);
     }
+  }
+
+  private void cutBothWays(List<Integer> some, List<Integer> others) throws IOException {
+    network.cut(some, others);
+    network.cut(others, some);
   }
 
   private void unmountStore() throws IOException {
