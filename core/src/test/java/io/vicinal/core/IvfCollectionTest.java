@@ -187,7 +187,8 @@ class IvfCollectionTest {
       logger.detachAppender(logged);
     }
     return logged.list.stream()
-        .filter(line -> line.getFormattedMessage().contains("from graphs to inverted files"))
+        .map(ILoggingEvent::getFormattedMessage)
+        .filter(line -> line.contains("changes from graphs to inverted files"))
         .count();
   }
 

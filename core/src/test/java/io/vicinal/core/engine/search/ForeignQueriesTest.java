@@ -144,7 +144,7 @@ class ForeignQueriesTest {
               .forEach(distance -> recall.accept(distance <= last * (1 + 1e-6) ? 1 : 0));
         }
       }
-      assertThat(recall.getAverage()).isGreaterThan(0.93);
+      assertThat(recall.getSum() / (10 * QUERIES)).isGreaterThan(0.93);
     }
   }
 

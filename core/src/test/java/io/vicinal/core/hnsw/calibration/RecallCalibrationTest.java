@@ -149,9 +149,9 @@ class RecallCalibrationTest {
     HnswFixture.readCalibration(
         index, new RecallCalibration(100, RankProfile.UNKNOWN, curves, ForeignRecall.NONE));
     IndexEffort effort = new IndexEffort(RecallTarget.DEFAULT, 1, 64, true);
-    // So small a graph has a margin of about a tenth.
-    assertThat(index.ef(effort, 3).orElseThrow()).isBetween(385, 430);
-    assertThat(index.ef(effort, 1).orElseThrow()).isBetween(430, 460);
+    // These are 385 and 400, each with the margin of so small a graph.
+    assertThat(index.ef(effort, 3)).hasValue(418);
+    assertThat(index.ef(effort, 1)).hasValue(445);
 
     List<RecallCurve> poor = List.of(curve(1, point(195, 0.8, 0)), curves.get(1));
     HnswFixture.readCalibration(
