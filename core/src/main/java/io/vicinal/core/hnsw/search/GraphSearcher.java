@@ -149,7 +149,7 @@ public final class GraphSearcher {
 
   private void expand(QueryRanks query, int entries, int level, Scratch scratch) {
     CandidatePool pool = scratch.pool;
-    begin(scratch, entries, node -> true);
+    begin(scratch, entries);
     rankBatch(query, entries, scratch);
     for (int i = 0; i < entries; i++) {
       pool.offer(Candidates.of(scratch.ranks[i], scratch.batch[i]));
@@ -193,8 +193,7 @@ public final class GraphSearcher {
             : scratch.mostDistances;
     limit(query, k, ef, slack, pool);
     frontier.clear();
-    // Two hops do not lead through a rejected node that counts as seen.
-    begin(scratch, entries, node -> !hops.skips(node));
+    beginAccepted(scratch, entries);
     // Two hops from the entry points may not reach the matches that the guard has found.
     int count = hops.isGuarded() ? scratch.gaps.addUnseenMatches(scratch, entries) : entries;
     ExpandedRanks expanded = scratch.expanded;
@@ -268,7 +267,7 @@ public final class GraphSearcher {
     CandidatePool pool = scratch.pool;
     MatchGaps gaps = scratch.gaps;
     pool.reset(ef);
-    begin(scratch, 1, node -> true);
+    begin(scratch, 1);
     pool.offer(Candidates.of(rank(query, start, scratch), start));
     gaps.add(pool.sorted()[0], accept);
     for (int node = pool.expandNearest(); node != IntTable.NONE; node = pool.expandNearest()) {
@@ -290,12 +289,21 @@ public final class GraphSearcher {
         && copies.hasAccepted(node, k);
   }
 
-  /** Puts the first entry points into the batch, and makes some of them the only nodes seen. */
-  private void begin(Scratch scratch, int entries, IntPredicate isSeen) {
+  /** Puts the first entry points into the batch, and makes them the only nodes seen. */
+  private void begin(Scratch scratch, int entries) {
     forgetSeen(scratch);
     for (int i = 0; i < entries; i++) {
       scratch.batch[i] = scratch.entries[i];
-      if (isSeen.test(scratch.entries[i])) {
+      scratch.visited.add(scratch.entries[i]);
+    }
+  }
+
+  /** The same for a filtered walk, in which two hops lead through no node that counts as seen. */
+  private void beginAccepted(Scratch scratch, int entries) {
+    forgetSeen(scratch);
+    for (int i = 0; i < entries; i++) {
+      scratch.batch[i] = scratch.entries[i];
+      if (!scratch.twoHops.skips(scratch.entries[i])) {
         scratch.visited.add(scratch.entries[i]);
       }
     }
