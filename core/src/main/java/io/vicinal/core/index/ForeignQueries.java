@@ -26,6 +26,9 @@ public final class ForeignQueries {
   /** Longer rows are shortened to this quantile, so that an outlier does not set every query. */
   private static final double LONGEST = 0.95;
 
+  /** The share of a search's misses that a trial may have, since real queries can be harder. */
+  private static final double MISSED = 0.7;
+
   private final IndexVectors vectors;
   private final float[] centre;
   private final Random random;
@@ -35,6 +38,11 @@ public final class ForeignQueries {
     this.vectors = vectors;
     this.centre = centre;
     this.random = new Random(seed);
+  }
+
+  /** The recall that trials of these queries must have, so that real queries reach a target. */
+  public static double trialRecall(double target) {
+    return Math.max(target, 1 - Math.max(RecallCurve.LEAST_MISSED, MISSED * (1 - target)));
   }
 
   /** The ordinals of the rows to mix, among so many rows. */

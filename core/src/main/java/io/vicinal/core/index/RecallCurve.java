@@ -11,6 +11,9 @@ import java.util.function.ToDoubleFunction;
  * @param points by growing ef
  */
 public record RecallCurve(int k, List<Point> points) {
+  /** Trials cannot vouch for a smaller share of missed neighbors. */
+  public static final double LEAST_MISSED = 0.01;
+
   /** Standard errors that a mean is above, one-sided, in 95 of 100 samples. */
   private static final double CONFIDENCE = 1.645;
 

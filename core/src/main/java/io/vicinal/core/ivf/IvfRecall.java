@@ -3,6 +3,7 @@ package io.vicinal.core.ivf;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.SearchEffort;
 import io.vicinal.api.SearchRequest;
+import io.vicinal.core.index.ForeignQueries;
 import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.index.RecallCurves;
@@ -13,8 +14,8 @@ import java.util.stream.IntStream;
  * Turns the effort of a search into the ef of one inverted file.
  *
  * @param ofRows the recall of queries that resemble the rows
- * @param ofForeign the recall of {@linkplain io.vicinal.core.index.ForeignQueries foreign queries};
- *     release 0.3.0 did not measure it
+ * @param ofForeign the recall of {@linkplain ForeignQueries foreign queries}; release 0.3.0 did not
+ *     measure it
  */
 record IvfRecall(RecallCurves ofRows, RecallCurves ofForeign) {
   static final IvfRecall NONE = new IvfRecall(RecallCurves.NONE, RecallCurves.NONE);
@@ -26,9 +27,6 @@ record IvfRecall(RecallCurves ofRows, RecallCurves ofForeign) {
 
   /** An ef of 64 finds about 95 % of ten neighbors, and twice the ef misses half as many. */
   private static final double MISSED_AT_EF_K = 0.32;
-
-  /** Trials cannot vouch for fewer misses. */
-  private static final double LEAST_MISSED = 0.01;
 
   /** Among real texts, single words need about so many times the ef of rows. */
   private static final int ASSUMED_FOREIGN_FACTOR = 4;
@@ -66,7 +64,8 @@ record IvfRecall(RecallCurves ofRows, RecallCurves ofForeign) {
    */
   int remoteChoice(IndexEffort effort, int k) {
     int tried = Math.max(k, USUAL_K);
-    return !effort.hasTarget() && ofRows.recall(tried, tried).orElse(0) >= 1 - LEAST_MISSED
+    return !effort.hasTarget()
+            && ofRows.recall(tried, tried).orElse(0) >= 1 - RecallCurve.LEAST_MISSED
         ? Math.min(ProbeOrder.CHOICE, ef(effort, k, 1) / k)
         : ProbeOrder.CHOICE;
   }
@@ -78,7 +77,7 @@ record IvfRecall(RecallCurves ofRows, RecallCurves ofForeign) {
   private int leastEf(SearchEffort.Width asked, int k) {
     int tried = Math.max(k, USUAL_K);
     double missed = MISSED_AT_EF_K * tried / Math.max(tried, asked.ef());
-    return ofRows.ef(tried, 1 - Math.max(LEAST_MISSED, missed)).orElse(0);
+    return ofRows.ef(tried, 1 - Math.max(RecallCurve.LEAST_MISSED, missed)).orElse(0);
   }
 
   private int targetEf(IndexEffort effort, int k) {
@@ -89,19 +88,17 @@ record IvfRecall(RecallCurves ofRows, RecallCurves ofForeign) {
       return likeRows;
     }
     return ofForeign.recall().isEmpty()
-        ? Math.max(ASSUMED_FOREIGN_FACTOR * likeRows, assumedEf(effort, target))
-        : Math.max(likeRows, efOf(ofForeign, recall, k));
+        ? Math.max(ASSUMED_FOREIGN_FACTOR * likeRows, assumedEf(target))
+        : Math.max(likeRows, efOf(ofForeign, ForeignQueries.trialRecall(recall), k));
   }
 
   /**
    * The least ef of a file that was calibrated on its rows alone. Near duplicates find each other
-   * at any ef, so their trials say nothing about other queries. Only a check can lower this ef.
+   * at any ef, so their trials say nothing about other queries.
    */
-  private static int assumedEf(IndexEffort effort, SearchEffort.RecallTarget target) {
+  private static int assumedEf(SearchEffort.RecallTarget target) {
     double fewerMisses = (1 - SearchEffort.RecallTarget.DEFAULT.recall()) / (1 - target.recall());
-    return effort.hasMargin()
-        ? (int) Math.round(ASSUMED_FOREIGN_EF * fewerMisses)
-        : effort.leastEf();
+    return (int) Math.round(ASSUMED_FOREIGN_EF * fewerMisses);
   }
 
   /**

@@ -30,7 +30,7 @@ class IvfRecallTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0.95, 64, true, 384", "0.9, 0, true, 192", "0.95, 64, false, 64"})
+  @CsvSource({"0.95, 64, true, 384", "0.9, 0, true, 192", "0.95, 64, false, 384"})
   void doesNotTrustTheEasyRowsOfAFileWithoutForeignTrials(
       double target, int leastEf, boolean hasMargin, int ef) {
     IvfRecall released = new IvfRecall(withLeastRecall(1).ofRows(), RecallCurves.NONE);

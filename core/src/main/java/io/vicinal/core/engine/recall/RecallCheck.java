@@ -185,8 +185,9 @@ final class RecallCheck {
 
   /** A small sample is too imprecise to change a widening by much, or to drop the margin. */
   private ObservedRecall meet(RecallGoal goal, Instant now) {
-    if (sample.isFull()) {
-      OptionalDouble recall = recallIfMet(goal, goal.effort(1, false));
+    IndexEffort narrowest = goal.effort(1, false);
+    if (sample.isFull() && !narrowest.allowsForForeignQueries()) {
+      OptionalDouble recall = recallIfMet(goal, narrowest);
       if (recall.isPresent()) {
         return new ObservedRecall(
             1, Optional.of(new CheckedRecall(recall.getAsDouble(), now)), false);

@@ -2,6 +2,7 @@ package io.vicinal.core.hnsw.calibration;
 
 import io.vicinal.api.Metric;
 import io.vicinal.core.distance.MetricDistance;
+import io.vicinal.core.index.ForeignQueries;
 import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.index.RecallCurves;
 import io.vicinal.core.vector.IndexResult;
@@ -9,10 +10,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Says how wide a graph search must be for {@linkplain io.vicinal.core.index.ForeignQueries foreign
- * queries}. Such a search fails when it ends in the wrong cluster. The ef that leads out of a
- * cluster hardly depends on k, so one curve serves every k. A graph with frequent vectors has a
- * second curve for k = 1, because many equal rows hide a miss at a larger k. Immutable.
+ * Says how wide a graph search must be for {@linkplain ForeignQueries foreign queries}. Such a
+ * search fails when it ends in the wrong cluster. The ef that leads out of a cluster hardly depends
+ * on k, so one curve serves every k. A graph with frequent vectors has a second curve for k = 1,
+ * because many equal rows hide a miss at a larger k. Immutable.
  *
  * @param curves has those curves; empty if none was measured, as in releases up to 0.3.0
  * @param radius a query whose hits all lie within this distance is inside a cluster, as the rows
@@ -30,14 +31,6 @@ public record ForeignRecall(RecallCurves curves, float radius) {
    * if the graph has doubled since.
    */
   private static final int BEYOND_TRIALS = 2;
-
-  /**
-   * The share of what a search may miss that a trial may miss, since real queries can be harder.
-   */
-  private static final double MISSED = 0.7;
-
-  /** Trials cannot vouch for fewer misses. */
-  private static final double LEAST_MISSED = 0.01;
 
   /** The radius is a little more than the rank within which most rows have their neighbors. */
   private static final double MOST_ROWS = 0.9;
@@ -58,7 +51,8 @@ public record ForeignRecall(RecallCurves curves, float radius) {
   static ForeignRecall measure(HeldOutQueries trials, MetricDistance metric, double recall) {
     // A frequent vector can be all neighbors of a query, and a search that misses it finds none.
     IntStream ks = trials.hasFrequentVectors() ? IntStream.of(1, K) : IntStream.of(K);
-    List<RecallCurve> curves = ks.mapToObj(k -> trials.sampleForeign(k, ofTrials(recall))).toList();
+    double ofTrials = ForeignQueries.trialRecall(recall);
+    List<RecallCurve> curves = ks.mapToObj(k -> trials.sampleForeign(k, ofTrials)).toList();
     return curves.get(0).points().isEmpty()
         ? NONE
         : new ForeignRecall(new RecallCurves(curves), radius(trials, metric));
@@ -95,14 +89,9 @@ public record ForeignRecall(RecallCurves curves, float radius) {
     return curves.recall().stream().mapToDouble(curve -> ef(curve, k, recall)).max().orElse(0);
   }
 
-  /** The recall that trials must have for a target. */
-  private static double ofTrials(double target) {
-    return Math.max(target, 1 - Math.max(LEAST_MISSED, MISSED * (1 - target)));
-  }
-
   private static double ef(RecallCurve curve, int k, double target) {
     // A few trials can vouch for the target, but not for more, even if they miss nothing.
     int untried = (curve.ef(target).isPresent() ? 1 : BEYOND_TRIALS) * curve.widestEf();
-    return curve.ef(ofTrials(target)).orElse(untried) + k - curve.k();
+    return curve.ef(ForeignQueries.trialRecall(target)).orElse(untried) + k - curve.k();
   }
 }

@@ -36,9 +36,6 @@ public final class RecallCalibrator {
   /** Scales the {@link #margin}. */
   private static final double MARGIN = 0.38;
 
-  /** The margin grows no further for targets that allow fewer misses. */
-  private static final double LEAST_MISSED = 0.01;
-
   /**
    * A search with a fixed ef does not extend itself for a hard query, so it needs a larger margin.
    */
@@ -121,7 +118,7 @@ public final class RecallCalibrator {
     ForeignRecall foreign =
         recall.isEmpty()
             ? ForeignRecall.NONE
-            : ForeignRecall.measure(trials, vectors.metric(), 1 - LEAST_MISSED);
+            : ForeignRecall.measure(trials, vectors.metric(), 1 - RecallCurve.LEAST_MISSED);
     scratches.giveBack(scratch);
     publish(before, new RecallCalibration(rows, profile, recall, foreign));
   }
@@ -257,7 +254,9 @@ public final class RecallCalibrator {
    * recall 0.9, 0.8 at 0.95 and 1.8 at 0.99.
    */
   private static double margin(SearchEffort.RecallTarget target, int k) {
-    return MARGIN / Math.sqrt(Math.max(LEAST_MISSED, 1 - target.recall())) / Math.cbrt(k);
+    return MARGIN
+        / Math.sqrt(Math.max(RecallCurve.LEAST_MISSED, 1 - target.recall()))
+        / Math.cbrt(k);
   }
 
   private int changes() {
