@@ -464,7 +464,9 @@ class IvfIndexTest {
     SearchEffort target = SearchEffort.RecallTarget.DEFAULT;
     assertThat(released.ef(IndexEffort.of(target), K, 1)).isEqualTo(384);
     assertThat(released.ef(new IndexEffort(target, 1, 0, false), K, 1)).isEqualTo(50);
-    assertThat(released.ef(new IndexEffort(target, 1, 64, false), K, 1)).isEqualTo(200);
+    assertThat(released.ef(new IndexEffort(target, 1, 64, false), K, 1)).isEqualTo(384);
+    assertThat(released.ef(IndexEffort.of(new SearchEffort.RecallTarget(0.8)), K, 1))
+        .isEqualTo(4 * 50);
     assertThat(released.ef(DEFAULT, K, 1)).isEqualTo(64);
   }
 
