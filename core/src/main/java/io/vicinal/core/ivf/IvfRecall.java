@@ -89,7 +89,18 @@ record IvfRecall(RecallCurves ofRows, RecallCurves ofForeign) {
     }
     return ofForeign.recall().isEmpty()
         ? Math.max(ASSUMED_FOREIGN_FACTOR * likeRows, assumedEf(target))
-        : Math.max(likeRows, efOf(ofForeign, ForeignQueries.trialRecall(recall), k));
+        : Math.max(likeRows, foreignEf(recall, k));
+  }
+
+  /**
+   * Foreign trials must exceed the recall. Those of a small k could do so only by missing nothing,
+   * so that one hard trial would set the ef. A small k therefore gets the factor of the usual one.
+   */
+  private int foreignEf(double recall, int k) {
+    int tried = Math.max(k, USUAL_K);
+    long stricter = efOf(ofForeign, ForeignQueries.trialRecall(recall), tried);
+    long ef = stricter * efOf(ofForeign, recall, k) / efOf(ofForeign, recall, tried);
+    return (int) Math.min(ef, SearchRequest.MAX_K);
   }
 
   /**

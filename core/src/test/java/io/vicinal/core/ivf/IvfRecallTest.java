@@ -40,6 +40,21 @@ class IvfRecallTest {
     assertThat(released.ef(effort, K, 1)).isEqualTo(ef);
   }
 
+  @ParameterizedTest
+  @CsvSource({"10, 69", "1, 34"})
+  void widensForeignTrialsByAFactorThatOneHardTrialDoesNotSet(int k, int ef) {
+    RecallCurve one = new RecallCurve(1, List.of(point(20, 127.0 / 128), point(5000, 1)));
+    RecallCurve ten = new RecallCurve(K, List.of(point(40, 0.97), point(80, 0.98)));
+    IvfRecall recall =
+        new IvfRecall(withLeastRecall(1).ofRows(), new RecallCurves(List.of(one, ten)));
+
+    assertThat(recall.ef(IndexEffort.of(SearchEffort.RecallTarget.DEFAULT), k, 1)).isEqualTo(ef);
+  }
+
+  private static RecallCurve.Point point(int ef, double recall) {
+    return new RecallCurve.Point(ef, 128, recall, 0);
+  }
+
   private static IvfRecall withLeastRecall(double recall) {
     RecallCurve curve = new RecallCurve(K, List.of(new RecallCurve.Point(K, 256, recall, 0)));
     RecallCurves curves = new RecallCurves(List.of(curve));
