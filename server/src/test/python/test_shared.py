@@ -61,20 +61,23 @@ def test_a_node_without_a_store_refuses_the_key_but_keeps_the_property(site: Sit
     definition = {"name": "books", "vectors": {"v": {"dimension": 2, "metric": "cosine"}}}
     refusal = "shared is true, but this node has no shared.location"
 
-    def create(**more):
+    def post(path="", **more):
         body = json.dumps(definition | more).encode()
         headers = {"Authorization": f"Bearer {ADMIN}", "Content-Type": "application/json"}
-        request = urllib.request.Request(f"http://{node.rest}/v1/collections", body, headers)
+        request = urllib.request.Request(f"http://{node.rest}/v1/collections{path}", body, headers)
         with urllib.request.urlopen(request) as response:
             return json.load(response)
 
     with pytest.raises(vicinal.InvalidInputError, match=refusal):
         load(node)
     with pytest.raises(urllib.error.HTTPError) as refused:
-        create(shared=True)
-    created = create(properties={"vicinal.shared": "true"})
+        post(shared=True)
+    created = post(properties={"vicinal.shared": "true"})
+    with pytest.raises(urllib.error.HTTPError) as unaltered:
+        post("/books/schema", shared=True)
 
     assert refusal in refused.value.read().decode()
+    assert refusal in unaltered.value.read().decode()
     assert created["collection"]["properties"] == {"vicinal.shared": "true"}
 
 

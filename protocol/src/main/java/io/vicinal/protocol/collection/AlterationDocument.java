@@ -44,11 +44,12 @@ public record AlterationDocument(@Nullable CollectionDocument from, CollectionDo
   /**
    * Makes the alteration, unless the collection has the new definition already.
    *
+   * @param requireStore see {@link CollectionDocument#toSpec(Runnable)}
    * @throws VicinalException {@link ErrorCode#CONDITION_FAILED} if it has neither; as {@link
    *     VectorDatabase#alterCollection} does; and for another number of shards
    */
-  public VectorCollection applyTo(VectorDatabase database) {
-    CollectionSchema next = to.toSpec().schema();
+  public VectorCollection applyTo(VectorDatabase database, Runnable requireStore) {
+    CollectionSchema next = to.toSpec(requireStore).schema();
     int shards = database.collection(to.name()).spec().shards();
     if (to.shards() != null && to.shards() != shards) {
       throw invalid(

@@ -228,7 +228,7 @@ public record CollectionDocument(
   }
 
   /**
-   * As {@link #toSpec()}, for a node that is to create the collection.
+   * As {@link #toSpec()}, for a node that is to create or alter the collection.
    *
    * @param requireStore throws if the node has no store. It runs for the key {@code shared}, but
    *     not for the property, which earlier releases took from any client

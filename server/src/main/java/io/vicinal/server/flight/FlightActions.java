@@ -269,7 +269,8 @@ final class FlightActions {
       case Actions.UNDROP_COLLECTION -> undrop(body);
       case Actions.DELETE_DROPPED -> deleteDropped(body);
       case Actions.ADD_ATTRIBUTES -> add(Json.readRequest(body, AttributeAddition.class, "body"));
-      case Actions.ALTER_COLLECTION -> describe(alteration(body).applyTo(database));
+      case Actions.ALTER_COLLECTION ->
+          describe(alteration(body).applyTo(database, requireSharedStore));
       case Actions.UPDATE_SCHEMA -> update(CollectionCall.parse(body, SchemaUpdate.class));
       case Actions.CHANGE_MODEL ->
           changeModel(CollectionCall.parse(body, ModelChangeRequest.class));

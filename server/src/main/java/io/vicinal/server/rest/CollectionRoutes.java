@@ -123,7 +123,9 @@ final class CollectionRoutes {
           "name '%s' in a new schema; expected '%s', as in the path"
               .formatted(wanted.to().name(), exchange.collectionName()));
     }
-    exchange.answer(200, describe(warned(exchange, wanted::applyTo)));
+    VectorCollection altered =
+        warned(exchange, allowed -> wanted.applyTo(allowed, requireSharedStore));
+    exchange.answer(200, describe(altered));
   }
 
   /** Makes an alteration, and passes on the node's warning of a changed model. */

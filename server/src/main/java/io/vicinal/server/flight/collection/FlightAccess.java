@@ -20,7 +20,7 @@ public interface FlightAccess {
     return DocumentModels.NONE;
   }
 
-  /** Lets a node refuse to create a shared collection. Without a node, nothing is refused. */
+  /** Lets a node refuse to make a collection shared. Without a node, nothing is refused. */
   default void requireSharedStore() {}
 
   /** The same access, to a node with those models and that check of its store. */
