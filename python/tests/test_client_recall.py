@@ -41,4 +41,5 @@ def test_the_default_finds_the_neighbors_of_queries_between_two_topics(db, name,
         found.append(np.sum(similarities[hits] >= np.sort(similarities)[-K] - 1e-6) / K)
 
     print(f"recall: {np.mean(found[:40]):.3f} at first, and {np.mean(found):.3f} in all")
+    assert np.mean(found[:40]) >= 0.94
     assert np.mean(found) >= 0.94
