@@ -71,8 +71,9 @@ final class Model {
     this.subject = subject;
     this.keys = keys;
     this.told = told;
-    this.actual = subject.create(NAME, schema);
-    this.exact = exactDatabase.createCollection(CollectionSpec.of(NAME, schema));
+    CollectionSchema declared = subject.declare(schema);
+    this.actual = subject.create(NAME, declared);
+    this.exact = exactDatabase.createCollection(CollectionSpec.of(NAME, declared));
   }
 
   CollectionSchema schema() {
@@ -375,6 +376,7 @@ final class Model {
   /** Compares all records, and those of the snapshots. */
   void checkAll() {
     tell(() -> "compare everything");
+    subject.settle(NAME);
     assertThat(actual.schema()).isEqualTo(exact.schema());
     count();
     checkRecords(actual, exact);

@@ -37,8 +37,8 @@ final class Adopter {
   /** The live segments that this replica has had, or has found to hold none of its records. */
   private final Set<UUID> adopted = ConcurrentHashMap.newKeySet();
 
-  /** The live jobs whose objects have proved to be damaged. */
-  private final Set<UUID> damaged = ConcurrentHashMap.newKeySet();
+  /** When the objects of each live job have proved to be damaged, in nanoseconds. */
+  private final Map<UUID, Long> damagedAt = new ConcurrentHashMap<>();
 
   /** When each segment was reported as damaged, in nanoseconds. */
   private final Map<UUID, Long> reportedAt = new ConcurrentHashMap<>();
@@ -49,6 +49,9 @@ final class Adopter {
   /** Since when the ledger lacks each of the other sealed segments, in nanoseconds. */
   private final Map<UUID, Long> privateSince = new HashMap<>();
 
+  /** Those of them that had waited for too long when they were last observed. */
+  private Set<UUID> overdue = Set.of();
+
   Adopter(LedgerLog ledger, TimeSource clock) {
     this.ledger = ledger;
     this.clock = clock;
@@ -58,27 +61,31 @@ final class Adopter {
   /** Compares the sealed segments with the ledger, also while this replica leads. */
   void observe(long now) {
     Set<UUID> sealed = ledger.exchange().sealed();
-    Set<UUID> live =
-        ledger.applied().segments().stream().map(SharedSegment::uuid).collect(Collectors.toSet());
-    adopted.addAll(sealed);
-    adopted.retainAll(live);
-    damaged.removeIf(job -> !ledger.applied().isLive(job));
-    reportedAt.values().removeIf(time -> now - time >= BETWEEN_REPORTS.toNanos());
+    Set<UUID> live = ledger.applied().uuids();
     privateSince.keySet().removeIf(uuid -> !sealed.contains(uuid) || live.contains(uuid));
     sealed.stream()
         .filter(uuid -> !live.contains(uuid))
         .forEach(uuid -> privateSince.putIfAbsent(uuid, now));
+    Set<UUID> before = overdue;
+    overdue =
+        privateSince.entrySet().stream()
+            .filter(each -> now - each.getValue() >= PATIENCE.toNanos())
+            .map(Map.Entry::getKey)
+            .collect(Collectors.toSet());
+    if (!before.containsAll(overdue)) {
+      // It may be a merge of live segments, which this replica made while it led.
+      adopted.retainAll(sealed);
+    }
+    adopted.addAll(sealed);
+    adopted.retainAll(live);
+    damagedAt.keySet().removeIf(job -> !ledger.applied().isLive(job));
+    damagedAt.values().removeIf(time -> now - time >= BETWEEN_REPORTS.toNanos());
+    reportedAt.values().removeIf(time -> now - time >= BETWEEN_REPORTS.toNanos());
   }
 
   /** The segments that have waited for too long, unless a download is about to replace them. */
   Set<UUID> overdue(long now) {
-    if (now - downloadedAt < DOWNLOADING.toNanos()) {
-      return Set.of();
-    }
-    return privateSince.entrySet().stream()
-        .filter(each -> now - each.getValue() >= PATIENCE.toNanos())
-        .map(Map.Entry::getKey)
-        .collect(Collectors.toSet());
+    return now - downloadedAt < DOWNLOADING.toNanos() ? Set.of() : overdue;
   }
 
   /** The segments to adopt, the oldest first, so that none takes rows back from a later merge. */
@@ -89,7 +96,7 @@ final class Adopter {
       return List.of();
     }
     return known.segments().stream()
-        .filter(each -> !adopted.contains(each.uuid()) && !damaged.contains(each.job()))
+        .filter(each -> !adopted.contains(each.uuid()) && !damagedAt.containsKey(each.job()))
         .toList();
   }
 
@@ -143,6 +150,6 @@ final class Adopter {
       ledger.reportUseless(segment.job());
       reportedAt.put(segment.uuid(), clock.nanoTime());
     }
-    damaged.add(segment.job());
+    damagedAt.put(segment.job(), clock.nanoTime());
   }
 }

@@ -10,9 +10,33 @@ import io.vicinal.core.shared.SharedLedger;
 import io.vicinal.core.transaction.Step;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** Reads and changes the ledger of a replica. Each call waits for its entry. Thread safe. */
-record LedgerLog(LocalShard shard) {
+/**
+ * Reads and changes the ledger of a replica. Each call waits for its entry. Thread safe.
+ *
+ * @param asLeader logs a step, and fails unless this node leads
+ * @param throughLeader logs a step on whichever node leads
+ * @param jobs draws names that no job has had
+ */
+record LedgerLog(
+    LocalShard shard, Consumer<Step> asLeader, Consumer<Step> throughLeader, Supplier<UUID> jobs) {
+  static LedgerLog of(LocalShard shard) {
+    return new LedgerLog(
+        shard,
+        step -> FutureValue.of(ask(shard, step)),
+        step -> FutureValue.of(shard.writer().step(step)),
+        UUID::randomUUID);
+  }
+
+  /** Gives a step to the log of a replica, which refuses the step unless it leads. */
+  static CompletableFuture<?> ask(LocalShard shard, Step step) {
+    return shard.answer(
+        new PeerRequest(PeerRequest.Kind.STEP, shard.group(), StepEntries.encode(step).encode()));
+  }
+
   SegmentExchange exchange() {
     return shard.engine().maintenance().exchange();
   }
@@ -30,18 +54,20 @@ record LedgerLog(LocalShard shard) {
 
   /** Logs a change, which fails unless this node leads. Returns the ledger after it. */
   SharedLedger submit(LedgerChange change) {
-    PeerRequest request =
-        new PeerRequest(
-            PeerRequest.Kind.STEP,
-            shard.group(),
-            StepEntries.encode(new Step.Share(change)).encode());
-    FutureValue.of(shard.answer(request));
+    asLeader.accept(new Step.Share(change));
     return applied();
+  }
+
+  /** Opens a job, which fails unless this node leads. */
+  UUID begin() {
+    UUID job = jobs.get();
+    submit(new LedgerChange.Begin(job));
+    return job;
   }
 
   /** Tells whichever node leads that the objects of a job are of no use. */
   void reportUseless(UUID job) {
-    FutureValue.of(shard.writer().step(new Step.Share(new LedgerChange.Retire(List.of(job)))));
+    throughLeader.accept(new Step.Share(new LedgerChange.Retire(List.of(job))));
   }
 
   JobFolder folder(UUID job) {

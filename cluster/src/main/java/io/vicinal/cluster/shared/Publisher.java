@@ -42,8 +42,7 @@ final class Publisher {
    * if a merge has overtaken one of them.
    */
   boolean upload(List<Offer> offers) {
-    Set<UUID> published = new HashSet<>();
-    ledger.applied().segments().forEach(segment -> published.add(segment.uuid()));
+    Set<UUID> published = new HashSet<>(ledger.applied().uuids());
     List<Offer> missing =
         offers.stream().filter(offer -> published.add(offer.descriptor().uuid())).toList();
     boolean isComplete = true;
@@ -91,8 +90,7 @@ final class Publisher {
   }
 
   private void runJob(Offer offer, List<UUID> retired) {
-    UUID job = UUID.randomUUID();
-    ledger.submit(new LedgerChange.Begin(job));
+    UUID job = ledger.begin();
     try {
       store.upload(offer, ledger.folder(job), exchange::requireTransferWanted);
       if (!ledger.submit(new LedgerChange.Publish(offer.uploadedBy(job), retired)).isLive(job)) {

@@ -2,6 +2,7 @@ package io.vicinal.cluster.shared;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.SharingRules;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.core.engine.TimeSource;
 import io.vicinal.core.engine.collection.EnginePurge;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +41,7 @@ final class ShardSharing {
   private final SegmentExchange exchange;
   private final EnginePurge purge;
   private final Adopter adopter;
-  private final SharedSegments node;
+  private final Supplier<Optional<SharedStore>> store;
   private final TimeSource clock;
 
   private volatile boolean isRunning;
@@ -56,13 +58,13 @@ final class ShardSharing {
 
   private record Published(long manifest, SharedLedger ledger, long purge, boolean isShared) {}
 
-  ShardSharing(LocalShard shard, SharedSegments node, TimeSource clock) {
-    this.shard = shard;
-    this.ledger = new LedgerLog(shard);
+  ShardSharing(LedgerLog ledger, Supplier<Optional<SharedStore>> store, TimeSource clock) {
+    this.shard = ledger.shard();
+    this.ledger = ledger;
     this.exchange = ledger.exchange();
     this.purge = shard.engine().maintenance().purge();
     this.adopter = new Adopter(ledger, clock);
-    this.node = node;
+    this.store = store;
     this.clock = clock;
   }
 
@@ -77,7 +79,7 @@ final class ShardSharing {
     boolean leads = shard.isLeader();
     boolean follows = exchange.isShared() && !leads;
     adopter.observe(now);
-    if (follows && node.hasStore()) {
+    if (follows && store.get().isPresent()) {
       exchange.delegateAllBut(adopter.overdue(now));
     } else {
       exchange.delegateNothing();
@@ -94,8 +96,20 @@ final class ShardSharing {
     } else if (!isFailing() || now - failedAt >= pause || hasNewPurge()) {
       isRunning = true;
       transfers.execute(
-          () -> transfer(leads ? this::publish : () -> adopter.adoptAll(node.store())));
+          () -> transfer(leads ? this::publish : () -> adopter.adoptAll(requireStore())));
     }
+  }
+
+  private SharedStore requireStore() {
+    return store
+        .get()
+        .orElseThrow(
+            () ->
+                new VicinalException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    ("Cannot share segments: this node has no shared.location; set that option on"
+                            + " every node, or leave out the property '%s'")
+                        .formatted(SharingRules.PROPERTY)));
   }
 
   private boolean hasNewPurge() {
@@ -151,7 +165,7 @@ final class ShardSharing {
       // The segments may still have deleted values.
       return;
     }
-    Publisher publisher = new Publisher(ledger, node.store());
+    Publisher publisher = new Publisher(ledger, requireStore());
     List<Offer> offers = before.isShared() ? exchange.offers() : List.of();
     // Neither a purge nor the room in the store may depend on an upload that keeps failing.
     if (isFailing() || before.ledger().purged() < before.purge()) {

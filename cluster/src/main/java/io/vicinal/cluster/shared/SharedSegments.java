@@ -2,7 +2,6 @@ package io.vicinal.cluster.shared;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.rules.SharingRules;
 import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.collection.OpenCollections;
 import io.vicinal.cluster.collection.SharingGuard;
@@ -153,18 +152,8 @@ public final class SharedSegments implements AutoCloseable {
     }
   }
 
-  boolean hasStore() {
+  private boolean hasStore() {
     return store.isPresent();
-  }
-
-  SharedStore store() {
-    return store.orElseThrow(
-        () ->
-            new VicinalException(
-                ErrorCode.INVALID_ARGUMENT,
-                ("Cannot share segments: this node has no shared.location; set that option on"
-                        + " every node, or leave out the property '%s'")
-                    .formatted(SharingRules.PROPERTY)));
   }
 
   /** Starts the work that is due, and waits for none. For one thread, about once a second. */
@@ -179,9 +168,7 @@ public final class SharedSegments implements AutoCloseable {
     for (LocalShard shard : shards) {
       try {
         if (replicas.containsKey(shard) || shard.engine().maintenance().exchange().isInUse()) {
-          replicas
-              .computeIfAbsent(shard, any -> new ShardSharing(shard, this, collections.clock()))
-              .advance(transfers);
+          replicas.computeIfAbsent(shard, this::sharingOf).advance(transfers);
         }
       } catch (RuntimeException e) {
         if (!shard.engine().hasEnded() && !transfers.isShutdown()) {
@@ -190,6 +177,10 @@ public final class SharedSegments implements AutoCloseable {
       }
     }
     sweepIfDue();
+  }
+
+  private ShardSharing sharingOf(LocalShard shard) {
+    return new ShardSharing(LedgerLog.of(shard), () -> store, collections.clock());
   }
 
   private void sweepIfDue() {
@@ -224,9 +215,10 @@ public final class SharedSegments implements AutoCloseable {
 
   /** Deletes the objects of the shards that were dropped, split or replaced. */
   private void deleteFormerShards() {
-    StoredObjects stored = store().list(JobFolder.ALL);
+    SharedStore objects = store.orElseThrow();
+    StoredObjects stored = objects.list(JobFolder.ALL);
     if (!former(stored).isEmpty()) {
-      store().requireOwned();
+      objects.requireOwned();
       // This catalog is later than the listing, so it knows every shard that has written there.
       metadata.awaitLatest();
       former(stored).forEach(stored::delete);

@@ -3,15 +3,14 @@ package io.vicinal.cluster.shared;
 import io.vicinal.core.io.ObjectStore;
 import io.vicinal.core.remote.SegmentStore;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /** Holds one listing of the objects and unfinished uploads of segments, by their folders. */
 final class StoredObjects {
   private final SegmentStore store;
-  private final Map<JobFolder, Contents> folders = new HashMap<>();
+  private final Map<JobFolder, Contents> folders = new LinkedHashMap<>();
 
   private record Contents(List<String> keys, List<SegmentStore.Upload> unfinished) {}
 
@@ -37,9 +36,9 @@ final class StoredObjects {
         folder, any -> new Contents(new ArrayList<>(), new ArrayList<>()));
   }
 
-  /** The folders that have anything. */
-  Set<JobFolder> folders() {
-    return Set.copyOf(folders.keySet());
+  /** The folders that have anything, in the order of the listing. */
+  List<JobFolder> folders() {
+    return List.copyOf(folders.keySet());
   }
 
   /** How many objects a folder has. */

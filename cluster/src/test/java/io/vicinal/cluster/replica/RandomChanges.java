@@ -6,6 +6,7 @@ import io.vicinal.api.Condition;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.HnswParameters;
 import io.vicinal.api.IdType;
+import io.vicinal.api.IndexType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
@@ -14,6 +15,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.arrow.BatchMessages;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.cluster.shared.SharingFixture;
 import io.vicinal.core.transaction.CommitDecision;
 import io.vicinal.core.transaction.StagedBatchHeader;
 import io.vicinal.core.transaction.Step;
@@ -81,6 +83,13 @@ final class RandomChanges {
         }
       }
     }
+  }
+
+  /** The same columns in a shared collection with a kind of index. */
+  static CollectionSchema shared(IndexType index) {
+    List<VectorField> fields = List.of(SCHEMA.vectorFields().get(0).with(index));
+    return SharingFixture.shared(
+        new CollectionSchema(SCHEMA.idType(), fields, SCHEMA.attributes()), "true");
   }
 
   private static Mutation mutation(int kind, SplittableRandom random) {

@@ -17,6 +17,8 @@ import io.vicinal.cluster.raft.entry.StepEntries;
 import io.vicinal.cluster.raft.entry.WriteOutcomes;
 import io.vicinal.cluster.shard.Freeze;
 import io.vicinal.core.engine.write.BatchOutcome;
+import io.vicinal.core.log.LogPosition;
+import io.vicinal.core.shared.SharedLedger;
 import io.vicinal.core.transaction.CommitDecision;
 import io.vicinal.core.transaction.Step;
 import io.vicinal.testkit.ExactCollection;
@@ -42,6 +44,7 @@ final class RecordHistory {
   private final List<State> states = new ArrayList<>();
   private final Map<UUID, List<Mutation>> staged = new HashMap<>();
   private long lastCommit;
+  private SharedLedger ledger = SharedLedger.NONE;
   private final Set<Long> refused = new HashSet<>();
   private Optional<UUID> frozenFor = Optional.empty();
 
@@ -52,7 +55,10 @@ final class RecordHistory {
    * @param outcomes of the batches that the entry wrote; a refused one is empty
    */
   private record State(
-      List<VectorRecord> records, boolean isStep, List<Optional<WriteResult>> outcomes) {}
+      List<VectorRecord> records,
+      SharedLedger ledger,
+      boolean isStep,
+      List<Optional<WriteResult>> outcomes) {}
 
   RecordHistory(RandomChanges changes) {
     this.changes = changes;
@@ -67,7 +73,7 @@ final class RecordHistory {
       List<Optional<WriteResult>> outcomes = new ArrayList<>();
       boolean isStep = write.filter(present -> present.type() != EntryType.WRITE).isPresent();
       if (isStep) {
-        take(StepEntries.decode(write.orElseThrow(), "a step"));
+        take(StepEntries.decode(write.orElseThrow(), "a step"), entry.position());
       } else {
         write.ifPresent(
             present -> present.parts().forEach(part -> outcomes.add(write(changes.of(part)))));
@@ -78,16 +84,19 @@ final class RecordHistory {
               changed
                   ? exact.get(RandomChanges.IDS, Projection.ALL)
                   : states.get(states.size() - 1).records(),
+              ledger,
               isStep,
               outcomes));
     }
   }
 
-  private void take(Step step) {
+  private void take(Step step, LogPosition position) {
     if (step instanceof Step.Stage stage) {
       staged
           .computeIfAbsent(stage.header().id(), id -> new ArrayList<>())
           .addAll(changes.of(stage.content()));
+    } else if (step instanceof Step.Share share) {
+      ledger = ledger.after(share.change(), position);
     } else {
       ((Step.Apply) step).decisions().forEach(this::apply);
     }
@@ -159,6 +168,16 @@ final class RecordHistory {
   /** The records after an entry; none before the first. */
   List<VectorRecord> records(long entry) {
     return entry == 0 ? List.of() : states.get((int) entry).records();
+  }
+
+  /** The ledger of shared segments at the end of the log. */
+  SharedLedger ledger() {
+    return ledger;
+  }
+
+  /** The ledger after an entry. */
+  SharedLedger ledger(long entry) {
+    return entry == 0 ? SharedLedger.NONE : states.get((int) entry).ledger();
   }
 
   /** Compares what a state machine answered to an entry that writes. */

@@ -2,9 +2,11 @@ package io.vicinal.cluster.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Projection;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.SharingRules;
 import io.vicinal.cluster.membership.Membership;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
@@ -18,6 +20,7 @@ import io.vicinal.cluster.raft.entry.FreezeEntries;
 import io.vicinal.cluster.raft.entry.LogEntry;
 import io.vicinal.cluster.raft.entry.SnapshotEntries;
 import io.vicinal.cluster.raft.entry.StepEntries;
+import io.vicinal.cluster.shared.SimulatedSharing;
 import io.vicinal.cluster.snapshot.ShardedSnapshots;
 import io.vicinal.core.engine.SettableClock;
 import io.vicinal.core.engine.StorageOptions;
@@ -33,6 +36,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -53,6 +57,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>No shard is taken for damaged that can go on, and none goes on that lacks something.
  *   <li>Nothing is logged as an error, but what a fault of a disk leads to.
  *   <li>When the faults are over, all replicas get to the end of the log, with the same snapshots.
+ *   <li>In a shared collection, every live segment has its objects after each step. When the faults
+ *       are over, the replicas have the live segments, and the store has no other objects.
  * </ol>
  *
  * <p>For one thread.
@@ -61,14 +67,23 @@ final class ShardSimulation implements AutoCloseable {
   private static final List<String> NODES = List.of("a", "b", "c");
   private static final int ROUNDS_TO_HEAL = 1000;
 
+  /** About the number of pauses in the upload or the download of one segment. */
+  private static final int MOST_PAUSES = 24;
+
+  /** Longer than the time between two sweeps. */
+  private static final Duration HEALING_ROUND = Duration.ofMinutes(11);
+
   private final SettableClock clock = new SettableClock();
   private final DatabaseMemory memory = new DatabaseMemory("simulation", new RootAllocator());
   private final LoggedErrors errors;
   private final RandomChanges changes;
   private final RecordHistory history;
   private final SimulatedGroup group;
+  private final boolean isShared;
+  private final SimulatedSharing store = new SimulatedSharing(clock, this::leadingShard);
   private final List<SimulatedNode> nodes = new ArrayList<>();
   private @Nullable SimulatedNode unreachable;
+  private int adoptions;
 
   /** What happens, mostly to one of the nodes by chance. */
   enum Event {
@@ -94,7 +109,20 @@ final class ShardSimulation implements AutoCloseable {
     STOP(1),
     CRASH(1),
     FAIL(1),
-    LOSE(1);
+    LOSE(1),
+    SHARE(120),
+    REPLICATE(60),
+    SEAL(10),
+    CUT_STORE(1),
+    HARM_OBJECT(3),
+    STALL_LEADER(4);
+
+    /**
+     * The events that only a shared collection has. A transfer needs a leader that lasts for
+     * several entries, so these also speed up the log.
+     */
+    static final Set<Event> OF_SHARING =
+        Set.of(SHARE, REPLICATE, SEAL, CUT_STORE, HARM_OBJECT, STALL_LEADER);
 
     /** How often it happens, compared with others. */
     final int weight;
@@ -108,7 +136,12 @@ final class ShardSimulation implements AutoCloseable {
   record Step(Event event, long seed) {}
 
   /** Nodes that were never started; chance decides about the limits of their shards and logs. */
-  ShardSimulation(RandomChanges changes, LoggedErrors errors, SplittableRandom random) {
+  ShardSimulation(
+      CollectionSchema schema,
+      RandomChanges changes,
+      LoggedErrors errors,
+      SplittableRandom random) {
+    this.isShared = SharingRules.isShared(schema);
     this.changes = changes;
     this.errors = errors;
     this.history = new RecordHistory(changes);
@@ -130,7 +163,7 @@ final class ShardSimulation implements AutoCloseable {
     for (SimulatedMember log : group.members()) {
       String name = NODES.get(nodes.size());
       Membership membership = new Membership("simulation", name, members, Optional.empty());
-      nodes.add(new SimulatedNode(log, membership, storage, memory));
+      nodes.add(new SimulatedNode(schema, store, log, membership, storage, memory));
     }
   }
 
@@ -150,8 +183,17 @@ final class ShardSimulation implements AutoCloseable {
       told.accept(() -> step.event() + " " + nodes);
       settle(random);
     }
+    adoptions = store.adoptions();
     heal();
     nodes.forEach(this::checkHealed);
+    assertThat(isSharingHealed())
+        .as("the store and the replicas follow %s", history.ledger())
+        .isTrue();
+  }
+
+  /** How many segments of a leader the followers adopted while the faults went on. */
+  int adoptions() {
+    return adoptions;
   }
 
   private void run(Event event, SimulatedNode node, SplittableRandom random) {
@@ -179,7 +221,7 @@ final class ShardSimulation implements AutoCloseable {
       case KEEP_SNAPSHOT -> keepSnapshot(name(random), random.nextInt(30));
       case FORGET_SNAPSHOT -> forgetSnapshot(name(random));
       case FREEZE -> ask(Kind.FREEZE, FreezeEntries.freeze(split(random)).encode());
-      case THAW -> leader().flatMap(this::shard).ifPresent(shard -> thaw(shard, split(random)));
+      case THAW -> leadingShard().ifPresent(shard -> thaw(shard, split(random)));
       case CHECK -> check(node);
       case WAIT -> clock.advance(Duration.ofMinutes(random.nextInt(20)));
       case PART -> unreachable = random.nextInt(3) == 0 ? null : node;
@@ -194,7 +236,32 @@ final class ShardSimulation implements AutoCloseable {
         }
         check(node);
       }
+      case SHARE -> share(random.nextInt(3) == 0 ? leadingNode().orElse(node) : node, random);
+      case REPLICATE -> nodes.forEach(this::replicate);
+      case SEAL -> {
+        write(changes.any(random));
+        leadingShard().ifPresent(LocalShard::flush);
+      }
+      case CUT_STORE -> node.sharing().ifPresent(each -> each.reachStore(random.nextInt(3) > 0));
+      case HARM_OBJECT -> store.harm(random);
+      case STALL_LEADER -> {
+        leadingNode().flatMap(SimulatedNode::sharing).ifPresent(each -> each.stall(random));
+        group.elect(node.log());
+      }
     }
+  }
+
+  private void replicate(SimulatedNode node) {
+    node.log().sync();
+    send(node, Integer.MAX_VALUE);
+    attempt(() -> node.log().apply(Integer.MAX_VALUE));
+  }
+
+  private void share(SimulatedNode node, SplittableRandom random) {
+    // The pauses after a failure, and the patience of followers, end within a simulation.
+    clock.advance(Duration.ofMillis(random.nextInt(6000)));
+    node.sharing().ifPresent(each -> each.advance(random.nextInt(MOST_PAUSES)));
+    check(node);
   }
 
   /** What a fault of a disk interrupts is over; whether its node still runs is found out later. */
@@ -213,6 +280,8 @@ final class ShardSimulation implements AutoCloseable {
   private void settle(SplittableRandom random) {
     group.requireSound();
     errors.requireNone();
+    history.follow(group.committed());
+    store.requireObjects(history.ledger());
     nodes.forEach(node -> node.crashIfDue(oneOf(Unsynced.values(), random), random.nextLong()));
   }
 
@@ -285,8 +354,7 @@ final class ShardSimulation implements AutoCloseable {
   }
 
   private void ask(Kind kind, ByteBuffer body) {
-    leader()
-        .flatMap(this::shard)
+    leadingShard()
         .filter(shard -> kind == Kind.FREEZE || shard.frozen().split().isEmpty())
         .ifPresent(
             shard -> {
@@ -297,8 +365,12 @@ final class ShardSimulation implements AutoCloseable {
             });
   }
 
-  private Optional<LocalShard> shard(SimulatedMember member) {
-    return nodes.get(group.members().indexOf(member)).shard();
+  private Optional<LocalShard> leadingShard() {
+    return leadingNode().flatMap(SimulatedNode::shard);
+  }
+
+  private Optional<SimulatedNode> leadingNode() {
+    return leader().map(member -> nodes.get(group.members().indexOf(member)));
   }
 
   /** Mostly the same one; the entries of the other stand for those that come too late. */
@@ -335,6 +407,9 @@ final class ShardSimulation implements AutoCloseable {
       assertThat(engine.reader().get(RandomChanges.IDS, Projection.ALL))
           .as("%s", node)
           .isEqualTo(history.records(engine.appliedSequence()));
+      assertThat(engine.maintenance().exchange().ledger())
+          .as("the ledger of %s", node)
+          .isEqualTo(history.ledger(engine.appliedSequence()));
     }
   }
 
@@ -349,18 +424,39 @@ final class ShardSimulation implements AutoCloseable {
         if (leader().isEmpty()) {
           group.elect(node.log());
         }
-        node.log().sync();
-        send(node, Integer.MAX_VALUE);
-        attempt(() -> node.log().apply(Integer.MAX_VALUE));
+        replicate(node);
         attempt(() -> node.shard().ifPresent(LocalShard::advanceHighWaterMark));
         attempt(node::work);
+      }
+      if (goesOnSharing()) {
+        clock.advance(HEALING_ROUND);
+        nodes.forEach(node -> attempt(() -> healSharing(node)));
       }
       settle(new SplittableRandom(round));
     }
   }
 
+  /** A frozen shard refuses the changes of its ledger. */
+  private boolean goesOnSharing() {
+    history.follow(group.committed());
+    return isShared && history.frozenFor().isEmpty();
+  }
+
+  private void healSharing(SimulatedNode node) {
+    node.shard().ifPresent(LocalShard::flush);
+    node.keepShort(now());
+    node.sharing().ifPresent(each -> each.reachStore(true));
+    node.sharing().ifPresent(each -> each.advance(10 * MOST_PAUSES));
+  }
+
   private boolean isHealed() {
-    return nodes.stream().allMatch(this::isHealed);
+    return nodes.stream().allMatch(this::isHealed) && isSharingHealed();
+  }
+
+  private boolean isSharingHealed() {
+    return !goesOnSharing()
+        || (store.hasOnly(history.ledger())
+            && nodes.stream().allMatch(node -> node.sharing().orElseThrow().isSettled()));
   }
 
   private boolean isHealed(SimulatedNode node) {

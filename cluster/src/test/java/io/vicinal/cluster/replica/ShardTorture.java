@@ -1,35 +1,51 @@
 package io.vicinal.cluster.replica;
 
+import io.vicinal.cluster.shared.SharedModel;
 import io.vicinal.testkit.Seed;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 
-/** What {@code bin/torture simulation} runs. */
+/** What {@code bin/torture simulation} and {@code bin/torture model --shared} run. */
 final class ShardTorture {
   private static final int SIMULATIONS_A_LINE = 1000;
+  private static final int OPERATIONS_A_LINE = 2000;
 
   private ShardTorture() {}
 
-  /** Takes the trial and how many simulations. */
-  public static void main(String[] arguments) {
+  /** Takes the trial, how much of it, and an empty directory. */
+  public static void main(String[] arguments) throws IOException {
     PrintStream output = System.out;
     // What is logged would hide what is found.
     System.setOut(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
     Seed seed = Seed.ofRun();
     try {
-      SimulationRun run = new SimulationRun(seed);
-      for (int left = Integer.parseInt(arguments[1]); left > 0; left -= SIMULATIONS_A_LINE) {
-        run.run(Math.min(SIMULATIONS_A_LINE, left));
-        if (left > SIMULATIONS_A_LINE) {
-          output.println(run.summary());
+      int amount = Integer.parseInt(arguments[1]);
+      if (arguments[0].equals("model")) {
+        try (SharedModel model = new SharedModel(Path.of(arguments[2]), seed)) {
+          repeat(amount, OPERATIONS_A_LINE, model.run()::run, model.run()::summary, output);
         }
+      } else {
+        SimulationRun run = new SimulationRun(seed);
+        repeat(amount, SIMULATIONS_A_LINE, run::run, run::summary, output);
       }
-      output.println(run.summary() + ": nothing lost");
     } catch (RuntimeException | AssertionError e) {
       e.printStackTrace();
       output.println(arguments[0] + " with seed " + seed.value() + ": LOST, as said above");
       System.exit(1);
+    }
+  }
+
+  /** Runs a trial in parts, with a line after each part. */
+  private static void repeat(
+      int amount, int part, IntConsumer trial, Supplier<String> summary, PrintStream output) {
+    for (int left = amount; left > 0; left -= part) {
+      trial.accept(Math.min(part, left));
+      output.println(summary.get() + (left > part ? "" : ": nothing lost"));
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.vicinal.cluster.replica;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
@@ -14,6 +15,7 @@ import io.vicinal.cluster.placement.Placement;
 import io.vicinal.cluster.raft.SimulatedMember;
 import io.vicinal.cluster.search.SearchCache;
 import io.vicinal.cluster.search.remote.PeerLoads;
+import io.vicinal.cluster.shared.SimulatedSharing;
 import io.vicinal.cluster.transaction.SegmentAdmission;
 import io.vicinal.cluster.write.WriteBudget;
 import io.vicinal.core.catalog.CatalogEntry;
@@ -45,12 +47,12 @@ import org.jspecify.annotations.Nullable;
  * runs. What a shard leaves to threads in the background waits for {@link #work}. For one thread.
  */
 final class SimulatedNode {
-  private static final CatalogEntry COLLECTION =
-      new CatalogEntry(1, new UUID(0, 1), new CollectionSpec("points", RandomChanges.SCHEMA, 1));
   private static final ShardedOptions OPTIONS =
       ShardedOptions.DEFAULT.withReplayLimits(20_000, Duration.ofMinutes(10));
   private static final String DISK_FAILURE = "Input/output error";
 
+  private final CatalogEntry collection;
+  private final SimulatedSharing store;
   private final SimulatedMember log;
   private final Membership membership;
   private final Function<StorageDirectory, ShardContext> context;
@@ -60,10 +62,18 @@ final class SimulatedNode {
   private @Nullable StateOffers offers;
   private @Nullable LocalShard shard;
   private @Nullable LogMaintenance maintenance;
+  private SimulatedSharing.@Nullable Replica sharing;
 
   /** A node that was never started. */
   SimulatedNode(
-      SimulatedMember log, Membership membership, StorageOptions storage, DatabaseMemory memory) {
+      CollectionSchema schema,
+      SimulatedSharing store,
+      SimulatedMember log,
+      Membership membership,
+      StorageOptions storage,
+      DatabaseMemory memory) {
+    this.collection = new CatalogEntry(1, new UUID(0, 1), new CollectionSpec("points", schema, 1));
+    this.store = store;
     this.log = log;
     this.membership = membership;
     this.context =
@@ -103,6 +113,11 @@ final class SimulatedNode {
   /** The shard, if the node runs and has one. */
   Optional<LocalShard> shard() {
     return Optional.ofNullable(shard);
+  }
+
+  /** The transfers of its shard, if it has one. */
+  Optional<SimulatedSharing.Replica> sharing() {
+    return Optional.ofNullable(sharing);
   }
 
   /** The node that has what the log of this one lacks, if it does. */
@@ -147,7 +162,7 @@ final class SimulatedNode {
     ShardOpener opening =
         new ShardOpener(
             disk, context.apply(disk), log, (home, leader) -> source = Optional.of(leader));
-    opening.open(List.of(COLLECTION));
+    opening.open(List.of(collection));
     for (UnopenedCollection broken : opening.unopened()) {
       stop();
       if (isDiskFailure(broken.cause())) {
@@ -160,10 +175,11 @@ final class SimulatedNode {
       stop();
       throw damage.get();
     }
-    Map<Integer, LocalShard> shards = Objects.requireNonNull(opening.opened().get(COLLECTION));
+    Map<Integer, LocalShard> shards = Objects.requireNonNull(opening.opened().get(collection));
     LocalShard opened = Objects.requireNonNull(shards.get(0));
     shard = opened;
     maintenance = opened.maintenance(OPTIONS, now);
+    sharing = store.connect(opened);
   }
 
   /** Stops the node in order. */
@@ -178,9 +194,15 @@ final class SimulatedNode {
     // Otherwise the shard waits for what is on its way.
     log.close();
     LocalShard open = shard;
+    Optional<SimulatedSharing.Replica> transfers = sharing();
     shard = null;
-    if (open != null) {
-      open.close();
+    sharing = null;
+    try {
+      if (open != null) {
+        open.close();
+      }
+    } finally {
+      transfers.ifPresent(SimulatedSharing.Replica::end);
     }
   }
 
@@ -242,14 +264,14 @@ final class SimulatedNode {
     }
   }
 
-  private static UUID group() {
-    return Placement.group(COLLECTION.uuid(), 0);
+  private UUID group() {
+    return Placement.group(collection.uuid(), 0);
   }
 
   /** Takes the log away from a node that does not run, which must not take it for a new one. */
   void startWithoutLog(long now) {
     // Behind a state that has come from another node the log may begin anew.
-    boolean isIncoming = disk.subdirectory(COLLECTION.directory()).subdirectories().size() > 1;
+    boolean isIncoming = disk.subdirectory(collection.directory()).subdirectories().size() > 1;
     if (!isRunning() && !isIncoming && HighWaterMark.open(files(), group()).settled().isPresent()) {
       FaultyDirectory copy = disk.afterPowerFailure(Unsynced.KEPT, 0);
       Runnable putBack = log.loseFiles();
@@ -295,7 +317,7 @@ final class SimulatedNode {
   }
 
   private FaultyDirectory files() {
-    return disk.subdirectory(COLLECTION.directory()).subdirectory(ShardLocation.PREFIX + 0);
+    return disk.subdirectory(collection.directory()).subdirectory(ShardLocation.PREFIX + 0);
   }
 
   // ---- the state of a shard --------------------------------------------------------------------
@@ -308,7 +330,7 @@ final class SimulatedNode {
     close();
     ShardLocation home =
         new ShardLocation(
-            COLLECTION, 0, disk.subdirectory(COLLECTION.directory()), context.apply(disk));
+            collection, 0, disk.subdirectory(collection.directory()), context.apply(disk));
     try {
       home.incoming().fetch(log.peers(), from, home.group());
     } catch (VicinalException e) {

@@ -1,5 +1,8 @@
 package io.vicinal.cluster.replica;
 
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.IndexType;
+import io.vicinal.api.internal.rules.SharingRules;
 import io.vicinal.cluster.replica.ShardSimulation.Event;
 import io.vicinal.cluster.replica.ShardSimulation.Step;
 import io.vicinal.testkit.Seed;
@@ -27,9 +30,18 @@ final class SimulationRun {
   /** Events of a lower weight are left out at times. */
   private static final int RARE = 5;
 
+  /** Half of the simulations have a shared collection, with graphs or with inverted files. */
+  private static final List<CollectionSchema> SCHEMAS =
+      List.of(
+          RandomChanges.SCHEMA,
+          RandomChanges.SCHEMA,
+          RandomChanges.shared(IndexType.HNSW),
+          RandomChanges.shared(IndexType.IVF));
+
   private final RandomChanges changes = new RandomChanges();
   private final Seed first;
   private int done;
+  private int adoptions;
 
   /** A run that has done nothing. */
   SimulationRun(Seed first) {
@@ -52,22 +64,29 @@ final class SimulationRun {
 
   /** What was done, for people. */
   String summary() {
-    return "%d simulations of %d steps, seeds %d to %d"
-        .formatted(done, STEPS, first.value(), first.value() + done - 1);
+    return "%d simulations of %d steps, seeds %d to %d, %d adopted segments"
+        .formatted(done, STEPS, first.value(), first.value() + done - 1, adoptions);
+  }
+
+  /** How many segments of a leader the followers adopted while the faults went on. */
+  int adoptions() {
+    return adoptions;
   }
 
   private void run(Seed seed, LoggedErrors errors) {
     SplittableRandom random = seed.random();
     long limits = random.nextLong();
-    List<Step> steps = steps(random);
-    if (attempt(limits, steps, errors, told -> {}).isEmpty()) {
+    CollectionSchema schema = SCHEMAS.get(random.nextInt(SCHEMAS.size()));
+    List<Step> steps = steps(schema, random);
+    if (attempt(schema, limits, steps, errors, told -> {}).isEmpty()) {
       return;
     }
     List<Step> shortest =
-        Shrinking.shrink(steps, fewer -> attempt(limits, fewer, errors, told -> {}).isPresent());
+        Shrinking.shrink(
+            steps, fewer -> attempt(schema, limits, fewer, errors, told -> {}).isPresent());
     List<String> told = new ArrayList<>();
     Throwable cause =
-        attempt(limits, shortest, errors, line -> told.add(line.get()))
+        attempt(schema, limits, shortest, errors, line -> told.add(line.get()))
             .orElseThrow(() -> new AssertionError("fails now and then with " + seed));
     throw new AssertionError(
         "with %s, %d of %d steps:%n%s%n%s"
@@ -76,10 +95,12 @@ final class SimulationRun {
         cause);
   }
 
-  private static List<Step> steps(SplittableRandom random) {
+  private static List<Step> steps(CollectionSchema schema, SplittableRandom random) {
     Map<Event, Integer> weights = new EnumMap<>(Event.class);
     for (Event each : Event.values()) {
-      boolean leftOut = each.weight < RARE && random.nextInt(3) == 0;
+      boolean leftOut =
+          (each.weight < RARE && random.nextInt(3) == 0)
+              || (Event.OF_SHARING.contains(each) && !SharingRules.isShared(schema));
       weights.put(each, leftOut ? 0 : each.weight * random.nextInt(1, 4));
     }
     int sum = weights.values().stream().mapToInt(Integer::intValue).sum();
@@ -103,10 +124,15 @@ final class SimulationRun {
 
   /** What goes wrong, if anything does. */
   private Optional<Throwable> attempt(
-      long limits, List<Step> steps, LoggedErrors errors, Consumer<Supplier<String>> told) {
+      CollectionSchema schema,
+      long limits,
+      List<Step> steps,
+      LoggedErrors errors,
+      Consumer<Supplier<String>> told) {
     try (ShardSimulation simulation =
-        new ShardSimulation(changes, errors, new SplittableRandom(limits))) {
+        new ShardSimulation(schema, changes, errors, new SplittableRandom(limits))) {
       simulation.run(steps, told);
+      adoptions += simulation.adoptions();
       return Optional.empty();
     } catch (RuntimeException | Error e) {
       return Optional.of(e);

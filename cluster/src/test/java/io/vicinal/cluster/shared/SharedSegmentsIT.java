@@ -1,6 +1,8 @@
 package io.vicinal.cluster.shared;
 
 import static io.vicinal.cluster.TestCluster.PATIENCE;
+import static io.vicinal.cluster.shared.SharingFixture.awaitFormatVersion;
+import static io.vicinal.cluster.shared.SharingFixture.shared;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -19,13 +21,10 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.rules.SharingRules;
-import io.vicinal.cluster.Layouts;
 import io.vicinal.cluster.Points;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.TestCluster;
 import io.vicinal.cluster.node.ShardedOptions;
-import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.core.backup.Progress;
 import io.vicinal.core.backup.StoreOwner;
@@ -316,9 +315,7 @@ class SharedSegmentsIT {
   void theFirstPurgeAfterARestartDeletesTheObjectsOfAFormerShard() {
     started.add(new TestCluster(folder, options(), 0, List.of("a")));
     connect("a");
-    await()
-        .atMost(PATIENCE)
-        .until(() -> cluster().node("a").status().versions().agreed() == Feature.NEWEST_VERSION);
+    awaitFormatVersion(cluster().node("a"));
     cluster().node("a").createCollection(new CollectionSpec(NAME, shared(SCHEMA, "true"), 1));
     notes("a").upsert(records(0, 10, "secret"));
     notes("a").flush();
@@ -343,9 +340,7 @@ class SharedSegmentsIT {
     started.add(new TestCluster(folder, options()));
     for (String node : NODES) {
       connect(node);
-      await()
-          .atMost(PATIENCE)
-          .until(() -> cluster().node(node).status().versions().agreed() == Feature.NEWEST_VERSION);
+      awaitFormatVersion(cluster().node(node));
     }
   }
 
@@ -377,16 +372,8 @@ class SharedSegmentsIT {
     cluster().node("a").createCollection(new CollectionSpec(NAME, shared(SCHEMA, "true"), 1));
   }
 
-  private static CollectionSchema shared(CollectionSchema schema, String value) {
-    return SchemaChange.applyAll(schema, List.of(property(value)));
-  }
-
-  private static SchemaChange property(String value) {
-    return new SchemaChange.SetProperty(SharingRules.PROPERTY, Optional.of(value));
-  }
-
   private void setShared(String value) {
-    alter(property(value));
+    cluster().node("a").alterCollection(NAME, schema -> shared(schema, value));
   }
 
   private void alter(SchemaChange change) {
@@ -537,10 +524,7 @@ class SharedSegmentsIT {
   }
 
   private List<LocalShard> shards(String node) {
-    return Layouts.shards(notes(node)).stream()
-        .filter(LocalShard.class::isInstance)
-        .map(LocalShard.class::cast)
-        .toList();
+    return SharingFixture.replicas(notes(node));
   }
 
   private ShardedCollection notes(String node) {

@@ -4,7 +4,9 @@ import io.vicinal.core.log.LogPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * Lists the segments of a shard that are in the object store, as of one log entry. Every replica
@@ -44,6 +46,11 @@ public record SharedLedger(
   /** The ledger with which a recovered log begins: all objects of the shard are garbage. */
   public SharedLedger inNewLog() {
     return mayHaveObjects() ? new SharedLedger(List.of(), Optional.empty(), 0, 1) : NONE;
+  }
+
+  /** The UUIDs of the live segments. */
+  public Set<UUID> uuids() {
+    return segments.stream().map(SharedSegment::uuid).collect(Collectors.toSet());
   }
 
   /** Whether a job has written a live segment. */

@@ -1,0 +1,55 @@
+package io.vicinal.cluster.shared;
+
+import static io.vicinal.cluster.TestCluster.PATIENCE;
+import static org.awaitility.Awaitility.await;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.SchemaChange;
+import io.vicinal.api.internal.rules.SharingRules;
+import io.vicinal.cluster.Layouts;
+import io.vicinal.cluster.ShardedCollection;
+import io.vicinal.cluster.ShardedDatabase;
+import io.vicinal.cluster.peer.Feature;
+import io.vicinal.cluster.replica.LocalShard;
+import io.vicinal.core.engine.collection.SegmentExchange;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/** Makes collections shared, and looks into their replicas. */
+public final class SharingFixture {
+  private SharingFixture() {}
+
+  /** A schema whose property for sharing has a value. */
+  public static CollectionSchema shared(CollectionSchema schema, String value) {
+    return SchemaChange.applyAll(
+        schema, List.of(new SchemaChange.SetProperty(SharingRules.PROPERTY, Optional.of(value))));
+  }
+
+  /** Waits until a new node may create shared collections. */
+  static void awaitFormatVersion(ShardedDatabase node) {
+    await()
+        .atMost(PATIENCE)
+        .until(() -> node.status().versions().agreed() == Feature.NEWEST_VERSION);
+  }
+
+  /** The replicas on the node of a handle. */
+  static List<LocalShard> replicas(ShardedCollection collection) {
+    return Layouts.shards(collection).stream()
+        .filter(LocalShard.class::isInstance)
+        .map(LocalShard.class::cast)
+        .toList();
+  }
+
+  /**
+   * Whether a replica has only live segments. A follower that has all live segments may also keep
+   * rows in one that a former leader has published.
+   */
+  static boolean followsLedger(LocalShard replica) {
+    SegmentExchange exchange = replica.engine().maintenance().exchange();
+    Set<UUID> live = exchange.ledger().uuids();
+    Set<UUID> sealed = exchange.sealed();
+    return live.containsAll(sealed) || (!replica.isLeader() && sealed.containsAll(live));
+  }
+}
