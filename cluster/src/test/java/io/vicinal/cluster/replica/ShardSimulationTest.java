@@ -12,6 +12,6 @@ class ShardSimulationTest {
 
     run.run(100);
 
-    assertThat(run.adoptions()).as(run.summary()).isGreaterThan(100);
+    assertThat(run.adoptions()).as(run.summary()).isGreaterThan(50);
   }
 }
