@@ -183,6 +183,28 @@ class ClusterIT {
     assertThat(points("b").get(List.of(RecordId.of(4005)), Projection.ALL)).hasSize(1);
   }
 
+  /** The other node cannot commit anything before this one has its copy. */
+  @Test
+  void aNodeThatWasAwayForTooLongMakesAMajorityAgainWithOneOther() {
+    cluster.node("a").createCollection(Points.spec(1)).upsert(Points.points(0, 10));
+    String away = cluster.leader().equals("c") ? "b" : "c";
+    String lost = away.equals("c") ? "b" : "c";
+    points(away).awaitLatest();
+    cluster.stop(away);
+    for (int i = 0; i < 10; i++) {
+      points("a").upsert(Points.points(10, 4000));
+    }
+    points("a").awaitLatest();
+    points("a").flush();
+    cluster.stop(lost);
+
+    cluster.start(away);
+
+    cluster.awaitCaughtUp(away);
+    points(away).upsert(Points.points(4000, 4010));
+    assertThat(Points.all(points(away))).hasSize(4010);
+  }
+
   /** It has forgotten what it acknowledged, so that all others are asked before it votes. */
   @Test
   void aNodeThatLostItsDirectoryComesBackWhenAllOthersAreThere() {

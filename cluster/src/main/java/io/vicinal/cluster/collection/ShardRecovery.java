@@ -3,7 +3,6 @@ package io.vicinal.cluster.collection;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.node.DatabaseThreads;
-import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.raft.ReplicatedLogs;
 import io.vicinal.cluster.replica.DamagedReplica;
 import io.vicinal.cluster.replica.LocalShard;
@@ -23,6 +22,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -159,12 +159,17 @@ final class ShardRecovery implements AutoCloseable {
 
   private void arrive(OpenCollection collection, ShardLocation home, ReplicatedLogs logs) {
     boolean hasLog = logs.onDisk().contains(home.group());
-    if (lacking.containsKey(home.group()) || !hasLog || !home.hasManifest()) {
+    boolean isComplete = hasLog && home.hasManifest();
+    if (lacking.containsKey(home.group()) || !isComplete) {
       if (!hasLog) {
         // What may be left from when it was here before. An interrupted copy goes on.
         home.collection().deleteSubdirectory(ShardLocation.PREFIX + home.shard());
       }
-      if (!copy(home, logs.peers())) {
+      Consumer<String> fetch =
+          isComplete
+              ? node -> home.incoming().fetchForLog(logs, node, home.group())
+              : node -> home.incoming().fetch(logs.peers(), node, home.group());
+      if (!copy(home, fetch)) {
         return;
       }
     }
@@ -207,12 +212,12 @@ final class ShardRecovery implements AutoCloseable {
   }
 
   /** Whether the state came from one of the others. */
-  private boolean copy(ShardLocation home, Peers peers) {
+  private boolean copy(ShardLocation home, Consumer<String> fetch) {
     copies.acquireUninterruptibly();
     try {
       for (String node : sources(home)) {
         try {
-          home.incoming().fetch(peers, node, home.group());
+          fetch.accept(node);
           logger.info("the state of {} came from node {}", home.name(), node);
           return true;
         } catch (VicinalException e) {

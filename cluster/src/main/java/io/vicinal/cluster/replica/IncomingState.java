@@ -3,6 +3,7 @@ package io.vicinal.cluster.replica;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.peer.Peers;
+import io.vicinal.cluster.raft.ReplicatedLogs;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.log.LogPosition;
@@ -11,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * The state of a shard that comes from another member. It is complete, in a directory beside that
@@ -31,13 +33,28 @@ public record IncomingState(StorageDirectory collection, int shard) {
    *     than this one
    */
   public void fetch(Peers peers, String node, UUID group) {
-    StorageDirectory target = collection.subdirectory(PREFIX + shard);
-    StateDownload.prepare(target);
     Optional<StorageDirectory> present =
         Optional.of(ShardLocation.PREFIX + shard)
             .filter(collection.subdirectories()::contains)
             .map(collection::subdirectory);
-    new StateDownload(peers, node, group).fetch(ByteBuffer.allocate(0), target, present);
+    StateDownload download = new StateDownload(peers, node, group);
+    fetch(node, target -> download.fetch(ByteBuffer.allocate(0), target, present));
+  }
+
+  /**
+   * As {@link #fetch}, for a replica that has a state and a closed log. It needs no majority of the
+   * other members.
+   */
+  public void fetchForLog(ReplicatedLogs logs, String node, UUID group) {
+    StorageDirectory present = collection.subdirectory(ShardLocation.PREFIX + shard);
+    StateDownload download = new StateDownload(logs.peers(), node, group);
+    fetch(node, target -> download.fetchForLog(target, present, () -> logs.history(group)));
+  }
+
+  private void fetch(String node, Consumer<StorageDirectory> download) {
+    StorageDirectory target = collection.subdirectory(PREFIX + shard);
+    StateDownload.prepare(target);
+    download.accept(target);
     if (!isFurther()) {
       collection.deleteSubdirectory(PREFIX + shard);
       throw new VicinalException(

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,11 +72,32 @@ public record StateDownload(Peers peers, String node, UUID group) {
    * @param former another state, which does not change meanwhile, and whose segments may be shared
    */
   public void fetch(ByteBuffer what, StorageDirectory target, Optional<StorageDirectory> former) {
-    fetch(
-        OfferedState.decode(ask(Kind.OFFER_STATE, what)),
-        target,
-        former,
-        bytes -> DiskLevels.requireRoom(target, bytes, "copy a shard"));
+    fetch(OfferedState.decode(ask(Kind.OFFER_STATE, what)), target, former, needingRoomIn(target));
+  }
+
+  /**
+   * As {@link #fetch} of the present state, for a member whose log lacks trimmed entries. The other
+   * node may need this member for a majority, and then cannot catch up. The state that it has
+   * applied will do, because this member keeps its vote and every later entry.
+   *
+   * @param history of the log that this node keeps, with which the other node compares its state
+   */
+  void fetchForLog(StorageDirectory target, StorageDirectory former, Supplier<ByteBuffer> history) {
+    OfferedState offered;
+    try {
+      offered = OfferedState.decode(ask(Kind.OFFER_STATE, ByteBuffer.allocate(0)));
+    } catch (VicinalException e) {
+      if (e.code() != ErrorCode.UNAVAILABLE) {
+        throw e;
+      }
+      logger.debug("node {} cannot catch up, and is asked for what it has applied", node, e);
+      offered = offerApplied(former, history.get());
+    }
+    fetch(offered, target, Optional.of(former), needingRoomIn(target));
+  }
+
+  private static LongConsumer needingRoomIn(StorageDirectory target) {
+    return bytes -> DiskLevels.requireRoom(target, bytes, "copy a shard");
   }
 
   /**
@@ -115,7 +137,7 @@ public record StateDownload(Peers peers, String node, UUID group) {
     // A StoppedReplica gives up its state for a copy that fits without the reserve.
     LongConsumer admission =
         ManifestStore.versions(replaced).isEmpty()
-            ? bytes -> DiskLevels.requireRoom(target, bytes, "copy a shard")
+            ? needingRoomIn(target)
             : bytes -> requireRoom(target, bytes);
     fetch(offered, target, Optional.of(replaced), admission);
   }

@@ -251,9 +251,7 @@ final class ShardSimulation implements AutoCloseable {
     }
   }
 
-  /** Does what a healthy node does within a second, which includes asking for a state. */
   private void replicate(SimulatedNode node) {
-    attempt(() -> node.source().ifPresent(source -> node.bringState(source, now())));
     node.log().sync();
     send(node, Integer.MAX_VALUE);
     attempt(() -> node.log().apply(Integer.MAX_VALUE));
@@ -422,6 +420,7 @@ final class ShardSimulation implements AutoCloseable {
       for (SimulatedNode node : nodes) {
         // Operations of a disk may still fail, once each.
         attempt(() -> start(node));
+        attempt(() -> node.source().ifPresent(source -> node.bringState(source, now())));
         if (leader().isEmpty()) {
           group.elect(node.log());
         }

@@ -332,7 +332,7 @@ final class SimulatedNode {
         new ShardLocation(
             collection, 0, disk.subdirectory(collection.directory()), context.apply(disk));
     try {
-      home.incoming().fetch(log.peers(), from, home.group());
+      home.incoming().fetchForLog(log, from, home.group());
     } catch (VicinalException e) {
       if (e.code() == ErrorCode.UNAVAILABLE || isDiskFailure(e)) {
         return;
@@ -365,6 +365,7 @@ final class SimulatedNode {
         }
         yield offers.offer(shard, request.body()).encode();
       }
+      case OFFER_APPLIED_STATE -> offers.offerApplied(shard, state -> false).encode();
       case READ -> shard.answer(request).join().encode();
       case READ_STATE -> offers.read(Part.decode(request.body()));
       case END_OFFER -> {
@@ -397,7 +398,6 @@ final class SimulatedNode {
           OFFER_WHOLE_STATE,
           REPLICA_WORKS,
           DIGEST,
-          OFFER_APPLIED_STATE,
           PURGE_STATE,
           DISK_USE,
           DISK_SHORTAGE,
