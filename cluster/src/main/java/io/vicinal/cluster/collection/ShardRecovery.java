@@ -211,14 +211,16 @@ final class ShardRecovery implements AutoCloseable {
     return repair.completed();
   }
 
-  /** Whether the state came from one of the others. */
+  /** Whether one of the others has sent its state. */
   private boolean copy(ShardLocation home, Consumer<String> fetch) {
     copies.acquireUninterruptibly();
     try {
       for (String node : sources(home)) {
         try {
           fetch.accept(node);
-          logger.info("the state of {} came from node {}", home.name(), node);
+          if (home.incoming().isFurther()) {
+            logger.info("the state of {} came from node {}", home.name(), node);
+          }
           return true;
         } catch (VicinalException e) {
           // Not yet, as a rule: it opens the shard at the same time.

@@ -12,7 +12,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Consumer;
 
 /**
  * The state of a shard that comes from another member. It is complete, in a directory beside that
@@ -37,29 +36,29 @@ public record IncomingState(StorageDirectory collection, int shard) {
         Optional.of(ShardLocation.PREFIX + shard)
             .filter(collection.subdirectories()::contains)
             .map(collection::subdirectory);
-    StateDownload download = new StateDownload(peers, node, group);
-    fetch(node, target -> download.fetch(ByteBuffer.allocate(0), target, present));
-  }
-
-  /**
-   * As {@link #fetch}, for a replica that has a state and a closed log. It needs no majority of the
-   * other members.
-   */
-  public void fetchForLog(ReplicatedLogs logs, String node, UUID group) {
-    StorageDirectory present = collection.subdirectory(ShardLocation.PREFIX + shard);
-    StateDownload download = new StateDownload(logs.peers(), node, group);
-    fetch(node, target -> download.fetchForLog(target, present, () -> logs.history(group)));
-  }
-
-  private void fetch(String node, Consumer<StorageDirectory> download) {
-    StorageDirectory target = collection.subdirectory(PREFIX + shard);
-    StateDownload.prepare(target);
-    download.accept(target);
+    new StateDownload(peers, node, group).fetch(ByteBuffer.allocate(0), emptyTarget(), present);
     if (!isFurther()) {
-      collection.deleteSubdirectory(PREFIX + shard);
+      delete();
       throw new VicinalException(
           ErrorCode.UNAVAILABLE, "node " + node + " has no newer state than this one");
     }
+  }
+
+  /**
+   * As {@link #fetch}, for a replica that has a state and a closed log; see {@link
+   * StateDownload#fetchForLog}. A state that is not {@linkplain #isFurther further} is no error:
+   * the log then opens again, since the other member may need its vote.
+   */
+  public void fetchForLog(ReplicatedLogs logs, String node, UUID group) {
+    StorageDirectory present = collection.subdirectory(ShardLocation.PREFIX + shard);
+    new StateDownload(logs.peers(), node, group)
+        .fetchForLog(emptyTarget(), present, () -> logs.history(group));
+  }
+
+  private StorageDirectory emptyTarget() {
+    StorageDirectory target = collection.subdirectory(PREFIX + shard);
+    StateDownload.prepare(target);
+    return target;
   }
 
   /**
@@ -85,7 +84,8 @@ public record IncomingState(StorageDirectory collection, int shard) {
     collection.deleteSubdirectory(PREFIX + shard);
   }
 
-  private boolean isFurther() {
+  /** Whether a whole state has come that is newer than the present one. */
+  public boolean isFurther() {
     Optional<LogPosition> present = position(ShardLocation.PREFIX + shard);
     return position(PREFIX + shard)
         .filter(come -> present.isEmpty() || come.isAfter(present.get()))

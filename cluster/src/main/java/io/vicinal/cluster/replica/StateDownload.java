@@ -78,20 +78,23 @@ public record StateDownload(Peers peers, String node, UUID group) {
   /**
    * As {@link #fetch} of the present state, for a member whose log lacks trimmed entries. The other
    * node may need this member for a majority, and then cannot catch up. The state that it has
-   * applied will do, because this member keeps its vote and every later entry.
+   * applied will do, because this member keeps its vote and every later entry that can be
+   * committed.
    *
-   * @param history of the log that this node keeps, with which the other node compares its state
+   * @param history of the log that this node keeps, with which the other node compares its state.
+   *     If it is unknown, the other node must catch up
    */
   void fetchForLog(StorageDirectory target, StorageDirectory former, Supplier<ByteBuffer> history) {
     OfferedState offered;
     try {
       offered = OfferedState.decode(ask(Kind.OFFER_STATE, ByteBuffer.allocate(0)));
     } catch (VicinalException e) {
-      if (e.code() != ErrorCode.UNAVAILABLE) {
+      ByteBuffer known = e.code() == ErrorCode.UNAVAILABLE ? history.get() : ByteBuffer.allocate(0);
+      if (!known.hasRemaining()) {
         throw e;
       }
       logger.debug("node {} cannot catch up, and is asked for what it has applied", node, e);
-      offered = offerApplied(former, history.get());
+      offered = offerApplied(former, known);
     }
     fetch(offered, target, Optional.of(former), needingRoomIn(target));
   }

@@ -103,7 +103,7 @@ public final class StateOffers {
     } catch (VicinalException e) {
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,
-          "its state contradicts the log of the damaged replica, and no leader confirms it: "
+          "its state contradicts the log of the asking replica, and no leader confirms it: "
               + e.getMessage(),
           e);
     }

@@ -68,6 +68,12 @@ public final class SimulatedMember implements ReplicatedLogs {
     return peers;
   }
 
+  /** Only its presence counts, since the disks of a simulation forget nothing that was synced. */
+  @Override
+  public ByteBuffer history(UUID id) {
+    return ByteBuffer.allocate(1);
+  }
+
   @Override
   public void delete(UUID id) {
     throw new UnsupportedOperationException("a node without its log would be another member");

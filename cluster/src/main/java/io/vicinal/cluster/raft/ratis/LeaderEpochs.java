@@ -119,12 +119,24 @@ final class LeaderEpochs {
 
     /** Whether both have a term from different elections, whose entries Raft takes for equal. */
     boolean reusesTermOf(History other) {
+      return reusesTermOf(other.epochs);
+    }
+
+    private boolean reusesTermOf(LeaderEpochs other) {
       return ends.keySet().stream().anyMatch(term -> isReused(term, other));
     }
 
     /** Whether it is certain that neither history continues the other. */
     boolean divergesFrom(History other) {
       return reusesTermOf(other) || (lacks(other.last()) && other.lacks(last()));
+    }
+
+    /**
+     * Whether it is certain to diverge from another log, or from a leader of which that log knows.
+     * The other replica would take these entries for those of that leader.
+     */
+    boolean contradicts(LeaderEpochs known, TermIndex last) {
+      return divergesFrom(known.upTo(last)) || reusesTermOf(known);
     }
 
     private TermIndex last() {
@@ -136,7 +148,7 @@ final class LeaderEpochs {
       for (Map.Entry<Long, Long> end : ends.descendingMap().entrySet()) {
         long term = end.getKey();
         Long otherEnd = other.ends.get(term);
-        if (otherEnd != null && !isReused(term, other)) {
+        if (otherEnd != null && !isReused(term, other.epochs)) {
           // If only one side has the epoch, the other side may have the term from another election.
           return hasEpoch(term) == other.hasEpoch(term)
               ? OptionalLong.of(Math.min(end.getValue(), otherEnd) + 1)
@@ -150,9 +162,9 @@ final class LeaderEpochs {
       return epochs.byTerm.containsKey(term);
     }
 
-    private boolean isReused(long term, History other) {
+    private boolean isReused(long term, LeaderEpochs other) {
       Epoch own = epochs.byTerm.get(term);
-      Epoch theirs = other.epochs.byTerm.get(term);
+      Epoch theirs = other.byTerm.get(term);
       return own != null && theirs != null && own.differsFrom(theirs);
     }
   }

@@ -12,7 +12,9 @@ import java.nio.file.Path;
 import java.util.List;
 import org.apache.ratis.server.protocol.TermIndex;
 
-/** Compares the closed log of a damaged replica with the state that it is about to copy. */
+/**
+ * Compares the closed log of a damaged or lagging replica with the state that it is about to copy.
+ */
 final class StoredHistory {
   private StoredHistory() {}
 
@@ -54,6 +56,6 @@ final class StoredHistory {
     return EpochsFile.open(directory)
         .epochs()
         .upTo(TermIndex.valueOf(state.term(), state.sequenceNumber()))
-        .divergesFrom(LeaderEpochs.of(json).upTo(last));
+        .contradicts(LeaderEpochs.of(json), last);
   }
 }

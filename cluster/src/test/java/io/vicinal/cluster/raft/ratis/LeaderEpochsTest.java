@@ -98,6 +98,16 @@ class LeaderEpochsTest {
   }
 
   @Test
+  void aStateContradictsAShorterLogThatKnowsAnotherLeaderOfItsTerm() {
+    History state = EPOCHS.upTo(entry(3, 20));
+    LeaderEpochs restored = EPOCHS.with(List.of(new Epoch(3, new UUID(1, 3), entry(1, 10))));
+
+    assertThat(state.contradicts(restored, entry(1, 7))).isTrue();
+    assertThat(state.contradicts(EPOCHS, entry(1, 7))).isFalse();
+    assertThat(state.contradicts(EPOCHS, entry(1, 11))).isTrue();
+  }
+
+  @Test
   void theForkIsUnknownWithoutASharedTerm() {
     assertThat(LeaderEpochs.NONE.upTo(entry(2, 30)).forkFrom(EPOCHS.ofLeader(3))).isEmpty();
   }
