@@ -40,6 +40,7 @@ import io.vicinal.cluster.rebalance.Rebalancer;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.replica.ShardContext;
 import io.vicinal.cluster.scrub.Scrub;
+import io.vicinal.cluster.shared.SharedLocation;
 import io.vicinal.core.backup.Backup;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.catalog.CatalogEntry;
@@ -80,6 +81,7 @@ import org.slf4j.LoggerFactory;
  * collection-ID/damaged-N/           a damaged replica, until its copy has caught up
  * restored-UUID/shard-N/             the same of a collection that is being restored or split
  * uploaded-UUID/                     a segment that is being uploaded
+ * shared-cache/                      pages of the shared segments that are not on the disk
  * raft/GROUP/                        the log of a shard, or of the metadata
  * begun/GROUP                        says that a shard has been complete
  * </pre>
@@ -140,9 +142,20 @@ public final class ShardedDatabase implements VectorDatabase {
    */
   public static ShardedDatabase open(
       Path path, ShardedOptions options, Membership membership, BufferAllocator allocator) {
+    return open(path, options, membership, allocator, Optional.empty());
+  }
+
+  /** As above, for a node that may have a store of shared segments. */
+  public static ShardedDatabase open(
+      Path path,
+      ShardedOptions options,
+      Membership membership,
+      BufferAllocator allocator,
+      Optional<SharedLocation> shared) {
     Path absolute = path.toAbsolutePath().normalize();
     StorageDirectory home = FileSystemDirectory.openPrivate(absolute);
-    NodeAssembly assembly = new NodeAssembly(options, membership, DatabaseThreads.start(options));
+    NodeAssembly assembly =
+        new NodeAssembly(options, membership, DatabaseThreads.start(options), shared);
     return new ShardedDatabase(
         assembly.start(home, allocator, node -> assembly.startLogs(absolute, node)));
   }

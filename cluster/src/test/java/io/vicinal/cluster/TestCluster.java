@@ -9,6 +9,7 @@ import io.vicinal.cluster.node.Futures;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.raft.LogMember;
 import io.vicinal.cluster.raft.ReplicatedLogs;
+import io.vicinal.cluster.shared.SharedLocation;
 import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.StorageDirectory;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.apache.arrow.memory.RootAllocator;
 import org.apache.ratis.util.FileUtils;
 
@@ -40,6 +42,7 @@ public final class TestCluster implements AutoCloseable {
   private final ShardedOptions options;
   private final int replicas;
   private final BiFunction<String, ReplicatedLogs, ReplicatedLogs> decoration;
+  private final Function<String, Optional<SharedLocation>> sharing;
   private final List<LogMember> members = new ArrayList<>();
   private final Map<String, List<String>> told = new ConcurrentHashMap<>();
   private final Map<String, StorageDirectory> disks = new ConcurrentHashMap<>();
@@ -71,6 +74,18 @@ public final class TestCluster implements AutoCloseable {
       int replicas,
       List<String> nodes,
       BiFunction<String, ReplicatedLogs, ReplicatedLogs> decoration) {
+    this(folder, options, replicas, nodes, decoration, node -> Optional.empty());
+  }
+
+  /** As above, with the store of shared segments that each node gets when it starts. */
+  public TestCluster(
+      Path folder,
+      ShardedOptions options,
+      int replicas,
+      List<String> nodes,
+      BiFunction<String, ReplicatedLogs, ReplicatedLogs> decoration,
+      Function<String, Optional<SharedLocation>> sharing) {
+    this.sharing = sharing;
     this.decoration = decoration;
     this.folder = folder;
     this.options = options;
@@ -144,7 +159,8 @@ public final class TestCluster implements AutoCloseable {
     Membership membership =
         new Membership("test", node, known, replicas, zone(node), Optional.empty());
     Path home = folder.resolve(node);
-    NodeAssembly assembly = new NodeAssembly(options, membership, DatabaseThreads.start(options));
+    NodeAssembly assembly =
+        new NodeAssembly(options, membership, DatabaseThreads.start(options), sharing.apply(node));
     return new ShardedDatabase(
         assembly.start(
             disks.getOrDefault(node, FileSystemDirectory.open(home)),

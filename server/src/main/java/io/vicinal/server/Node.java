@@ -16,6 +16,7 @@ import io.vicinal.cluster.raft.LogStatus;
 import io.vicinal.cluster.raft.LogStorage;
 import io.vicinal.cluster.raft.ratis.RatisVersion;
 import io.vicinal.cluster.search.CacheUse;
+import io.vicinal.cluster.shared.SharedLocation;
 import io.vicinal.cluster.shared.SharedSegments;
 import io.vicinal.core.catalog.UnopenedCollection;
 import io.vicinal.core.encryption.Encryption;
@@ -272,7 +273,6 @@ public final class Node implements AutoCloseable {
     configuration.engine().dropRetention().ifPresent(opened.admin()::retainDropped);
     opened.admin().leaveService();
     database = opened;
-    share(opened.admin().shared(), encryption);
     replaceLostReplicas(opened.admin());
     opened.admin().balanceBy(configuration.cluster().replication().balance());
     configuration.keys().key().ifPresent(place -> watch(place, encryption));
@@ -311,20 +311,10 @@ public final class Node implements AutoCloseable {
     scrub.period().ifPresent(period -> opened.scrub().start(period, scrub.bytesPerSecond()));
   }
 
-  private void share(SharedSegments shared, Encryption keys) {
-    configuration
-        .engine()
-        .sharing()
-        .ifPresentOrElse(place -> shared.use(openSharedStore(place), keys), shared::useNoStore);
-  }
-
-  private SegmentStore openSharedStore(NodeConfiguration.Sharing place) {
-    SegmentStore store =
-        place.location().bucket().isPresent()
-            ? S3SegmentStore.open(place.location(), place.s3(), System.getenv())
-            : SegmentStore.of(place.location().folder());
+  private SharedLocation openSharedStore(NodeConfiguration.Sharing place) {
+    SegmentStore store = S3SegmentStore.orMounted(place, System.getenv());
     sharedStore = store;
-    return store;
+    return new SharedLocation(store, configuration.dataDirectory(), place.cacheBytes());
   }
 
   private Optional<UUID> uuidOf(String collection) {
@@ -508,7 +498,8 @@ public final class Node implements AutoCloseable {
           configuration.dataDirectory(),
           configuration.engine().within(budget).withEncryption(encryption),
           membership,
-          DatabaseMemory.newAllocator());
+          DatabaseMemory.newAllocator(),
+          configuration.engine().sharing().map(this::openSharedStore));
     } catch (OtherNodeException e) {
       throw e;
     } catch (VicinalException e) {

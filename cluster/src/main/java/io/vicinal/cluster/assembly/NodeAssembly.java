@@ -41,6 +41,8 @@ import io.vicinal.cluster.replica.ShardMode;
 import io.vicinal.cluster.replica.StateOffers;
 import io.vicinal.cluster.scrub.Scrub;
 import io.vicinal.cluster.search.remote.ShardRequestHandler;
+import io.vicinal.cluster.shared.BackedDisk;
+import io.vicinal.cluster.shared.SharedLocation;
 import io.vicinal.cluster.shared.SharedSegments;
 import io.vicinal.cluster.split.SplitCoordinator;
 import io.vicinal.cluster.split.SplitParticipant;
@@ -75,10 +77,21 @@ public final class NodeAssembly {
   private final Membership membership;
   private final Deployment deployment;
   private final DatabaseThreads threads;
+  private final Optional<SharedLocation> sharedLocation;
   private final Closer closer = new Closer();
 
-  /** An assembly that takes the threads over. */
+  /** An assembly that takes the threads over, of a node without a store of shared segments. */
   public NodeAssembly(ShardedOptions options, Membership membership, DatabaseThreads threads) {
+    this(options, membership, threads, Optional.empty());
+  }
+
+  /** As above, for a node that may have such a store. */
+  public NodeAssembly(
+      ShardedOptions options,
+      Membership membership,
+      DatabaseThreads threads,
+      Optional<SharedLocation> sharedLocation) {
+    this.sharedLocation = sharedLocation;
     this.options = options;
     this.membership = membership;
     this.deployment = Deployment.of(membership);
@@ -112,9 +125,12 @@ public final class NodeAssembly {
       // Even the lock needs room.
       disk.start();
       closer.add(home.lock()::close);
-      KeyRing keys = options.encryption().open(home);
+      BackedDisk backed = new BackedDisk(home, sharedLocation, options);
+      KeyRing keys = options.encryption().open(backed.directory());
+      backed.deleteFormerPages();
+      closer.add(backed::close);
       return DamageRemedy.advising(
-          damageRemedy(), () -> startFeatures(openStorage(keys, disk, memory, startLogs)));
+          damageRemedy(), () -> startFeatures(openStorage(keys, disk, memory, startLogs), backed));
     } catch (RuntimeException | Error e) {
       closer.runAfter(e);
       throw e;
@@ -182,7 +198,7 @@ public final class NodeAssembly {
         keys, identity, catalog, context, collections, known, versions, heartbeats, logs);
   }
 
-  private NodeParts startFeatures(NodeStorage storage) {
+  private NodeParts startFeatures(NodeStorage storage, BackedDisk disk) {
     ReplicatedLogs logs = storage.logs();
     OpenCollections collections = storage.collections();
     JoinHandshake handshake = deployment.handshake(storage);
@@ -218,8 +234,7 @@ public final class NodeAssembly {
     LocalJobs local = LocalJobs.open(membership.node(), storage.directory(), collections.clock());
     closer.add(local::close);
     Jobs jobs = new Jobs(local, storage.context().nodes()::names, logs.peers());
-    SharedSegments shared = startSharing(storage, lifecycle);
-    LocalPurges purges = servePeers(requests, storage, lifecycle, participant, jobs, shared);
+    LocalPurges purges = servePeers(requests, storage, lifecycle, participant, jobs, disk);
     agreeOnVersion(storage.versions(), collections);
     threads.repeat(() -> agreeOnVersion(storage.versions(), collections));
     rebalancer.ifPresent(present -> present.nodes().announceZone());
@@ -241,16 +256,25 @@ public final class NodeAssembly {
         jobs,
         monitorHealth(storage, lifecycle.metadata()),
         scrub,
-        shared,
+        purges.shared(),
         new Purges(purges, jobs),
         storage::dataDirectories,
         threads,
         closer);
   }
 
-  private SharedSegments startSharing(NodeStorage storage, CollectionLifecycle lifecycle) {
+  private SharedSegments startSharing(
+      NodeStorage storage, CollectionLifecycle lifecycle, StateOffers offers, BackedDisk disk) {
+    SharedSegments.Cluster cluster =
+        new SharedSegments.Cluster(
+            membership.node(),
+            storage.context().nodes()::names,
+            storage::dataDirectories,
+            storage.logs().peers());
     SharedSegments shared =
-        new SharedSegments(lifecycle, storage.collections(), storage::dataDirectories);
+        new SharedSegments(lifecycle, storage.collections(), offers, disk, cluster);
+    // Also before the replicas are closed, which would wait for their reads of the store.
+    closer.add(disk::close);
     closer.add(shared::close);
     threads.repeat(shared::advance);
     return shared;
@@ -344,7 +368,7 @@ public final class NodeAssembly {
       CollectionLifecycle lifecycle,
       SplitParticipant participant,
       Jobs jobs,
-      SharedSegments shared) {
+      BackedDisk disk) {
     StateOffers offers = StateOffers.open(storage.directory());
     threads.repeat(offers::endAbandoned);
     ShardRequestHandler reads =
@@ -352,8 +376,9 @@ public final class NodeAssembly {
     closer.add(reads::close);
     threads.repeat(reads::endAbandoned);
     OpenCollections collections = storage.collections();
+    SharedSegments shared = startSharing(storage, lifecycle, offers, disk);
     LocalPurges purges = new LocalPurges(lifecycle, collections, offers, shared);
-    PeerRequestHandler.Tasks tasks = new PeerRequestHandler.Tasks(jobs, purges);
+    PeerRequestHandler.Tasks tasks = new PeerRequestHandler.Tasks(jobs, purges, shared);
     requests.begin(lifecycle, collections, offers, reads, storage.prepared(), participant, tasks);
     return purges;
   }

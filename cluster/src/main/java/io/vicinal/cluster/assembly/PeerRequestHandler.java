@@ -27,6 +27,7 @@ import io.vicinal.cluster.replica.SnapshotCopy.Preparation;
 import io.vicinal.cluster.replica.StateOffers;
 import io.vicinal.cluster.replica.StoppedReplica;
 import io.vicinal.cluster.search.remote.ShardRequestHandler;
+import io.vicinal.cluster.shared.SharedSegments;
 import io.vicinal.cluster.split.SplitParticipant;
 import io.vicinal.cluster.split.SplitPreflight;
 import io.vicinal.cluster.upgrade.VersionAgreement;
@@ -55,7 +56,7 @@ final class PeerRequestHandler implements PeerHandler {
   private volatile @Nullable MetadataLog metadata;
 
   /** The long tasks of this node, about whose progress other nodes ask. */
-  record Tasks(Jobs jobs, LocalPurges purges) {}
+  record Tasks(Jobs jobs, LocalPurges purges, SharedSegments shared) {}
 
   private record Opened(
       CollectionLifecycle lifecycle,
@@ -216,6 +217,7 @@ final class PeerRequestHandler implements PeerHandler {
         yield done(NOTHING);
       }
       case PURGE_STATE -> done(opened().tasks().purges().answer(request.group()));
+      case CENSUS -> done(opened().tasks().shared().answerCensus(request.body()));
       case DISK_USE -> done(DiskUse.of(keys.files(), opened().collections()).encode());
       case DISK_SHORTAGE -> done(opened().collections().disk().answer(request.body()));
       case JOBS -> done(opened().tasks().jobs().answer(request.body()));

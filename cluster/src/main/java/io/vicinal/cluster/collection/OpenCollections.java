@@ -12,6 +12,7 @@ import io.vicinal.cluster.node.Closer;
 import io.vicinal.cluster.node.Futures;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.peer.Peers;
+import io.vicinal.cluster.placement.Placement;
 import io.vicinal.cluster.raft.ReplicatedLogs;
 import io.vicinal.cluster.replica.DamagedReplica;
 import io.vicinal.cluster.replica.LocalShard;
@@ -158,6 +159,12 @@ public final class OpenCollections {
   /** How many damaged replicas were replaced since the start. */
   public long repairs() {
     return recovery.repairs();
+  }
+
+  /** Whether the node may have files of the shard with that log, although it is not open. */
+  public boolean hasClosedFilesOf(UUID group) {
+    return Placement.isOf(unopened().stream().map(UnopenedCollection::entry).toList(), group)
+        || missing().stream().anyMatch(home -> home.group().equals(group));
   }
 
   /** Why the shard with that log is not open, in words for another node. */

@@ -17,9 +17,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /** Tells how far the replicas on this node are with the purge of a collection. Thread safe. */
 public record LocalPurges(
@@ -83,22 +83,18 @@ public record LocalPurges(
     if (isDone) {
       // Its shards from before a split may be among them.
       lifecycle.deleteLeftovers().forEach(why -> failures.add(why + AGAIN));
-      purgeStore(isShared).ifPresent(why -> failures.add(why + AGAIN));
+      isDone = purgeStore(isShared, why -> failures.add(why + AGAIN));
     }
     return new State(isDone && failures.isEmpty(), failures, snapshots, staged);
   }
 
-  /** Returns why the store may still have the objects of former shards. */
-  private Optional<String> purgeStore(boolean isShared) {
+  /** Returns whether the objects of other shards no longer have the collection's deleted values. */
+  private boolean purgeStore(boolean isShared, Consumer<String> failures) {
     try {
-      if (isShared) {
-        shared.purgeFormerShards();
-      } else {
-        shared.purgeFormerShardsIfAnyLeft();
-      }
-      return Optional.empty();
+      return isShared ? shared.purgeOtherShards() : shared.purgeOtherShardsIfAnyLeft();
     } catch (VicinalException e) {
-      return Optional.of("" + e.getMessage());
+      failures.accept("" + e.getMessage());
+      return false;
     }
   }
 

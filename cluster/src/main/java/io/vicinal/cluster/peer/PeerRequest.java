@@ -138,6 +138,11 @@ public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
     /** To say how far the purge of a collection is, whose UUID is in place of the group. */
     PURGE_STATE(55),
     /**
+     * To say which shared segments the node needs; see {@code Census}. It needs {@link
+     * Feature#SHARED_SEGMENTS}.
+     */
+    CENSUS(111),
+    /**
      * To write batches without patches and conditions, all or none; the body is an entry of them.
      * It needs {@link Feature#WRITE_ALL}.
      */

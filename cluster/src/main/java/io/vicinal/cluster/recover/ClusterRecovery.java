@@ -2,20 +2,26 @@ package io.vicinal.cluster.recover;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.SharingRules;
 import io.vicinal.cluster.membership.NodeFile;
 import io.vicinal.cluster.node.Closer;
 import io.vicinal.cluster.node.DatabaseThreads;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.peer.Feature;
+import io.vicinal.cluster.shared.BackedDisk;
+import io.vicinal.cluster.shared.SharedLocation;
 import io.vicinal.cluster.upgrade.MembersFile;
 import io.vicinal.core.catalog.DataDirectory;
 import io.vicinal.core.engine.memory.DatabaseMemory;
 import io.vicinal.core.io.DirectoryLock;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.remote.SegmentStore;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
@@ -88,6 +94,12 @@ public final class ClusterRecovery implements AutoCloseable {
             .formatted(catalog.source().node(), catalog.end().sequenceNumber()));
     lines.addAll(warnings);
     collections.forEach(plan -> lines.addAll(plan.report()));
+    if (catalog.catalog().entries().stream()
+        .anyMatch(entry -> SharingRules.isShared(entry.spec().schema()))) {
+      lines.add(
+          "shared collections may have records only in the store: keep its objects, delete its"
+              + " owner.json, and start the new node with the same shared.location");
+    }
     lines.add(
         "%d collections, %d shards, %d of them missing"
             .formatted(
@@ -103,7 +115,22 @@ public final class ClusterRecovery implements AutoCloseable {
    * @param losses is told of those that only writing reveals
    */
   public void run(Consumer<String> losses) {
-    run(FileSystemDirectory.openPrivate(target), losses);
+    run(Optional.empty(), losses);
+  }
+
+  /**
+   * As above.
+   *
+   * @param store that of the cluster's shared segments, from which the logs' patches read evicted
+   *     rows; it is only read
+   */
+  public void run(Optional<SegmentStore> store, Consumer<String> losses) {
+    Optional<SharedLocation> location =
+        store.map(some -> new SharedLocation(some, target, OptionalLong.empty()));
+    try (BackedDisk disk =
+        new BackedDisk(FileSystemDirectory.openPrivate(target), location, options)) {
+      run(disk.directory(), losses);
+    }
   }
 
   /** As above, through a view of the target. */

@@ -57,8 +57,7 @@ record ShardRebuild(
     } else {
       preview.ifPresent(parent -> splitOff(parent, entry.spec().shards(), shard, target));
     }
-    try (CollectionEngine engine =
-        CollectionEngine.open(target, entry.schemas(), options, memory)) {
+    try (CollectionEngine engine = open(target, entry.schemas())) {
       own.ifPresent(each -> replay(each, engine, target));
       while (engine.transactions().applied() < lastKnown(plan.commits())) {
         complete(plan.commits().next(engine.transactions()), engine, target, plan.name(shard));
@@ -69,6 +68,13 @@ record ShardRebuild(
     // A node takes a shard without this directory for one that has lost its log.
     home.subdirectory(DataDirectory.NODE_LOGS)
         .subdirectory(Placement.group(entry.uuid(), shard).toString());
+  }
+
+  /** An engine that fails, instead of waiting, if the store of its evicted rows is unavailable. */
+  private CollectionEngine open(StorageDirectory files, SchemaHistory schemas) {
+    CollectionEngine engine = CollectionEngine.open(files, schemas, options, memory);
+    engine.stopWaitingForStore();
+    return engine;
   }
 
   private static long lastKnown(CommitSettlement commits) {
@@ -99,8 +105,7 @@ record ShardRebuild(
     StorageDirectory scratch = home.subdirectory(SCRATCH);
     StorageDirectory files = scratch.subdirectory("whole");
     source.state().copyTo(files);
-    try (CollectionEngine engine =
-        CollectionEngine.open(files, source.entry().schemas(), options, memory)) {
+    try (CollectionEngine engine = open(files, source.entry().schemas())) {
       replay(parent, engine, files);
       engine.checkpoint();
       engine.divideState(

@@ -13,6 +13,7 @@ import io.vicinal.core.manifest.Manifest;
 import io.vicinal.core.manifest.ManifestStore;
 import io.vicinal.core.manifest.SavedSnapshot;
 import io.vicinal.core.manifest.StateVerifier;
+import io.vicinal.core.segment.SegmentCopies;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -109,10 +110,7 @@ record StoredState(
       if (DeletesFile.isName(name)) {
         files.link(name, target);
       } else {
-        StorageDirectory segment = files.subdirectory(name);
-        StorageDirectory copy = target.subdirectory(name);
-        segment.list().forEach(file -> segment.link(file, copy));
-        copy.sync();
+        SegmentCopies.link(files.subdirectory(name), target.subdirectory(name));
       }
     }
     manifest.transactions().pieces().forEach(piece -> files.link(piece.file(), target));

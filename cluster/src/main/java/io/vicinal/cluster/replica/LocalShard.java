@@ -128,6 +128,11 @@ public abstract sealed class LocalShard implements ServedShard
     return readiness.ready();
   }
 
+  /** Whether {@link #ready} has completed normally. */
+  public boolean isReady() {
+    return ready().isDone() && !ready().isCompletedExceptionally();
+  }
+
   /** Writes down how far the log went by now, if that can be written. */
   public void advanceHighWaterMark() {
     readiness.advanceHighWaterMark();
@@ -212,7 +217,7 @@ public abstract sealed class LocalShard implements ServedShard
     requireNoConflict();
     engine.damage().requireNone();
     Optional<String> problem = log.status().problem();
-    if (problem.isPresent() || !ready().isDone() || ready().isCompletedExceptionally()) {
+    if (problem.isPresent() || !isReady()) {
       throw new VicinalException(
           ErrorCode.UNAVAILABLE, name + " is not ready: " + problem.orElse("it has not caught up"));
     }
@@ -401,7 +406,7 @@ public abstract sealed class LocalShard implements ServedShard
 
   /** Takes no more writes and finishes those under way. */
   public void closeWrites() {
-    engine.schemas().abandon(CloseReason.CLOSED);
+    engine.stopWaiting(CloseReason.CLOSED);
     writes.close(CloseReason.CLOSED);
   }
 
@@ -423,7 +428,7 @@ public abstract sealed class LocalShard implements ServedShard
   /** Closes it, with a reason for those who come too late. */
   public void close(CloseReason how) {
     ending = how;
-    engine.schemas().abandon(how);
+    engine.stopWaiting(how);
     writer().end(how);
     writes.close(how);
     try {

@@ -116,6 +116,7 @@ record ShardLeader(
           DISK_SHORTAGE,
           FOLLOW_CATALOG,
           PURGE_STATE,
+          CENSUS,
           PREPARE_SPLIT,
           CHECK_SPLIT,
           DIVIDE,

@@ -81,7 +81,7 @@ public final class ShardPurge {
   }
 
   private synchronized void advance(long now) {
-    if (!shard.ready().isDone() || shard.ready().isCompletedExceptionally()) {
+    if (!shard.isReady()) {
       return;
     }
     long entry = files.lastEntry();

@@ -16,10 +16,13 @@ import io.vicinal.core.manifest.SavedSnapshot;
 import io.vicinal.core.manifest.StateVerifier;
 import io.vicinal.core.segment.SegmentCopies;
 import io.vicinal.core.segment.SegmentDescriptor;
+import io.vicinal.core.shared.BackedDirectory;
+import io.vicinal.core.shared.SegmentReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -184,9 +187,10 @@ public record StateDownload(Peers peers, String node, UUID group) {
           .filter(name -> !names.contains(name))
           .forEach(target::deleteSubdirectory);
       List<OfferedState.File> missing = new ArrayList<>();
+      StoredFiles stored = new StoredFiles(target.backing());
       for (String name : names) {
         if (!reuse(offered, name, target, former)) {
-          missing.addAll(offered.filesIn(name));
+          missing.addAll(withoutStored(offered, name, target, stored));
         }
       }
       missing.addAll(offered.filesIn(""));
@@ -198,6 +202,21 @@ public record StateDownload(Peers peers, String node, UUID group) {
     } finally {
       end(offered);
     }
+  }
+
+  /** Fetches the reference of a segment, and returns the files that it cannot do without. */
+  private List<OfferedState.File> withoutStored(
+      OfferedState offered, String name, StorageDirectory target, StoredFiles stored) {
+    List<OfferedState.File> files = new ArrayList<>(offered.filesIn(name));
+    List<OfferedState.File> references =
+        files.stream().filter(file -> SegmentReference.isName(file.name())).toList();
+    if (!references.isEmpty()) {
+      StorageDirectory segment = target.subdirectory(name);
+      references.forEach(file -> fetchFile(offered, file, segment));
+      Set<String> left = stored.of(SegmentReference.find(segment).orElseThrow());
+      files.removeIf(file -> references.contains(file) || left.contains(file.name()));
+    }
+    return files;
   }
 
   /** Whether the target has a segment now, without a download. If not, it has no part of it. */
@@ -218,12 +237,16 @@ public record StateDownload(Peers peers, String node, UUID group) {
                 && SegmentCopies.holds(state.subdirectory(name), descriptor.get());
     if (!hasIt.test(target)) {
       target.deleteSubdirectory(name);
-      Optional<StorageDirectory> same = former.filter(hasIt).map(state -> state.subdirectory(name));
+      // The lost object of an evicted file may be why the former state is replaced.
+      Optional<StorageDirectory> same =
+          former
+              .filter(hasIt)
+              .map(state -> state.subdirectory(name))
+              .filter(segment -> !BackedDirectory.of(segment).isRemote());
       if (same.isEmpty()) {
         return false;
       }
-      StorageDirectory home = target.subdirectory(name);
-      same.get().list().forEach(file -> same.get().link(file, home));
+      SegmentCopies.link(same.get(), target.subdirectory(name));
     }
     target.subdirectory(name).sync();
     return true;

@@ -91,11 +91,10 @@ final class Adopter {
   /** The segments to adopt, the oldest first, so that none takes rows back from a later merge. */
   List<SharedSegment> due() {
     SharedLedger known = ledger.applied();
-    // Until the store has followed a purge, its segments may have the purged values.
-    if (known.purged() < ledger.shard().engine().maintenance().purge().lastEntry()) {
-      return List.of();
-    }
+    long purge = ledger.shard().engine().maintenance().purge().lastEntry();
     return known.segments().stream()
+        // Until the store has followed a purge, earlier segments may have the purged values.
+        .filter(each -> known.purged() >= purge || each.position() >= purge)
         .filter(each -> !adopted.contains(each.uuid()) && !damagedAt.containsKey(each.job()))
         .toList();
   }
@@ -130,10 +129,13 @@ final class Adopter {
     }
     try {
       store.download(
-          segment, ledger.folder(segment.job()), exchange, () -> downloadedAt = clock.nanoTime());
+          segment,
+          segment.folder(ledger.shard().group()),
+          exchange,
+          () -> downloadedAt = clock.nanoTime());
       adopted.add(segment.uuid());
     } catch (DamagedFileException e) {
-      // The objects of a retired segment are deleted without a wait.
+      // The objects of a retired segment may be deleted during a download.
       if (isWanted(segment)) {
         report(segment);
         throw e;

@@ -5,6 +5,7 @@ import io.vicinal.cluster.raft.entry.StepEntries;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.engine.collection.SegmentExchange;
+import io.vicinal.core.shared.JobFolder;
 import io.vicinal.core.shared.LedgerChange;
 import io.vicinal.core.shared.SharedLedger;
 import io.vicinal.core.transaction.Step;
@@ -19,15 +20,21 @@ import java.util.function.Supplier;
  *
  * @param asLeader logs a step, and fails unless this node leads
  * @param throughLeader logs a step on whichever node leads
+ * @param catchUp returns when this replica has applied every committed entry
  * @param jobs draws names that no job has had
  */
 record LedgerLog(
-    LocalShard shard, Consumer<Step> asLeader, Consumer<Step> throughLeader, Supplier<UUID> jobs) {
+    LocalShard shard,
+    Consumer<Step> asLeader,
+    Consumer<Step> throughLeader,
+    Runnable catchUp,
+    Supplier<UUID> jobs) {
   static LedgerLog of(LocalShard shard) {
     return new LedgerLog(
         shard,
         step -> FutureValue.of(ask(shard, step)),
         step -> FutureValue.of(shard.writer().step(step)),
+        shard::catchUp,
         UUID::randomUUID);
   }
 

@@ -6,21 +6,26 @@ import io.vicinal.core.engine.collection.SegmentExchange;
 import io.vicinal.core.engine.collection.SegmentExchange.Offer;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.segment.SegmentCopies;
+import io.vicinal.core.shared.JobFolder;
 import io.vicinal.core.shared.LedgerChange;
+import io.vicinal.core.shared.SegmentReference;
 import io.vicinal.core.shared.SharedLedger;
 import io.vicinal.core.shared.SharedSegment;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the ledger and the store equal to the sealed segments of a shard's leader, once. The leader
- * seals and merges as in any other collection, and never waits for this.
+ * Makes the ledger and the store equal to the sealed segments of a shard's leader. The leader seals
+ * and merges as in any other collection, and never waits for this.
  *
  * <p>Every step can be repeated, by this node or by the next leader.
  */
@@ -29,22 +34,30 @@ final class Publisher {
 
   private final LedgerLog ledger;
   private final SegmentExchange exchange;
+  private final NodeSharing access;
   private final SharedStore store;
 
-  Publisher(LedgerLog ledger, SharedStore store) {
+  /** The folders of other shards that this replica has published. One of them may be damaged. */
+  private final Set<JobFolder> inherited = new HashSet<>();
+
+  Publisher(LedgerLog ledger, NodeSharing access) {
     this.ledger = ledger;
     this.exchange = ledger.exchange();
-    this.store = store;
+    this.access = access;
+    this.store = access.store();
   }
 
   /**
-   * Uploads the segments that the ledger lacks, and retires those that they replace. Returns false
-   * if a merge has overtaken one of them.
+   * Publishes the clean segments that the ledger lacks, and retires those that they replace.
+   * Returns false if a merge has overtaken one of them.
    */
   boolean upload(List<Offer> offers) {
     Set<UUID> published = new HashSet<>(ledger.applied().uuids());
     List<Offer> missing =
-        offers.stream().filter(offer -> published.add(offer.descriptor().uuid())).toList();
+        offers.stream()
+            .filter(Offer::isClean)
+            .filter(offer -> published.add(offer.descriptor().uuid()))
+            .toList();
     boolean isComplete = true;
     for (int i = 0; i < missing.size(); i++) {
       // Followers would merge a retired segment themselves if its successor took long to arrive.
@@ -74,8 +87,14 @@ final class Publisher {
   private boolean upload(Offer offer, List<UUID> retired) {
     store.requireOwned();
     try {
-      SegmentCopies.verify(offer.files());
-      runJob(offer, retired);
+      Optional<SegmentReference> uploaded =
+          offer.reference().filter(some -> isReusable(offer, some));
+      if (uploaded.isPresent()) {
+        link(offer, uploaded.get(), retired);
+      } else {
+        SegmentCopies.verify(offer.files());
+        runJob(job -> uploadFiles(offer, job), retired);
+      }
       return true;
     } catch (VicinalException e) {
       if (!exchange.sealed().contains(offer.descriptor().uuid())) {
@@ -89,11 +108,38 @@ final class Publisher {
     }
   }
 
-  private void runJob(Offer offer, List<UUID> retired) {
+  /** A folder that has left this ledger may be damaged, so a whole copy is uploaded again. */
+  private boolean isReusable(Offer offer, SegmentReference reference) {
+    JobFolder folder = reference.folder();
+    return offer.files().isRemote()
+        || (!folder.group().equals(ledger.shard().group()) && !inherited.contains(folder));
+  }
+
+  /** Publishes the folder of a reference, as after a clone or a split. */
+  private void link(Offer offer, SegmentReference reference, List<UUID> retired) {
+    access
+        .holds()
+        .during(
+            reference.folder(),
+            () -> {
+              // Without the reference, a census before the hold could have missed the folder.
+              if (!offer.reference().equals(Optional.of(reference))) {
+                throw new VicinalException(ErrorCode.UNAVAILABLE, "the segment has changed");
+              }
+              runJob(job -> offer.linkedBy(job, reference), retired);
+            });
+    inherited.add(reference.folder());
+  }
+
+  private SharedSegment uploadFiles(Offer offer, UUID job) {
+    store.upload(offer, ledger.folder(job), exchange::requireTransferWanted);
+    return offer.uploadedBy(job);
+  }
+
+  private void runJob(Function<UUID, SharedSegment> work, List<UUID> retired) {
     UUID job = ledger.begin();
     try {
-      store.upload(offer, ledger.folder(job), exchange::requireTransferWanted);
-      if (!ledger.submit(new LedgerChange.Publish(offer.uploadedBy(job), retired)).isLive(job)) {
+      if (!ledger.submit(new LedgerChange.Publish(work.apply(job), retired)).isLive(job)) {
         throw new VicinalException(
             ErrorCode.UNAVAILABLE, "the leader has changed during an upload");
       }
@@ -109,33 +155,56 @@ final class Publisher {
   }
 
   /**
-   * Deletes the objects that the ledger does not need, and retires the segments that have lost an
-   * object, so that they are uploaded again.
+   * Deletes the objects that neither the ledger nor any node needs, and retires the segments that
+   * have lost an object, so that they are uploaded again. Thread safe.
    */
-  void sweep() {
+  Leftovers sweep(Optional<Census.Purge> purge) {
+    UUID group = ledger.shard().group();
     SharedLedger before = ledger.applied();
-    StoredObjects stored = store.list(JobFolder.prefix(ledger.shard().group()));
-    if (stored.folders().stream().anyMatch(folder -> isGarbage(folder, before))) {
+    StoredObjects stored = store.list(JobFolder.prefix(group));
+    Leftovers left = Leftovers.NONE;
+    if (!before.folders(group).containsAll(stored.folders())) {
       store.requireOwned();
       // This ledger is later than the listing, so it knows every job that has written there.
-      SharedLedger latest = ledger.confirmed();
-      stored.folders().stream().filter(each -> isGarbage(each, latest)).forEach(stored::delete);
+      Set<JobFolder> needed = ledger.confirmed().folders(group);
+      List<JobFolder> garbage =
+          stored.folders().stream().filter(each -> !needed.contains(each)).toList();
+      left = Leftovers.ofDeleting(garbage, stored, access.census(), purge);
     }
-    List<UUID> incomplete =
+    retireIncomplete(
         before.segments().stream()
-            .filter(segment -> stored.objects(ledger.folder(segment.job())) < segment.files())
-            .map(SharedSegment::job)
-            .toList();
-    if (!incomplete.isEmpty()) {
-      logger.warn(
-          "{} has lost objects of the uploads {}, and uploads their segments again",
-          ledger.shard().name(),
-          incomplete);
-      ledger.submit(new LedgerChange.Retire(incomplete));
-    }
+            .filter(each -> each.folder(group).group().equals(group))
+            .filter(each -> stored.objects(each.folder(group)) < each.files())
+            .toList());
+    return left;
   }
 
-  private static boolean isGarbage(JobFolder folder, SharedLedger known) {
-    return !known.isLive(folder.job()) && !known.isOpen(folder.job());
+  private void retireIncomplete(List<SharedSegment> incomplete) {
+    if (incomplete.isEmpty()) {
+      return;
+    }
+    Set<UUID> evicted =
+        exchange.offers().stream()
+            .filter(offer -> offer.files().isRemote())
+            .map(offer -> offer.descriptor().uuid())
+            .collect(Collectors.toSet());
+    List<UUID> retired = new ArrayList<>();
+    for (SharedSegment segment : incomplete) {
+      String path = segment.folder(ledger.shard().group()).path();
+      if (!evicted.contains(segment.uuid())) {
+        logger.warn(
+            "{} has lost objects of {}, and uploads them again", ledger.shard().name(), path);
+        retired.add(segment.job());
+      } else if (ledger.applied().isLive(segment.job())) {
+        logger.error(
+            "{} has lost objects of {}, and this node has no whole copy; put the objects back, or"
+                + " restore the collection from a backup",
+            ledger.shard().name(),
+            path);
+      }
+    }
+    if (!retired.isEmpty()) {
+      ledger.submit(new LedgerChange.Retire(retired));
+    }
   }
 }

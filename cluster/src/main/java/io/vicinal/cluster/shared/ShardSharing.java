@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,15 +32,15 @@ final class ShardSharing {
 
   private static final Duration LONGEST_RETRY = Duration.ofMinutes(1);
 
-  /** A leader sweeps so often without a change, for late uploads and lost objects. */
-  static final Duration SWEEP = Duration.ofMinutes(10);
-
   private final LocalShard shard;
   private final LedgerLog ledger;
   private final SegmentExchange exchange;
   private final EnginePurge purge;
   private final Adopter adopter;
-  private final Supplier<Optional<SharedStore>> store;
+  private final Optional<NodeSharing> access;
+  private final Optional<Publisher> publisher;
+  private final Optional<Referrer> referrer;
+  private final SweepSchedule sweeps;
   private final TimeSource clock;
 
   private volatile boolean isRunning;
@@ -54,17 +53,22 @@ final class ShardSharing {
   private volatile @Nullable Published published;
 
   private long sweptChange = -1;
-  private long sweptAt;
+  private long sweptPurge;
+  private volatile Leftovers leftovers = Leftovers.NONE;
 
-  private record Published(long manifest, SharedLedger ledger, long purge, boolean isShared) {}
+  private record Published(
+      long manifest, SharedLedger ledger, long purge, boolean isRewritten, boolean isShared) {}
 
-  ShardSharing(LedgerLog ledger, Supplier<Optional<SharedStore>> store, TimeSource clock) {
+  ShardSharing(LedgerLog ledger, Optional<NodeSharing> access, TimeSource clock) {
     this.shard = ledger.shard();
     this.ledger = ledger;
     this.exchange = ledger.exchange();
     this.purge = shard.engine().maintenance().purge();
     this.adopter = new Adopter(ledger, clock);
-    this.store = store;
+    this.access = access;
+    this.publisher = access.map(some -> new Publisher(ledger, some));
+    this.referrer = access.map(some -> new Referrer(ledger, some.holds()));
+    this.sweeps = new SweepSchedule(clock.nanoTime());
     this.clock = clock;
   }
 
@@ -79,37 +83,36 @@ final class ShardSharing {
     boolean leads = shard.isLeader();
     boolean follows = exchange.isShared() && !leads;
     adopter.observe(now);
-    if (follows && store.get().isPresent()) {
+    if (follows && access.isPresent()) {
       exchange.delegateAllBut(adopter.overdue(now));
     } else {
       exchange.delegateNothing();
     }
-    if (isRunning || !shard.ready().isDone() || shard.ready().isCompletedExceptionally()) {
+    if (isRunning || !shard.isReady()) {
       return;
     }
     if (!leads) {
       published = null;
       sweptChange = -1;
     }
-    if (leads ? !isPublicationDue(now) : !follows || adopter.due().isEmpty()) {
+    boolean isDue = leads ? isPublicationDue(now) : follows && !adopter.due().isEmpty();
+    if (!isDue && referrer.filter(Referrer::isDue).isEmpty()) {
       failure = Optional.empty();
     } else if (!isFailing() || now - failedAt >= pause || hasNewPurge()) {
       isRunning = true;
-      transfers.execute(
-          () -> transfer(leads ? this::publish : () -> adopter.adoptAll(requireStore())));
+      Runnable work = leads ? this::publish : () -> adopter.adoptAll(required(access).store());
+      transfers.execute(() -> transfer(isDue ? work : () -> {}));
     }
   }
 
-  private SharedStore requireStore() {
-    return store
-        .get()
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.INVALID_ARGUMENT,
-                    ("Cannot share segments: this node has no shared.location; set that option on"
-                            + " every node, or leave out the property '%s'")
-                        .formatted(SharingRules.PROPERTY)));
+  private static <T> T required(Optional<T> partOfStore) {
+    return partOfStore.orElseThrow(
+        () ->
+            new VicinalException(
+                ErrorCode.INVALID_ARGUMENT,
+                ("Cannot share segments: this node has no shared.location; set that option on"
+                        + " every node, or leave out the property '%s'")
+                    .formatted(SharingRules.PROPERTY)));
   }
 
   private boolean hasNewPurge() {
@@ -117,17 +120,21 @@ final class ShardSharing {
   }
 
   private boolean isPublicationDue(long now) {
-    return exchange.isInUse() && (!present(ledger.applied()).equals(published) || isSweepDue(now));
+    return exchange.isInUse()
+        && (!present(ledger.applied()).equals(published) || sweeps.isDue(now));
   }
 
   private Published present(SharedLedger known) {
-    return new Published(exchange.manifestVersion(), known, purge.lastEntry(), exchange.isShared());
+    long entry = purge.lastEntry();
+    boolean isRewritten = !purge.isPending() || purge.isRewritten(entry);
+    return new Published(
+        exchange.manifestVersion(), known, entry, isRewritten, exchange.isShared());
   }
 
   private void transfer(Runnable work) {
     long lastPurge = purge.lastEntry();
     try {
-      exchange.transfer(work);
+      exchange.transfer(() -> andRefer(work));
       failure.ifPresent(any -> logger.info("{} shares its segments again", shard.name()));
       failure = Optional.empty();
     } catch (RuntimeException | Error e) {
@@ -138,6 +145,25 @@ final class ShardSharing {
     } finally {
       isRunning = false;
     }
+  }
+
+  /** A full disk fails an adoption, and only segments with references can make room. */
+  private void andRefer(Runnable work) {
+    try {
+      work.run();
+    } catch (VicinalException e) {
+      try {
+        refer();
+      } catch (VicinalException later) {
+        e.addSuppressed(later);
+      }
+      throw e;
+    }
+    refer();
+  }
+
+  private void refer() {
+    referrer.ifPresent(some -> some.referAll(required(access).store()));
   }
 
   private void report(Throwable cause) {
@@ -160,44 +186,58 @@ final class ShardSharing {
   }
 
   private void publish() {
+    // Before the offers, which are all clean if the purge has rewritten the segments by now.
     Published before = present(ledger.applied());
-    if (purge.isPending() && !purge.isRewritten(before.purge())) {
-      // The segments may still have deleted values.
-      return;
-    }
-    Publisher publisher = new Publisher(ledger, requireStore());
     List<Offer> offers = before.isShared() ? exchange.offers() : List.of();
     // Neither a purge nor the room in the store may depend on an upload that keeps failing.
-    if (isFailing() || before.ledger().purged() < before.purge()) {
-      clean(publisher, offers, before.purge());
+    if (isFailing()) {
+      clean(offers, before);
     }
-    boolean isComplete = publisher.upload(offers);
-    clean(publisher, offers, before.purge());
-    if (!before.isShared()) {
+    boolean isComplete = required(publisher).upload(offers);
+    // The leader's own references would keep what it has just retired.
+    exchange.deleteSuperseded();
+    clean(offers, before);
+    if (!before.isShared() && !leftovers.exist()) {
       ledger.submit(new LedgerChange.End());
     }
     SharedLedger after = ledger.applied();
     if (isComplete && after.changed() == sweptChange) {
-      published = new Published(before.manifest(), after, before.purge(), before.isShared());
+      published =
+          new Published(
+              before.manifest(), after, before.purge(), before.isRewritten(), before.isShared());
     }
   }
 
-  /** Leaves only the offered segments in the store, which the purge of an entry has rewritten. */
-  private void clean(Publisher publisher, List<Offer> offers, long purgeEntry) {
-    publisher.retireAllBut(offers);
+  /** Leaves only the offered segments in the store, and those that a node still needs. */
+  private void clean(List<Offer> offers, Published before) {
+    required(publisher).retireAllBut(offers);
     SharedLedger known = ledger.applied();
-    boolean isPurging = known.purged() < purgeEntry;
-    if (isPurging || known.changed() != sweptChange || isSweepDue(clock.nanoTime())) {
-      publisher.sweep();
-      sweptChange = known.changed();
-      sweptAt = clock.nanoTime();
+    boolean isPurging = before.isRewritten() && known.purged() < before.purge();
+    if (known.changed() != sweptChange || (isPurging && sweptPurge != before.purge())) {
+      sweeps.restart();
     }
-    if (isPurging && ledger.applied().changed() == sweptChange) {
-      ledger.submit(new LedgerChange.Purged(purgeEntry));
+    if (!sweeps.isDue(clock.nanoTime())) {
+      return;
     }
+    Optional<Census.Purge> question =
+        Optional.of(new Census.Purge(shard.group(), before.purge())).filter(any -> isPurging);
+    leftovers = required(publisher).sweep(question);
+    if (isPurging) {
+      leftovers.requireCensus();
+      sweptPurge = before.purge();
+    }
+    leftovers.obstacle().ifPresent(why -> logger.debug("{} keeps garbage", shard.name(), why));
+    sweptChange = known.changed();
+    if (isPurging && !leftovers.delayPurge() && ledger.applied().changed() == sweptChange) {
+      ledger.submit(new LedgerChange.Purged(before.purge()));
+    }
+    sweeps.swept(clock.nanoTime(), leftovers.exist(), isPurging && leftovers.delayPurge());
   }
 
-  private boolean isSweepDue(long now) {
-    return now - sweptAt >= SWEEP.toNanos();
+  /** Sweeps now if this replica leads and has left garbage, which a clone may have given up. */
+  Leftovers sweepLeftovers() {
+    return shard.isLeader() && leftovers.exist()
+        ? required(publisher).sweep(Optional.empty())
+        : Leftovers.NONE;
   }
 }

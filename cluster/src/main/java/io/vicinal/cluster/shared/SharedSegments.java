@@ -4,15 +4,13 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.collection.OpenCollections;
-import io.vicinal.cluster.collection.SharingGuard;
-import io.vicinal.cluster.metadata.MetadataLog;
 import io.vicinal.cluster.node.DatabaseThreads;
-import io.vicinal.cluster.placement.Placement;
+import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.replica.LocalShard;
-import io.vicinal.core.catalog.CatalogEntry;
-import io.vicinal.core.encryption.Encryption;
+import io.vicinal.cluster.replica.StateOffers;
 import io.vicinal.core.encryption.KeyEncryptionKey;
-import io.vicinal.core.remote.SegmentStore;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,11 +22,13 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the uploads, downloads and sweeps of all shared collections on a node. Thread safe. */
+/**
+ * Runs the uploads, downloads, sweeps and evictions of all shared collections on a node. Thread
+ * safe.
+ */
 public final class SharedSegments implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(SharedSegments.class);
 
@@ -36,26 +36,13 @@ public final class SharedSegments implements AutoCloseable {
   private static final int THREADS = 4;
 
   private final OpenCollections collections;
-  private final MetadataLog metadata;
-  private final SharingGuard guard;
-  private final Supplier<Set<UUID>> cluster;
+  private final ClusterCensus census;
+  private final Optional<Parts> parts;
   private final Map<LocalShard, ShardSharing> replicas = new ConcurrentHashMap<>();
-  private final ThreadPoolExecutor transfers =
-      new ThreadPoolExecutor(
-          THREADS,
-          THREADS,
-          1,
-          TimeUnit.MINUTES,
-          new LinkedBlockingQueue<>(),
-          DatabaseThreads.named("share"));
+  private final ThreadPoolExecutor transfers = pool(THREADS, "share");
 
-  private volatile Optional<SharedStore> store = Optional.empty();
-
-  /** A node opens its replicas first, and learns only then whether it has a store. */
-  private volatile boolean isConfigured;
-
-  /** The layouts that the catalog had at the last sweep. */
-  private volatile Set<UUID> sweptLayouts = Set.of();
+  /** Apart from the transfers, which may wait for the room that an eviction makes. */
+  private final ThreadPoolExecutor evictions = pool(1, "evict");
 
   /** How often shared replicas have left this node. The first time stands for its former runs. */
   private final AtomicLong departures = new AtomicLong(1);
@@ -63,88 +50,144 @@ public final class SharedSegments implements AutoCloseable {
   /** The number of departures whose objects a purge has deleted. */
   private volatile long purgedDepartures;
 
-  private volatile long sweepAt;
-  private volatile boolean isSweeping;
+  private volatile boolean isBalancing;
+
+  /** What only a node with a store has. */
+  private record Parts(
+      NodeSharing access, EvictedObjects evicted, FileCache cache, FormerShards former) {}
 
   /**
-   * What the node has transferred since its start.
+   * What the node has transferred since its start, and what it keeps.
    *
+   * @param downloadedBytes those of whole files
+   * @param fetchedBytes those of the ranges that reads of evicted files have needed
+   * @param localBytes those of the evictable files on the disk
    * @param failingShards its replicas whose last upload or download has failed
    */
-  public record Statistics(long uploadedBytes, long downloadedBytes, long failingShards) {
-    public static final Statistics NONE = new Statistics(0, 0, 0);
+  public record Statistics(
+      long uploadedBytes,
+      long downloadedBytes,
+      long fetchedBytes,
+      long localBytes,
+      long evictedBytes,
+      long failingShards) {
+    public static final Statistics NONE = new Statistics(0, 0, 0, 0, 0, 0);
   }
 
   /**
-   * Shares nothing until it is told whether the node has a store.
+   * The cluster as this node knows it.
    *
-   * @param cluster the identities of the cluster's data directories
+   * @param node the name of this node
+   * @param nodes the names of all nodes
+   * @param directories the identities of their data directories
    */
+  public record Cluster(
+      String node, Supplier<List<String>> nodes, Supplier<Set<UUID>> directories, Peers peers) {}
+
+  /** Sends no request yet. */
   public SharedSegments(
-      CollectionLifecycle lifecycle, OpenCollections collections, Supplier<Set<UUID>> cluster) {
+      CollectionLifecycle lifecycle,
+      OpenCollections collections,
+      StateOffers offers,
+      BackedDisk disk,
+      Cluster cluster) {
     this.collections = collections;
-    this.metadata = lifecycle.metadata();
-    this.guard = lifecycle.sharing();
-    this.cluster = cluster;
-    this.sweepAt = collections.clock().nanoTime();
-    transfers.allowCoreThreadTimeOut(true);
+    LocalCensus local =
+        new LocalCensus(
+            disk,
+            collections::shards,
+            group -> offers.keepsFilesOf(group) || collections.hasClosedFilesOf(group));
+    this.census =
+        new ClusterCensus(
+            local, lifecycle.metadata(), cluster.node(), cluster.nodes(), cluster.peers());
+    this.parts = disk.store().map(store -> connect(store, disk, lifecycle, cluster));
   }
 
-  /**
-   * Gives the node its store, which the caller closes after the database. Sends no request yet.
-   *
-   * @param encryption that of the node's files
-   */
-  public void use(SegmentStore objects, Encryption encryption) {
-    SharedStore opened = new SharedStore(objects, cluster, encryption);
-    store = Optional.of(opened);
-    guard.useStore(opened::requireOwned);
-    isConfigured = true;
+  private Parts connect(
+      BackedDisk.Store backing, BackedDisk disk, CollectionLifecycle lifecycle, Cluster cluster) {
+    SharedStore store =
+        new SharedStore(backing.location().store(), cluster.directories(), backing.keys());
+    lifecycle.sharing().useStore(store::requireOwned);
+    return new Parts(
+        new NodeSharing(store, disk.holds(), census),
+        backing.evicted(),
+        new FileCache(disk.directory(), backing.size(), store, collections.clock()),
+        new FormerShards(lifecycle.metadata(), store, census, collections.clock()));
   }
 
-  /** Says that the node has no store, so that each shared replica that needs one reports that. */
-  public void useNoStore() {
-    isConfigured = true;
+  private static ThreadPoolExecutor pool(int threads, String name) {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            threads,
+            threads,
+            1,
+            TimeUnit.MINUTES,
+            new LinkedBlockingQueue<>(),
+            DatabaseThreads.named(name));
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
   }
 
   /** Wraps the data keys in the store with another key; fails if the store cannot be reached. */
   public void changeKey(KeyEncryptionKey key) {
-    store.ifPresent(some -> some.changeKey(key));
+    parts.ifPresent(some -> some.access().store().changeKey(key));
+  }
+
+  /** Answers a round of another node's census. */
+  public ByteBuffer answerCensus(ByteBuffer question) {
+    return census.answer(question);
   }
 
   /** The counters of this node. */
   public Statistics statistics() {
-    return new Statistics(
-        store.map(SharedStore::uploadedBytes).orElse(0L),
-        store.map(SharedStore::downloadedBytes).orElse(0L),
-        replicas.values().stream().filter(ShardSharing::isFailing).count());
+    long failing = replicas.values().stream().filter(ShardSharing::isFailing).count();
+    return parts
+        .map(
+            some ->
+                new Statistics(
+                    some.access().store().uploadedBytes(),
+                    some.access().store().downloadedBytes(),
+                    some.evicted().fetchedBytes(),
+                    some.cache().use().localBytes(),
+                    some.cache().use().evictedBytes(),
+                    failing))
+        .orElse(new Statistics(0, 0, 0, 0, 0, failing));
   }
 
   /**
-   * Deletes the objects of shards that were split, replaced or dropped, for a purge. It may wait
-   * for the store, and fails with the store's error.
+   * Deletes what a purged collection has given up of the objects of other shards: of those that
+   * were split, replaced or dropped, and of those that it was cloned from. It may wait for the
+   * store, and fails with the store's error.
+   *
+   * @return false if a reader still holds one of them, so that the call must be repeated
    */
-  public void purgeFormerShards() {
+  public boolean purgeOtherShards() {
+    if (parts.isEmpty()) {
+      return true;
+    }
     long known = departures.get();
-    if (hasStore()) {
-      deleteFormerShards();
-      purgedDepartures = known;
+    List<Leftovers> left = new ArrayList<>(List.of(parts.get().former().sweep()));
+    replicas.values().forEach(replica -> left.add(replica.sweepLeftovers()));
+    left.forEach(Leftovers::requireCensus);
+    if (left.stream().anyMatch(Leftovers::delayPurge)) {
+      return false;
     }
+    parts.get().evicted().forgetClosedFiles();
+    purgedDepartures = known;
+    return true;
   }
 
   /**
-   * As {@link #purgeFormerShards}, for a collection that is not shared at present. It asks the
-   * store only the first time after the node's start, or after a shared replica has left the node.
+   * As {@link #purgeOtherShards}, for a collection that is not shared at present. It asks the store
+   * only the first time after the node's start, or after a shared replica has left the node.
    */
-  public void purgeFormerShardsIfAnyLeft() {
-    if (departures.get() != purgedDepartures) {
-      purgeFormerShards();
-    }
+  public boolean purgeOtherShardsIfAnyLeft() {
+    return departures.get() == purgedDepartures || purgeOtherShards();
   }
 
   /** Refuses a request for a shared collection if the node has no store. */
   public void requireStore() {
-    if (!hasStore()) {
+    if (parts.isEmpty()) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           "shared is true, but this node has no shared.location; set that option on every node, or"
@@ -152,15 +195,8 @@ public final class SharedSegments implements AutoCloseable {
     }
   }
 
-  private boolean hasStore() {
-    return store.isPresent();
-  }
-
   /** Starts the work that is due, and waits for none. For one thread, about once a second. */
   public void advance() {
-    if (!isConfigured) {
-      return;
-    }
     List<LocalShard> shards = collections.shards();
     if (replicas.keySet().retainAll(Set.copyOf(shards))) {
       departures.incrementAndGet();
@@ -176,63 +212,36 @@ public final class SharedSegments implements AutoCloseable {
         }
       }
     }
-    sweepIfDue();
+    if (parts.isPresent() && !transfers.isShutdown()) {
+      parts.get().former().advance(transfers);
+      if (!isBalancing) {
+        isBalancing = true;
+        evictions.execute(() -> balance(parts.get().cache()));
+      }
+    }
   }
 
   private ShardSharing sharingOf(LocalShard shard) {
-    return new ShardSharing(LedgerLog.of(shard), () -> store, collections.clock());
+    return new ShardSharing(LedgerLog.of(shard), parts.map(Parts::access), collections.clock());
   }
 
-  private void sweepIfDue() {
-    if (!hasStore() || isSweeping || !metadata.isLeader()) {
-      return;
-    }
-    Set<UUID> layouts =
-        metadata.entries().stream().map(CatalogEntry::uuid).collect(Collectors.toSet());
-    boolean isDue =
-        !layouts.containsAll(sweptLayouts) || collections.clock().nanoTime() - sweepAt >= 0;
-    sweptLayouts = layouts;
-    if (isDue) {
-      isSweeping = true;
-      transfers.execute(this::sweep);
-    }
-  }
-
-  private void sweep() {
-    long pause = ShardSharing.SWEEP.toNanos();
+  private void balance(FileCache cache) {
     try {
-      deleteFormerShards();
-    } catch (RuntimeException e) {
-      pause = Adopter.PATIENCE.toNanos();
-      if (!transfers.isShutdown()) {
-        logger.warn("Cannot delete the shared segments of former shards yet: {}", e.toString());
+      boolean isDue = true;
+      while (isDue && !evictions.isShutdown()) {
+        isDue = cache.balance(collections.shards().stream().filter(LocalShard::isReady).toList());
       }
+    } catch (RuntimeException e) {
+      logger.error("balancing the cache of shared segments failed and will be retried", e);
     } finally {
-      sweepAt = collections.clock().nanoTime() + pause;
-      isSweeping = false;
+      isBalancing = false;
     }
-  }
-
-  /** Deletes the objects of the shards that were dropped, split or replaced. */
-  private void deleteFormerShards() {
-    SharedStore objects = store.orElseThrow();
-    StoredObjects stored = objects.list(JobFolder.ALL);
-    if (!former(stored).isEmpty()) {
-      objects.requireOwned();
-      // This catalog is later than the listing, so it knows every shard that has written there.
-      metadata.awaitLatest();
-      former(stored).forEach(stored::delete);
-    }
-  }
-
-  private List<JobFolder> former(StoredObjects stored) {
-    Set<UUID> groups = Placement.allGroups(metadata.entries());
-    return stored.folders().stream().filter(each -> !groups.contains(each.group())).toList();
   }
 
   /** Interrupts the transfers. Each engine waits for those that touch its files. */
   @Override
   public void close() {
     transfers.shutdownNow();
+    evictions.shutdown();
   }
 }

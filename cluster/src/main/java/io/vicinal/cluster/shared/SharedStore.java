@@ -3,7 +3,6 @@ package io.vicinal.cluster.shared;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.backup.StoreOwner;
-import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.encryption.KeyEncryptionKey;
 import io.vicinal.core.encryption.ObjectKeys;
 import io.vicinal.core.engine.collection.SegmentExchange;
@@ -13,6 +12,7 @@ import io.vicinal.core.io.ReadableFile;
 import io.vicinal.core.remote.RemoteFiles;
 import io.vicinal.core.remote.SegmentStore;
 import io.vicinal.core.segment.SegmentDescriptor;
+import io.vicinal.core.shared.JobFolder;
 import io.vicinal.core.shared.SharedSegment;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
@@ -36,19 +36,19 @@ final class SharedStore {
 
   private final SegmentStore objects;
   private final Supplier<Set<UUID>> cluster;
+  private final StoreKeys storeKeys;
   private final LongAdder uploaded = new LongAdder();
   private final LongAdder downloaded = new LongAdder();
-  private volatile Encryption encryption;
 
   /**
    * Sends no request yet.
    *
    * @param cluster see {@link StoreOwner}
    */
-  SharedStore(SegmentStore objects, Supplier<Set<UUID>> cluster, Encryption encryption) {
+  SharedStore(SegmentStore objects, Supplier<Set<UUID>> cluster, StoreKeys storeKeys) {
     this.objects = objects;
     this.cluster = cluster;
-    this.encryption = encryption;
+    this.storeKeys = storeKeys;
   }
 
   /**
@@ -61,18 +61,19 @@ final class SharedStore {
       throw new VicinalException(
           ErrorCode.DIRECTORY_IN_USE,
           objects.location()
-              + " belongs to another cluster; set shared.location to another prefix, or empty"
-              + " this one if that cluster is gone for good");
+              + " belongs to another cluster; set shared.location to another prefix, or delete"
+              + " its owner.json if that cluster is gone for good");
     }
   }
 
   /** Wraps the store's data keys with another key. The keys of another cluster stay as they are. */
-  synchronized void changeKey(KeyEncryptionKey key) {
-    // Before the keys are read: another node may have rotated them already.
-    encryption = encryption.followedBy(key);
-    if (!new StoreOwner(objects, cluster.get()).isAnother()) {
-      ObjectKeys.read(objects, encryption).ifPresent(keys -> keys.rotate(key));
-    }
+  void changeKey(KeyEncryptionKey key) {
+    storeKeys.change(key, () -> !new StoreOwner(objects, cluster.get()).isAnother());
+  }
+
+  /** How many objects a folder has. */
+  int objects(JobFolder folder) {
+    return objects.reader().list(folder.path()).size();
   }
 
   StoredObjects list(String prefix) {
@@ -85,7 +86,7 @@ final class SharedStore {
    * @param check is called from time to time; what it throws ends the upload
    */
   void upload(SegmentExchange.Offer segment, JobFolder folder, Runnable check) {
-    Optional<ObjectKeys> keys = keysForWriting();
+    Optional<ObjectKeys> keys = storeKeys.forWriting();
     for (String name : segment.names()) {
       try (ReadableFile file = segment.files().open(name);
           ObjectOutput object = new ObjectOutput(objects, folder.key(name), file.length())) {
@@ -102,22 +103,25 @@ final class SharedStore {
     }
   }
 
-  /** A rotation on this node comes before or after the first key, and so cannot miss it. */
-  private synchronized Optional<ObjectKeys> keysForWriting() {
-    Optional<ObjectKeys> keys = keys();
-    if (keys.isEmpty() && isEncrypted()) {
-      ObjectKeys.create(objects, encryption.keys().get(0));
-      return Optional.of(keys().orElseThrow());
+  /**
+   * Has a reader read the content of one object, from its beginning to its end.
+   *
+   * @throws DamagedFileException if the object is missing
+   */
+  void read(JobFolder folder, String name, Consumer<ReadableFile> reader) {
+    RemoteFiles files = objects.reader();
+    Long length = files.list(folder.path()).get(name);
+    if (length == null) {
+      throw files.missing(folder.key(name));
     }
-    return keys;
+    reader.accept(content(files, folder.key(name), length, storeKeys.latest()));
+    downloaded.add(length);
   }
 
-  private Optional<ObjectKeys> keys() {
-    return isEncrypted() ? ObjectKeys.read(objects, encryption) : Optional.empty();
-  }
-
-  private boolean isEncrypted() {
-    return !encryption.keys().isEmpty();
+  private static ReadableFile content(
+      RemoteFiles files, String key, long length, Optional<ObjectKeys> keys) {
+    ReadableFile object = new ObjectInput(files, key, length);
+    return keys.map(some -> some.decrypting(object)).orElse(object);
   }
 
   /**
@@ -134,7 +138,7 @@ final class SharedStore {
       throw new DamagedFileException(
           files.location(folder.path()), 0, segment.files() + " objects", "" + lengths.keySet());
     }
-    Optional<ObjectKeys> keys = keys();
+    Optional<ObjectKeys> keys = storeKeys.latest();
     // A folder without its descriptor counts as unfinished after a crash.
     List<String> names =
         lengths.keySet().stream()
@@ -143,15 +147,14 @@ final class SharedStore {
     Consumer<BiConsumer<String, ByteBuffer>> download =
         receiver -> {
           for (String name : names) {
-            ReadableFile object =
-                new ObjectInput(files, folder.key(name), lengths.getOrDefault(name, 0L));
+            long length = lengths.getOrDefault(name, 0L);
             readPieces(
-                keys.map(some -> some.decrypting(object)).orElse(object),
+                content(files, folder.key(name), length, keys),
                 piece -> {
                   onProgress.run();
                   receiver.accept(name, piece);
                 });
-            downloaded.add(object.length());
+            downloaded.add(length);
           }
         };
     replica.adopt(segment, lengths.values().stream().mapToLong(Long::longValue).sum(), download);

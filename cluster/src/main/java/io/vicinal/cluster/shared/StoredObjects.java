@@ -2,6 +2,7 @@ package io.vicinal.cluster.shared;
 
 import io.vicinal.core.io.ObjectStore;
 import io.vicinal.core.remote.SegmentStore;
+import io.vicinal.core.shared.JobFolder;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -80,7 +80,8 @@ final class ShardSimulation implements AutoCloseable {
   private final RecordHistory history;
   private final SimulatedGroup group;
   private final boolean isShared;
-  private final SimulatedSharing store = new SimulatedSharing(clock, this::leadingShard);
+  private final SimulatedSharing store =
+      new SimulatedSharing(clock, this::leadingShard, this::censusMembers);
   private final List<SimulatedNode> nodes = new ArrayList<>();
   private @Nullable SimulatedNode unreachable;
   private int adoptions;
@@ -363,6 +364,12 @@ final class ShardSimulation implements AutoCloseable {
                       .answer(new PeerRequest(kind, shard.group(), body))
                       .thenAccept(this::acknowledge);
             });
+  }
+
+  private List<SimulatedSharing.Node> censusMembers() {
+    return nodes.stream()
+        .map(node -> new SimulatedSharing.Node(node::runningDisk, node::shard))
+        .toList();
   }
 
   private Optional<LocalShard> leadingShard() {

@@ -15,6 +15,7 @@ import io.vicinal.cluster.placement.Placement;
 import io.vicinal.cluster.raft.SimulatedMember;
 import io.vicinal.cluster.search.SearchCache;
 import io.vicinal.cluster.search.remote.PeerLoads;
+import io.vicinal.cluster.shared.BackedDisk;
 import io.vicinal.cluster.shared.SimulatedSharing;
 import io.vicinal.cluster.transaction.SegmentAdmission;
 import io.vicinal.cluster.write.WriteBudget;
@@ -58,6 +59,7 @@ final class SimulatedNode {
   private final Function<StorageDirectory, ShardContext> context;
   private final Queue<Runnable> background = new ArrayDeque<>();
   private FaultyDirectory disk = FaultyDirectory.create();
+  private BackedDisk backed = new BackedDisk(disk, Optional.empty(), OPTIONS);
   private Optional<String> source = Optional.empty();
   private @Nullable StateOffers offers;
   private @Nullable LocalShard shard;
@@ -125,6 +127,15 @@ final class SimulatedNode {
     return source;
   }
 
+  private StorageDirectory home() {
+    return backed.directory();
+  }
+
+  /** Its disk, if the node runs and can answer a census. */
+  Optional<BackedDisk> runningDisk() {
+    return Optional.of(backed).filter(any -> isRunning());
+  }
+
   private boolean isRunning() {
     return offers != null;
   }
@@ -152,7 +163,8 @@ final class SimulatedNode {
       stop();
     }
     if (!isRunning()) {
-      offers = StateOffers.open(disk);
+      backed = new BackedDisk(disk, Optional.empty(), OPTIONS);
+      offers = StateOffers.open(home());
       open(now);
     }
   }
@@ -161,7 +173,7 @@ final class SimulatedNode {
     source = Optional.empty();
     ShardOpener opening =
         new ShardOpener(
-            disk, context.apply(disk), log, (home, leader) -> source = Optional.of(leader));
+            home(), context.apply(home()), log, (home, leader) -> source = Optional.of(leader));
     opening.open(List.of(collection));
     for (UnopenedCollection broken : opening.unopened()) {
       stop();
@@ -179,7 +191,7 @@ final class SimulatedNode {
     LocalShard opened = Objects.requireNonNull(shards.get(0));
     shard = opened;
     maintenance = opened.maintenance(OPTIONS, now);
-    sharing = store.connect(opened);
+    sharing = store.connect(opened, backed);
   }
 
   /** Stops the node in order. */
@@ -330,7 +342,7 @@ final class SimulatedNode {
     close();
     ShardLocation home =
         new ShardLocation(
-            collection, 0, disk.subdirectory(collection.directory()), context.apply(disk));
+            collection, 0, home().subdirectory(collection.directory()), context.apply(home()));
     try {
       home.incoming().fetchForLog(log, from, home.group());
     } catch (VicinalException e) {
@@ -399,6 +411,7 @@ final class SimulatedNode {
           REPLICA_WORKS,
           DIGEST,
           PURGE_STATE,
+          CENSUS,
           DISK_USE,
           DISK_SHORTAGE,
           FREEZE,

@@ -4,6 +4,7 @@ import io.vicinal.core.remote.RemoteFiles;
 import io.vicinal.core.remote.SegmentStore;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
@@ -64,8 +65,25 @@ final class FaultyStore implements SegmentStore {
 
   @Override
   public RemoteFiles reader() {
-    before.accept("get", "");
-    return store.reader();
+    RemoteFiles files = store.reader();
+    return new RemoteFiles() {
+      @Override
+      public String location(String path) {
+        return files.location(path);
+      }
+
+      @Override
+      public Map<String, Long> list(String folder) {
+        before.accept("list", folder);
+        return files.list(folder);
+      }
+
+      @Override
+      public void read(String path, long position, byte[] into) {
+        before.accept("get", path);
+        files.read(path, position, into);
+      }
+    };
   }
 
   @Override

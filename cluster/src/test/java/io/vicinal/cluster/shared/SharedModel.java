@@ -10,9 +10,9 @@ import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.TestCluster;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.replica.LocalShard;
-import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.remote.SegmentStore;
+import io.vicinal.core.shared.JobFolder;
 import io.vicinal.testkit.ModelRun;
 import io.vicinal.testkit.ModelSubject;
 import io.vicinal.testkit.Seed;
@@ -20,10 +20,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Runs the random operations of the model on shared collections of three nodes. The operations go
- * through a follower, so its reads use the segments that it adopts meanwhile. For one thread.
+ * through a follower, so its reads use the segments that it adopts meanwhile. The caches have room
+ * for no file, so every evictable one is read from the store. For one thread.
  */
 public final class SharedModel implements AutoCloseable {
   private static final List<String> NODES = List.of("a", "b", "c");
@@ -44,14 +47,17 @@ public final class SharedModel implements AutoCloseable {
   /** Starts the nodes in an empty folder. */
   public SharedModel(Path folder, Seed seed) throws IOException {
     this.store = SegmentStore.of(Files.createDirectory(folder.resolve("bucket")));
-    this.cluster = new TestCluster(folder, OPTIONS, 0, NODES);
+    this.cluster =
+        new TestCluster(
+            folder,
+            OPTIONS,
+            0,
+            NODES,
+            (node, logs) -> logs,
+            node ->
+                Optional.of(new SharedLocation(store, folder.resolve(node), OptionalLong.of(0))));
     this.run = new ModelRun(Subject::new, seed, LIFE);
-    NODES.forEach(this::connect);
-  }
-
-  private void connect(String node) {
-    cluster.node(node).admin().shared().use(store, Encryption.NONE);
-    SharingFixture.awaitFormatVersion(cluster.node(node));
+    NODES.forEach(node -> SharingFixture.awaitFormatVersion(cluster.node(node)));
   }
 
   /** The run on these nodes. */
@@ -116,7 +122,7 @@ public final class SharedModel implements AutoCloseable {
     public void reopen() {
       cluster.stop(follower);
       cluster.start(follower);
-      connect(follower);
+      SharingFixture.awaitFormatVersion(cluster.node(follower));
       cluster.awaitCaughtUp(follower);
     }
 
@@ -128,8 +134,7 @@ public final class SharedModel implements AutoCloseable {
 
     /** An upload may arrive after the sweep that follows the drop. */
     private boolean isStoreEmpty() {
-      database().admin().shared().purgeFormerShards();
-      return store.list(JobFolder.ALL).isEmpty();
+      return database().admin().shared().purgeOtherShards() && store.list(JobFolder.ALL).isEmpty();
     }
   }
 }

@@ -8,10 +8,13 @@ import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.engine.TimeSource;
+import io.vicinal.core.engine.collection.LocalCopies;
 import io.vicinal.core.engine.collection.SegmentExchange;
+import io.vicinal.core.shared.JobFolder;
 import io.vicinal.core.shared.SharedLedger;
 import io.vicinal.core.shared.SharedSegment;
 import io.vicinal.core.transaction.Step;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +42,7 @@ public final class SimulatedSharing {
   private final SortedMap<String, byte[]> objects = new TreeMap<>();
   private final TimeSource clock;
   private final Supplier<Optional<LocalShard>> leader;
+  private final Supplier<List<Node>> nodes;
 
   /** The jobs of which the simulation itself has deleted an object. */
   private final Set<UUID> incomplete = new HashSet<>();
@@ -46,15 +50,27 @@ public final class SimulatedSharing {
   private long jobs;
   private int adoptions;
 
+  /** What a census asks of a node. The disk is absent while the node does not run. */
+  public record Node(Supplier<Optional<BackedDisk>> disk, Supplier<Optional<LocalShard>> shard) {
+    private LocalCensus census() {
+      return new LocalCensus(
+          disk.get().orElseThrow(() -> unavailable("a node")),
+          () -> shard.get().stream().toList(),
+          group -> shard.get().isEmpty());
+    }
+  }
+
   /** An empty store. */
-  public SimulatedSharing(TimeSource clock, Supplier<Optional<LocalShard>> leader) {
+  public SimulatedSharing(
+      TimeSource clock, Supplier<Optional<LocalShard>> leader, Supplier<List<Node>> nodes) {
+    this.nodes = nodes;
     this.clock = clock;
     this.leader = leader;
   }
 
   /** Connects a replica that has just opened. */
-  public Replica connect(LocalShard shard) {
-    return new Replica(shard);
+  public Replica connect(LocalShard shard, BackedDisk disk) {
+    return new Replica(shard, disk);
   }
 
   /** How many segments the followers have adopted. */
@@ -88,12 +104,27 @@ public final class SimulatedSharing {
     }
   }
 
-  /** Whether the store has the objects of the live segments, and no others. */
+  /** Whether the store has the live segments, and no others but those that a disk refers to. */
   public boolean hasOnly(SharedLedger committed) {
-    return objectsOfJobs()
-        .equals(
-            committed.segments().stream()
-                .collect(Collectors.toMap(SharedSegment::job, each -> (long) each.files())));
+    Map<UUID, Long> stored = new HashMap<>(objectsOfJobs());
+    for (Node node : nodes.get()) {
+      node.disk().get().orElseThrow().references().stream()
+          .map(JobFolder::job)
+          .filter(job -> !committed.isLive(job))
+          .forEach(stored::remove);
+    }
+    return stored.equals(
+        committed.segments().stream()
+            .collect(Collectors.toMap(SharedSegment::job, each -> (long) each.files())));
+  }
+
+  /** Checks that no node has deleted an object that a replica could have evicted. */
+  private void requireReferred(LocalShard shard) {
+    Set<UUID> stored = objectsOfJobs().keySet();
+    for (LocalCopies.Copy copy : shard.engine().maintenance().copies().list()) {
+      UUID job = copy.reference().folder().job();
+      assertThat(stored.contains(job) || incomplete.contains(job)).as("%s", copy).isTrue();
+    }
   }
 
   private Map<UUID, Long> objectsOfJobs() {
@@ -117,18 +148,54 @@ public final class SimulatedSharing {
     private boolean reachesStore = true;
     private int stalledAdvances;
 
-    private Replica(LocalShard shard) {
-      Optional<SharedStore> store =
-          Optional.of(
-              new SharedStore(
-                  new MemoryStore(objects, this::request), () -> CLUSTER, Encryption.NONE));
+    private Replica(LocalShard shard, BackedDisk disk) {
+      MemoryStore way = new MemoryStore(objects, this::request);
+      SharedStore store = new SharedStore(way, () -> CLUSTER, new StoreKeys(way, Encryption.NONE));
       this.ledger =
           new LedgerLog(
               shard,
               step -> log(shard, step),
               step -> log(leader.get().orElseThrow(() -> unavailable("the leader")), step),
+              () -> catchUp(shard),
               () -> new UUID(0, ++jobs));
-      this.sharing = new ShardSharing(ledger, () -> store, clock);
+      this.sharing =
+          new ShardSharing(
+              ledger, Optional.of(new NodeSharing(store, disk.holds(), this::takeCensus)), clock);
+    }
+
+    private FolderUse takeCensus(Optional<Census.Purge> purge) {
+      return Census.among(nodes.get().stream().map(PausingMember::new).toList(), purge);
+    }
+
+    /** Lets any event come between two answers of a census. */
+    private final class PausingMember implements Census.Member {
+      private final Node node;
+
+      PausingMember(Node node) {
+        this.node = node;
+      }
+
+      @Override
+      public Census.Listing list(Optional<Census.Purge> purge) {
+        transfers.pause();
+        return node.census().list(purge);
+      }
+
+      @Override
+      public Set<JobFolder> heldSince(FolderHolds.Mark mark) {
+        transfers.pause();
+        return node.census().heldSince(mark);
+      }
+    }
+
+    private void catchUp(LocalShard shard) {
+      transfers.pause();
+      LocalShard leading = leader.get().orElseThrow(() -> unavailable("the leader"));
+      CompletableFuture<Long> committed = leading.log().confirm();
+      transfers.pause();
+      if (!committed.isDone() || FutureValue.of(committed) > shard.appliedSequence()) {
+        throw unavailable("the end of the log");
+      }
     }
 
     private void request() {
@@ -162,6 +229,7 @@ public final class SimulatedSharing {
         adopted.removeAll(before);
         adopted.retainAll(exchange.ledger().uuids());
         adoptions += adopted.size();
+        requireReferred(ledger.shard());
       }
     }
 

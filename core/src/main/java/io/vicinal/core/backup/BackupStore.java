@@ -16,6 +16,7 @@ import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.DirectoryLock;
 import io.vicinal.core.io.ObjectStore;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.shared.BackedDirectory;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -196,13 +197,14 @@ public final class BackupStore implements AutoCloseable {
 
   private record SourceFile(StorageDirectory home, List<String> directories, String name) {}
 
+  /** A backup has the evicted files of a segment too, so that it depends on no other store. */
   private static List<SourceFile> filesIn(StorageDirectory home, List<String> directories) {
     List<SourceFile> files = new ArrayList<>();
     home.list().forEach(name -> files.add(new SourceFile(home, directories, name)));
     for (String name : home.subdirectories()) {
       List<String> deeper = new ArrayList<>(directories);
       deeper.add(name);
-      files.addAll(filesIn(home.subdirectory(name), deeper));
+      files.addAll(filesIn(BackedDirectory.of(home.subdirectory(name)), deeper));
     }
     return files;
   }

@@ -9,9 +9,11 @@ import io.vicinal.core.manifest.Manifest.ManifestSegment;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.segment.KeyColumn;
 import io.vicinal.core.segment.KeyIndex;
+import io.vicinal.core.segment.SegmentCopies;
 import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.segment.SegmentFiles;
 import io.vicinal.core.segment.StoredIndex;
+import io.vicinal.core.shared.BackedDirectory;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -70,7 +72,7 @@ final class SegmentCheck {
    */
   long run(LiveKeys liveIds, BufferAllocator allocator) {
     verifyFiles();
-    if (intact.contains(SegmentFiles.ROWS)) {
+    if (!files.directory().isRemote() && intact.contains(SegmentFiles.ROWS)) {
       examination
           .read(path(SegmentFiles.ROWS), remedy, () -> files.rows(allocator))
           .ifPresent(rows -> checkRows(rows, liveIds));
@@ -81,7 +83,20 @@ final class SegmentCheck {
   private void verifyFiles() {
     List<String> names = files.names();
     examination.count(files.directory(), SegmentDescriptor.FILE);
+    if (files.directory() instanceof BackedDirectory backed) {
+      examination.verify(
+          backed.location(),
+          remedy,
+          () -> SegmentCopies.verifyReference(backed.local(), files.descriptor().uuid()));
+    }
     for (String name : names) {
+      if (files.directory() instanceof BackedDirectory backed && backed.isEvicted(name)) {
+        examination.note(
+            path(name),
+            "it is only in the store of shared segments, so the segment's rows were not checked",
+            "a backup reads and verifies it");
+        continue;
+      }
       examination.count(files.directory(), name);
       if (examination.verify(path(name), remedy, () -> files.verify(name))) {
         intact.add(name);

@@ -10,6 +10,7 @@ import io.vicinal.core.io.ObjectStore;
 import io.vicinal.core.io.ReadableFile;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.manifest.ChecksummedJson;
+import io.vicinal.core.remote.RemoteFiles;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -174,6 +175,15 @@ public final class ObjectKeys extends DataKeys {
   /** The content of an object that was written through {@link #encrypting}. */
   public ReadableFile decrypting(ReadableFile object) {
     return EncryptedDirectory.decrypting(object, this);
+  }
+
+  /**
+   * As above, for readers of scattered ranges. It reads the object's header now.
+   *
+   * @param length of the content
+   */
+  public EncryptedRanges decrypting(RemoteFiles files, String path, long length) {
+    return new EncryptedRanges(files, path, length, this);
   }
 
   /**

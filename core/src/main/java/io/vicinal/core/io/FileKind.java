@@ -41,7 +41,11 @@ public enum FileKind {
   /** The deletes with a version that a shard remembers. */
   TOMBSTONES("TOMB"),
   /** A piece of a staged part of a transaction. */
-  STAGED("STGD");
+  STAGED("STGD"),
+  /** Where the files of a sealed segment are in an object store. */
+  REFERENCE("SREF"),
+  /** The blocks of a segment's evictable files that stay on the local disk. */
+  EXCERPT("EXCT");
 
   private final String letters;
   private final int code;

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -158,6 +159,30 @@ public final class FileSystemDirectory implements StorageDirectory {
             throw e.getCause();
           }
         });
+  }
+
+  @Override
+  public void forEachFileBelow(Consumer<String> visitor) {
+    call("list", path, () -> walk(path, visitor));
+  }
+
+  /** Follows links, as {@link #subdirectories} does. */
+  private static Path walk(Path directory, Consumer<String> visitor) throws IOException {
+    try (DirectoryStream<Path> entries =
+        Files.newDirectoryStream(directory, entry -> !SystemFiles.matches(entry))) {
+      for (Path entry : entries) {
+        if (is(entry, BasicFileAttributes::isDirectory)) {
+          walk(entry, visitor);
+        } else {
+          visitor.accept(entry.getFileName().toString());
+        }
+      }
+    } catch (NoSuchFileException e) {
+      // It was deleted since its parent was listed.
+    } catch (DirectoryIteratorException e) {
+      throw e.getCause();
+    }
+    return directory;
   }
 
   @Override

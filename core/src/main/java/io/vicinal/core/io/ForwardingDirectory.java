@@ -74,6 +74,11 @@ public abstract class ForwardingDirectory implements StorageDirectory {
   }
 
   @Override
+  public BackingStore backing() {
+    return directory.backing();
+  }
+
+  @Override
   public AppendableFile create(String file) {
     return directory.create(file);
   }

@@ -57,6 +57,15 @@ public interface StorageDirectory {
     return !found.list().isEmpty() || !found.subdirectories().isEmpty();
   }
 
+  /**
+   * Passes on the names of the files here and at any depth below. On a file system this creates no
+   * directory, also while other threads delete some.
+   */
+  default void forEachFileBelow(Consumer<String> visitor) {
+    list().forEach(visitor);
+    subdirectories().forEach(name -> subdirectory(name).forEachFileBelow(visitor));
+  }
+
   /** How many more bytes its disk has room for, about. */
   long freeBytes();
 
@@ -76,6 +85,11 @@ public interface StorageDirectory {
    */
   default boolean isRemote() {
     return false;
+  }
+
+  /** Where this directory and those below it read the files that they have evicted. */
+  default BackingStore backing() {
+    return BackingStore.NONE;
   }
 
   /** Creates a file; one of that name must not be here. The name is durable after {@link #sync}. */

@@ -3,6 +3,7 @@ package io.vicinal.core.manifest;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.log.LogPosition;
+import io.vicinal.core.segment.SegmentCopies;
 import io.vicinal.core.transaction.TransactionState;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -91,10 +92,7 @@ public final class StateCopier {
     if (DeletesFile.isName(name)) {
       directory.link(name, target);
     } else {
-      StorageDirectory segment = directory.subdirectory(name);
-      StorageDirectory copy = target.subdirectory(name);
-      segment.list().forEach(file -> segment.link(file, copy));
-      copy.sync();
+      SegmentCopies.link(directory.subdirectory(name), target.subdirectory(name));
     }
   }
 

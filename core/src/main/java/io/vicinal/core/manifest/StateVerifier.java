@@ -52,6 +52,9 @@ public final class StateVerifier {
   public static void verifyAfterBackup(StorageDirectory links, Runnable verifyOriginal) {
     try {
       ManifestStore.versions(links).forEach(version -> verify(links, ManifestStore.name(version)));
+      links.subdirectories().stream()
+          .map(links::subdirectory)
+          .forEach(SegmentCopies::verifyEvicted);
     } catch (DamagedFileException e) {
       verifyOriginal.run();
       throw e;

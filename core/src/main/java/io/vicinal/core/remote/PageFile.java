@@ -125,6 +125,14 @@ final class PageFile {
     }
   }
 
+  /** Forgets all pages, and cuts them off the file. */
+  synchronized void clear() throws IOException {
+    if (!closed) {
+      IntStream.range(0, PagedFile.covering(file.length())).forEach(slots::clear);
+      file.setLength(0);
+    }
+  }
+
   /** Encrypts or decrypts one. Its key can be its nonce, since that always names the same bytes. */
   private void crypt(long firstKey, byte[] pages, int page, int length) {
     if (secret.isEmpty()) {

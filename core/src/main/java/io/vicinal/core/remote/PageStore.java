@@ -107,6 +107,17 @@ final class PageStore implements AutoCloseable {
     file(key).forget(key);
   }
 
+  void clear() {
+    try {
+      for (PageFile file : files) {
+        file.clear();
+      }
+    } catch (IOException e) {
+      throw new VicinalException(
+          ErrorCode.STORAGE_FAILURE, "cannot empty the cache in " + directory + ": " + e, e);
+    }
+  }
+
   /** Ever more rarely, since a full disk fails every write. */
   private void report(String action, IOException failure) {
     long count = faults.incrementAndGet();

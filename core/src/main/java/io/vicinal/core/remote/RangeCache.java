@@ -2,6 +2,7 @@ package io.vicinal.core.remote;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.io.ReadableFile;
 import io.vicinal.core.io.StorageDirectory;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -80,6 +81,23 @@ public final class RangeCache implements AutoCloseable {
    */
   public StorageDirectory directory(RemoteFiles files) {
     return new RemoteDirectory(files, "", fetcher);
+  }
+
+  /**
+   * Shows one remote file of a known length, without a request. It has cached pages of its own, so
+   * keep it for as long as the file is read.
+   */
+  public ReadableFile file(RemoteFiles files, String path, long length) {
+    return new RemoteFile(files, path, length, fetcher);
+  }
+
+  /**
+   * Removes all pages from the disk.
+   *
+   * @throws VicinalException {@link ErrorCode#STORAGE_FAILURE} if the disk refuses
+   */
+  public void clear() {
+    pages.clear();
   }
 
   /** What it has done. */

@@ -10,8 +10,15 @@ import io.vicinal.core.io.FileKind;
 import io.vicinal.core.io.ReadableFile;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.rows.RowsFile;
+import io.vicinal.core.shared.BackedDirectory;
+import io.vicinal.core.shared.DamagedObjectException;
+import io.vicinal.core.shared.SegmentReference;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,13 +33,102 @@ public final class SegmentCopies {
   private SegmentCopies() {}
 
   /**
-   * Reads every file of a segment and compares it with the descriptor, which the caller verified.
+   * Reads every local file of a segment and compares it with the descriptor, which the caller
+   * verified. Files may be evicted meanwhile.
    *
    * @throws DamagedFileException naming the first file that differs or is missing
    */
   public static void verify(StorageDirectory segment) {
     SegmentDescriptor descriptor = SegmentDescriptor.read(segment);
-    descriptor.files().keySet().forEach(file -> descriptor.verify(segment, file));
+    for (String file : new TreeSet<>(descriptor.files().keySet())) {
+      try {
+        descriptor.verify(segment, file);
+      } catch (DamagedFileException e) {
+        if (!SegmentReference.isEvicted(segment, file)) {
+          throw e;
+        }
+      }
+    }
+    verifyReference(segment, descriptor.uuid());
+  }
+
+  /**
+   * Reads the reference and the excerpt of a segment, if it has them.
+   *
+   * @throws DamagedFileException if they are not those of the segment with that UUID
+   */
+  public static void verifyReference(StorageDirectory segment, UUID uuid) {
+    Optional<SegmentReference> reference = SegmentReference.find(segment);
+    if (reference.isEmpty()) {
+      return;
+    }
+    if (!reference.get().segment().equals(uuid)) {
+      String location = segment.location() + "/" + reference.get().name();
+      throw new DamagedFileException(
+          location, 0, "the reference of segment " + uuid, "that of " + reference.get().segment());
+    }
+    try {
+      reference.get().excerpt().verify(segment);
+    } catch (DamagedFileException e) {
+      // Both files go when a collection is no longer shared.
+      if (SegmentReference.find(segment).equals(reference)) {
+        throw e;
+      }
+    }
+  }
+
+  /** As {@link #verify}, for the files that a segment reads from its backing store. */
+  public static void verifyEvicted(StorageDirectory segment) {
+    SegmentDescriptor descriptor = SegmentDescriptor.read(segment);
+    StorageDirectory whole = BackedDirectory.of(segment);
+    for (String file : descriptor.files().keySet()) {
+      try {
+        if (!segment.exists(file)) {
+          descriptor.verify(whole, file);
+        }
+      } catch (DamagedFileException e) {
+        throw new DamagedObjectException(e);
+      }
+    }
+  }
+
+  /**
+   * Has an empty directory share the local files of a segment, durably. Files may be evicted or
+   * fetched meanwhile, and the reference may change.
+   */
+  public static void link(StorageDirectory segment, StorageDirectory copy) {
+    List<String> linked = new ArrayList<>();
+    List<String> wanted = finishedFiles(segment);
+    for (List<String> before = List.of(); !wanted.equals(before); wanted = finishedFiles(segment)) {
+      before = wanted;
+      for (String file : wanted) {
+        if (!linked.contains(file) && linkIfPresent(segment, file, copy)) {
+          linked.add(file);
+        }
+      }
+    }
+    linked.removeAll(wanted);
+    linked.forEach(copy::delete);
+    copy.sync();
+  }
+
+  private static List<String> finishedFiles(StorageDirectory segment) {
+    return segment.list().stream()
+        .filter(file -> !file.endsWith(StorageDirectory.TEMPORARY_SUFFIX))
+        .toList();
+  }
+
+  private static boolean linkIfPresent(
+      StorageDirectory segment, String file, StorageDirectory copy) {
+    try {
+      segment.link(file, copy);
+      return true;
+    } catch (DamagedFileException e) {
+      if (segment.exists(file)) {
+        throw e;
+      }
+      return false;
+    }
   }
 
   /**
@@ -52,7 +148,9 @@ public final class SegmentCopies {
     return segment.exists(SegmentDescriptor.FILE)
         && SegmentDescriptor.read(segment).files().keySet().stream()
             .filter(IndexFormats::isInvertedFile)
-            .anyMatch(name -> beginsInvertedFile(name, header(segment, name), revision));
+            .anyMatch(
+                name ->
+                    beginsInvertedFile(name, header(BackedDirectory.of(segment), name), revision));
   }
 
   /** Whether a chunk of a segment's file is the start of an inverted file of a revision. */
@@ -91,7 +189,7 @@ public final class SegmentCopies {
     SchemaMapping stored =
         new SchemaMapping(schemas.version(SegmentDescriptor.read(segment).schemaId()), current);
     SchemaMapping kept = new SchemaMapping(other, current);
-    List<String> inFile = RowsFile.columns(segment);
+    List<String> inFile = RowsFile.columns(BackedDirectory.of(segment));
     return current.schema().layout().order().stream()
         .filter(name -> kept.sourceName(List.of(name)).isEmpty())
         .filter(name -> stored.sourceName(List.of(name)).filter(inFile::contains).isPresent())

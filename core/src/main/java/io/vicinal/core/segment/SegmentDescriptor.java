@@ -202,10 +202,15 @@ public record SegmentDescriptor(
 
   /** Reads a file of the segment and compares it with its checksum. */
   void verify(StorageDirectory directory, String file) {
+    verify(directory, file, file);
+  }
+
+  /** The same for a copy of a file under another name. */
+  public void verify(StorageDirectory directory, String file, String copy) {
     if (file.equals(RowsFile.FILE)) {
-      checksum(file).verify(directory, file);
+      checksum(file).verify(directory, copy);
     } else {
-      checksum(file).verifyFramed(directory, file);
+      checksum(file).verifyFramed(directory, copy);
     }
   }
 

@@ -25,6 +25,7 @@ import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.rows.RowVectors;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.rows.RowsFile;
+import io.vicinal.core.shared.BackedDirectory;
 import io.vicinal.core.sparse.SealedPostings;
 import io.vicinal.core.sparse.SparseRows;
 import io.vicinal.core.text.TextColumn;
@@ -69,14 +70,15 @@ public final class SegmentFiles {
   }
 
   /**
-   * Reads the descriptor of a segment.
+   * Reads the descriptor of a segment. Evicted files are read from the parent's backing store.
    *
    * @param expected length and checksum of the descriptor
    * @throws DamagedFileException when it is not what was written
    */
   public static SegmentFiles open(
       StorageDirectory parent, long id, FileChecksum expected, SchemaHistory schemas) {
-    return in(parent.subdirectory(SegmentDescriptor.directory(id)), id, expected, schemas);
+    StorageDirectory directory = parent.subdirectory(SegmentDescriptor.directory(id));
+    return in(BackedDirectory.of(directory), id, expected, schemas);
   }
 
   /** As {@link #open}, given the segment's own directory, of any name. */

@@ -12,6 +12,8 @@ import io.vicinal.core.memory.DecryptedRows;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.rows.RowsFile;
+import io.vicinal.core.shared.BackedDirectory;
+import io.vicinal.core.shared.DamagedObjectException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +88,7 @@ final class SegmentInputs implements AutoCloseable {
               ? BlockChecksums.open(
                   file(beside), descriptor.uuid(), descriptor.checksum(name).length())
               : descriptor.blockChecksums(directory, name);
-      Function<DamagedFileException, VicinalException> current = damage -> report.apply(damage);
+      Function<DamagedFileException, VicinalException> current = damage -> error(name, damage);
       file =
           hasDiskIndex && descriptor.checksum(name).length() >= SegmentVersions.LEAST_BYTES
               ? BlockFile.openPositional(directory, name, checksums, cache, current)
@@ -96,9 +98,16 @@ final class SegmentInputs implements AutoCloseable {
     return file;
   }
 
+  private VicinalException error(String name, DamagedFileException damage) {
+    return directory instanceof BackedDirectory backed && backed.isInStore(name, damage)
+        ? new DamagedObjectException(damage)
+        : report.apply(damage);
+  }
+
   /** Announces what opening some files reads, so that remote ones are fetched side by side. */
   void prefetch(Collection<String> names) {
-    if (!directory.isRemote()) {
+    // An excerpt has all that opening reads.
+    if (!directory.isRemote() || directory instanceof BackedDirectory) {
       return;
     }
     for (String name : names) {

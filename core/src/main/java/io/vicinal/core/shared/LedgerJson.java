@@ -17,6 +17,8 @@ public final class LedgerJson {
   private static final String RETIRED = "retired";
   private static final String SEGMENT = "segment";
   private static final String SEGMENTS = "segments";
+  private static final String SOURCE = "source";
+  private static final String GROUP = "group";
   private static final String PURGED = "purged";
 
   private enum Action {
@@ -62,6 +64,13 @@ public final class LedgerJson {
         .put("length", segment.descriptor().length())
         .put("crc32c", segment.descriptor().hex());
     json.put("files", segment.files()).put("position", segment.position());
+    segment
+        .source()
+        .ifPresent(
+            folder ->
+                json.putObject(SOURCE)
+                    .put(GROUP, folder.group().toString())
+                    .put(JOB, folder.job().toString()));
   }
 
   private static void writeRetired(List<UUID> jobs, ObjectNode json) {
@@ -96,7 +105,8 @@ public final class LedgerJson {
         json.uuid("uuid"),
         json.object("descriptor").checksum(),
         json.integer("files"),
-        json.number("position"));
+        json.number("position"),
+        json.findObject(SOURCE).map(folder -> new JobFolder(folder.uuid(GROUP), folder.uuid(JOB))));
   }
 
   private static List<UUID> readRetired(StoredJson json) {

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Lists the segments of a shard that are in the object store, as of one log entry. Every replica
@@ -15,8 +16,8 @@ import java.util.stream.Collectors;
  * <ol>
  *   <li>Only the open job can become live, and only in the term in which it was opened. A replaced
  *       leader therefore publishes nothing.
- *   <li>A job is opened once. Objects whose job is neither open nor live are thus never needed
- *       again, and their delete is safe however late it arrives.
+ *   <li>A job is opened once. Objects that neither the ledger nor a {@link SegmentReference} needs
+ *       are thus never needed again, and their delete is safe however late it arrives.
  * </ol>
  *
  * @param segments the live ones, in the order of their publication
@@ -53,7 +54,15 @@ public record SharedLedger(
     return segments.stream().map(SharedSegment::uuid).collect(Collectors.toSet());
   }
 
-  /** Whether a job has written a live segment. */
+  /** The folders of the live segments and of the open job, in the shard with that log. */
+  public Set<JobFolder> folders(UUID group) {
+    return Stream.concat(
+            segments.stream().map(each -> each.folder(group)),
+            job.stream().map(open -> new JobFolder(group, open.id())))
+        .collect(Collectors.toSet());
+  }
+
+  /** Whether a job has published a live segment. */
   public boolean isLive(UUID upload) {
     return segments.stream().anyMatch(each -> each.job().equals(upload));
   }

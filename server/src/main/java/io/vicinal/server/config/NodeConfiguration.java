@@ -281,9 +281,11 @@ public record NodeConfiguration(
    * The store of shared collections.
    *
    * @param s3 how it is reached, if it is a bucket
+   * @param cacheBytes the disk space for its local copies; half of the disk if empty
    */
-  public record Sharing(LakeLocation location, S3Options s3) {
-    private static Optional<Sharing> of(Settings settings) {
+  public record Sharing(LakeLocation location, S3Options s3, OptionalLong cacheBytes) {
+    /** The store that some settings name, if they do. */
+    public static Optional<Sharing> of(Settings settings) {
       Optional<LakeLocation> location = settings.value(Options.SHARED_LOCATION);
       Optional<LakeLocation> backups =
           settings.value(Options.BACKUPS_S3_URI).flatMap(uri -> LakeLocation.parse(uri.toString()));
@@ -295,7 +297,10 @@ public record NodeConfiguration(
                 .formatted(
                     Options.SHARED_LOCATION.key(), location.get(), Options.BACKUPS_S3_URI.key()));
       }
-      return location.map(place -> new Sharing(place, S3Options.ofShared(settings)));
+      return location.map(
+          place ->
+              new Sharing(
+                  place, S3Options.ofShared(settings), settings.value(Options.SHARED_CACHE_SIZE)));
     }
   }
 

@@ -514,6 +514,15 @@ public final class Options {
               + " file:/mnt/volume/vicinal. Use the same value on all nodes, and for nothing"
               + " else.");
 
+  /** How much of that stays on the local disk. */
+  public static final Option<OptionalLong> SHARED_CACHE_SIZE =
+      new Option<>(
+          "shared.cache-size",
+          ValueType.orAuto(ValueType.sizeFrom(16)),
+          "auto",
+          "Disk space for the local copies of shared segments, at least 16MiB. The value auto means"
+              + " half of the disk of the data directory.");
+
   /** The region of that bucket. */
   public static final Option<String> SHARED_S3_REGION =
       new Option<>(
@@ -664,6 +673,7 @@ public final class Options {
           LAKE_S3_ATTEMPTS,
           LAKE_S3_TIMEOUT,
           SHARED_LOCATION,
+          SHARED_CACHE_SIZE,
           SHARED_S3_REGION,
           SHARED_S3_ENDPOINT,
           SHARED_S3_ADDRESSING,

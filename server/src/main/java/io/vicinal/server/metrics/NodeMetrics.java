@@ -222,13 +222,27 @@ public final class NodeMetrics {
   public void observeSharing(Supplier<SharedSegments.Statistics> shared) {
     CounterWithCallback.builder()
         .name("vicinal_shared_bytes_total")
-        .help("Bytes of shared segments that this node has uploaded or downloaded.")
+        .help(
+            "Bytes of shared segments that this node has uploaded, downloaded as whole files, or"
+                + " fetched in ranges.")
         .labelNames("direction")
         .callback(
             counter -> {
               SharedSegments.Statistics now = shared.get();
               counter.call((double) now.uploadedBytes(), "upload");
               counter.call((double) now.downloadedBytes(), "download");
+              counter.call((double) now.fetchedBytes(), "fetch");
+            })
+        .register(registry);
+    GaugeWithCallback.builder()
+        .name("vicinal_shared_file_bytes")
+        .help("Bytes of this node's evictable shared files, by whether they are on its disk.")
+        .labelNames("state")
+        .callback(
+            gauge -> {
+              SharedSegments.Statistics now = shared.get();
+              gauge.call((double) now.localBytes(), "local");
+              gauge.call((double) now.evictedBytes(), "evicted");
             })
         .register(registry);
     GaugeWithCallback.builder()

@@ -4,6 +4,7 @@ import io.vicinal.core.io.ObjectStore;
 import io.vicinal.core.remote.RemoteFiles;
 import io.vicinal.core.remote.SegmentStore;
 import io.vicinal.server.config.LakeLocation;
+import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.Options;
 import io.vicinal.server.config.S3Options;
 import java.nio.ByteBuffer;
@@ -17,8 +18,8 @@ import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
 
 /** Adds multipart uploads and reads by range to the objects below a prefix of a bucket. */
 public final class S3SegmentStore implements SegmentStore {
-  /** Nobody waits for a download, so the store may be silent for long. */
-  private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
+  /** A search may wait for the read, and another attempt is often faster than a silent one. */
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
   private final S3ObjectStore objects;
   private final S3Reader reader;
@@ -28,6 +29,14 @@ public final class S3SegmentStore implements SegmentStore {
     this.objects = objects;
     this.reader = reader;
     this.location = location;
+  }
+
+  /** The store of a configuration, which is a bucket or a mounted folder. Sends no request yet. */
+  public static SegmentStore orMounted(
+      NodeConfiguration.Sharing place, Map<String, String> environment) {
+    return place.location().bucket().isPresent()
+        ? open(place.location(), place.s3(), environment)
+        : SegmentStore.of(place.location().folder());
   }
 
   /** Sends no request yet. */

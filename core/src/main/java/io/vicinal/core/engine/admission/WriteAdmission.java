@@ -11,6 +11,7 @@ import io.vicinal.core.engine.write.ChangeColumn;
 import io.vicinal.core.engine.write.EngineState;
 import io.vicinal.core.engine.write.EntryBatch;
 import io.vicinal.core.engine.write.EntryBatchFormat;
+import io.vicinal.core.engine.write.EvictedRows;
 import io.vicinal.core.engine.write.MappedBatches;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -46,6 +47,7 @@ public final class WriteAdmission {
   public void check(EntryBatch batch) {
     validator(batch.schemaId()).validate(batch);
     state.account().refusal().ifPresent(refusal -> refuseNewRows(batch, refusal));
+    new EvictedRows(state).fetchFor(batch);
     if (WriteBatches.isConditional(batch.changes())) {
       try (EngineView view = state.acquire()) {
         checkSizes(batch, view);
@@ -68,9 +70,14 @@ public final class WriteAdmission {
   /**
    * Checks what depends on the records, of a valid batch in its {@link EntryBatchFormat}.
    *
-   * @throws VicinalException {@link ErrorCode#TOO_LARGE} if a patch grows a record beyond 63 MiB
+   * @throws VicinalException {@link ErrorCode#TOO_LARGE} if a patch grows a record beyond 63 MiB;
+   *     {@link ErrorCode#UNAVAILABLE} if the batch needs evicted rows, and the store is down
    */
   public void checkPatches(ByteBuffer message, int schemaId) {
+    if (state.hasEvictedRows()) {
+      // Not in turn with other batches, which would all wait for the store.
+      decode(message, schemaId, (batch, view) -> new EvictedRows(state).fetchFor(batch));
+    }
     if (!EntryBatchFormat.hasColumns(message, schemas.batches(schemaId).schema(), "a write")) {
       decoded(
           message,
@@ -134,6 +141,10 @@ public final class WriteAdmission {
   /** One at a time: no write budget counts the copy. */
   private synchronized void decoded(
       ByteBuffer message, int schemaId, BiConsumer<EntryBatch, EngineView> check) {
+    decode(message, schemaId, check);
+  }
+
+  private void decode(ByteBuffer message, int schemaId, BiConsumer<EntryBatch, EngineView> check) {
     // The view also keeps the allocator open.
     try (EngineView view = state.acquire()) {
       EntryBatch batch =

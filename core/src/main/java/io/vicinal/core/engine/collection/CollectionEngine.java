@@ -33,6 +33,7 @@ import io.vicinal.core.engine.write.BatchOutcome;
 import io.vicinal.core.engine.write.DisplacedRecords;
 import io.vicinal.core.engine.write.EngineState;
 import io.vicinal.core.engine.write.EntryBatch;
+import io.vicinal.core.engine.write.EvictedRows;
 import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.io.DiskLevels;
 import io.vicinal.core.io.StorageDirectory;
@@ -42,6 +43,8 @@ import io.vicinal.core.memory.BlockCache;
 import io.vicinal.core.memory.Demand;
 import io.vicinal.core.segment.SegmentVersions;
 import io.vicinal.core.segment.SegmentWriter;
+import io.vicinal.core.shared.DamagedObjectException;
+import io.vicinal.core.shared.StorePatience;
 import io.vicinal.core.transaction.LogTime;
 import io.vicinal.core.transaction.PendingCommit;
 import io.vicinal.core.transaction.Step;
@@ -52,6 +55,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.LongToIntFunction;
+import java.util.function.Supplier;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
@@ -87,6 +91,7 @@ public final class CollectionEngine implements AutoCloseable {
   private final EngineSnapshots snapshots;
   private final Maintenance maintenance;
   private final RecallFile recallFile;
+  private final StorePatience patience;
   private volatile LongSupplier logBytes = () -> 0;
 
   private final InstantSource clock;
@@ -112,6 +117,7 @@ public final class CollectionEngine implements AutoCloseable {
     this.checkpoints = checkpoints;
     this.lifetime = lifetime;
     this.rowSets = options.filterCache().open();
+    this.patience = new StorePatience(checkpoints.location());
     this.recallFile = RecallFile.in(checkpoints.directory());
     RecallMonitor recall =
         new RecallMonitor(
@@ -267,7 +273,12 @@ public final class CollectionEngine implements AutoCloseable {
    *     applied again; {@link io.vicinal.api.ErrorCode#READ_ONLY} when an earlier entry failed
    */
   public List<BatchOutcome> apply(LogPosition position, List<EntryBatch> batches) {
-    List<BatchOutcome> outcomes = maintenance.withinLimits(() -> state.apply(position, batches));
+    List<BatchOutcome> outcomes =
+        patiently(
+            () -> {
+              batches.forEach(new EvictedRows(state)::fetchFor);
+              return maintenance.withinLimits(() -> state.apply(position, batches));
+            });
     noteUntimed();
     return outcomes;
   }
@@ -275,7 +286,8 @@ public final class CollectionEngine implements AutoCloseable {
   /** As {@link #apply(LogPosition, List)}, of an entry that is a step of a transaction. */
   public StepOutcome applyStep(LogPosition position, Step step) {
     boolean isBulk = steps.isBulk(step);
-    StepOutcome outcome = maintenance.withinLimits(() -> steps.apply(position, step));
+    StepOutcome outcome =
+        patiently(() -> maintenance.withinLimits(() -> steps.apply(position, step)));
     if (step instanceof Step.Apply) {
       noteUntimed();
     }
@@ -289,6 +301,29 @@ public final class CollectionEngine implements AutoCloseable {
   /** As {@link #apply(LogPosition, List)}, for a log without terms and transactions. */
   public List<BatchOutcome> apply(long sequenceNumber, List<VectorSchemaRoot> batches) {
     return apply(LogPosition.of(sequenceNumber), batches.stream().map(EntryBatch::of).toList());
+  }
+
+  /**
+   * Does the work of a log entry, which waits while the store of evicted files is unavailable. A
+   * damaged object counts as damage of this replica, which can go on only from another's state.
+   */
+  public <T> T patiently(Supplier<T> entry) {
+    try {
+      return patience.during(entry);
+    } catch (DamagedObjectException e) {
+      throw state.damage().inPresent(e.damage());
+    }
+  }
+
+  /** Ends all waiting of entries for a schema or for the store, since their log is closing. */
+  public void stopWaiting(CloseReason how) {
+    schemas().abandon(how);
+    stopWaitingForStore();
+  }
+
+  /** Lets the present entry and all later ones fail if they need a store that is unavailable. */
+  public void stopWaitingForStore() {
+    patience.end();
   }
 
   private void noteUntimed() {
@@ -464,7 +499,7 @@ public final class CollectionEngine implements AutoCloseable {
   /** As {@link #close()}; later calls are told how it ended. */
   public void close(CloseReason how) {
     lifetime.end(how);
-    schemas().abandon(how);
+    stopWaiting(how);
     maintenance.stop();
     recallFile.close();
     snapshots.close();

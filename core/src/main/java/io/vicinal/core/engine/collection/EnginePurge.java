@@ -7,13 +7,17 @@ import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.TimeSource;
 import io.vicinal.core.engine.merge.Compactor;
 import io.vicinal.core.engine.snapshot.Checkpoints;
+import io.vicinal.core.engine.view.CheckpointState;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.write.EngineState;
 import io.vicinal.core.manifest.PurgeState;
+import io.vicinal.core.shared.JobFolder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Removes deleted and replaced rows and dropped columns from the files of one engine. Thread safe.
@@ -34,6 +38,12 @@ public final class EnginePurge {
   private final TimeSource clock;
   private volatile long rewritten = -1;
   private volatile Optional<Failure> failure = Optional.empty();
+
+  /** Null unless a rewrite has begun and not succeeded. */
+  private volatile @Nullable Unclean unclean;
+
+  /** The segments that had deleted values when the purge of an entry and a time began here. */
+  private record Unclean(long entry, long micros, List<Long> segments) {}
 
   /** Of the purge of an entry, at a time in nanoseconds. */
   private record Failure(long entry, String message, long at) {}
@@ -92,14 +102,57 @@ public final class EnginePurge {
     return Timestamps.micros(clock.instant());
   }
 
-  /** Leaves no file but those of snapshots with a value that was deleted before an entry. */
+  /**
+   * Leaves no file but those of snapshots with a value that was deleted before an entry. A follower
+   * of a shared shard returns early while it waits for the leader's rewrites of evicted segments,
+   * which might not fit on its disk all at once.
+   */
   public void rewrite(long entry) {
-    checkpoints.checkpoint();
-    compactor.rewriteUnclean();
-    // For segments whose last rows were deleted meanwhile.
-    checkpoints.checkpoint();
-    checkpoints.deleteAllSuperseded();
-    rewritten = entry;
+    List<Long> segments = uncleanBefore(entry);
+    List<Long> awaited = checkpoints.withSaved(saved -> leftToLeader(saved, segments, entry));
+    compactor.rewrite(segments.stream().filter(id -> !awaited.contains(id)).toList());
+    if (awaited.isEmpty()) {
+      // For segments whose last rows were deleted meanwhile.
+      checkpoints.checkpoint();
+      checkpoints.deleteAllSuperseded();
+      rewritten = entry;
+      unclean = null;
+    }
+  }
+
+  private List<Long> uncleanBefore(long entry) {
+    long micros = state.purge().micros();
+    Unclean known = unclean;
+    if (known == null || known.entry() != entry || known.micros() != micros) {
+      checkpoints.checkpoint();
+      known = new Unclean(entry, micros, compactor.findUnclean());
+      unclean = known;
+    }
+    return known.segments();
+  }
+
+  private List<Long> leftToLeader(CheckpointState saved, List<Long> segments, long entry) {
+    boolean isLeaderAtWork = state.transactions().ledger().purged() < entry;
+    return saved.segments().stream()
+        .filter(each -> isLeaderAtWork && each.rows().isRemote() && each.liveRows() > 0)
+        .filter(state.delegation()::covers)
+        .map(each -> each.segment().id())
+        .filter(segments::contains)
+        .toList();
+  }
+
+  /** Whether a present segment is known to have none of the values that the last purge removes. */
+  boolean isClean(long segment) {
+    PurgeState last = state.purge();
+    Unclean known = unclean;
+    return !last.isPending()
+        || isRewritten(last.entry())
+        || (known != null && known.entry() == last.entry() && !known.segments().contains(segment));
+  }
+
+  /** The folders of the store that this replica has yet to give up for the purge of an entry. */
+  public Set<JobFolder> awaitedFolders(long entry) {
+    return maintenance.copies().awaitedBy(segment -> lastEntry() >= entry && isClean(segment));
   }
 
   /** Whether {@link #rewrite} has succeeded for an entry since the engine was opened. */
@@ -136,6 +189,7 @@ public final class EnginePurge {
 
   /** Ends the purge of an entry. A restart before the next manifest repeats it. */
   public void finish(long entry) {
+    checkpoints.directory().backing().forgetClosedFiles();
     state.endPurge(entry);
     maintenance.checkpointLater();
   }

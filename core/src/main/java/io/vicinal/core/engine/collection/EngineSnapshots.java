@@ -169,6 +169,11 @@ public final class EngineSnapshots {
     return stored.files().scrub(pace);
   }
 
+  /** Closes the open snapshots, whose segments may hold evicted files; who reads them finishes. */
+  void closeViews() {
+    views.retain(List.of());
+  }
+
   long memoryBytes() {
     return views.bytes();
   }

@@ -50,6 +50,7 @@ public final class Maintenance {
   private final BackgroundTask verifying;
   private final EnginePurge purge;
   private final SegmentExchange exchange;
+  private final LocalCopies copies;
 
   /** The last version of the manifest at which the shard counts as being searched. */
   private volatile long searchedUntil = -1;
@@ -81,6 +82,12 @@ public final class Maintenance {
     this.purge =
         new EnginePurge(state, checkpoints, compactor, this, purging, options.storage().clock());
     this.exchange = new SegmentExchange(state, checkpoints, compactor, this, lifetime);
+    this.copies = new LocalCopies(state, checkpoints, compactor, snapshots, lifetime);
+  }
+
+  /** Evicts and fetches the files of the segments that are in an object store. */
+  public LocalCopies copies() {
+    return copies;
   }
 
   /** Passes segments between the replicas of a shared shard. */
@@ -312,6 +319,7 @@ public final class Maintenance {
 
   private void noteClient() {
     state.indexer().searched();
+    copies.searched();
     long until = checkpoints.manifestVersion() + SEARCHED_MANIFESTS;
     if (searchedUntil != until) {
       searchedUntil = until;

@@ -16,6 +16,8 @@ import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.SegmentAssembly;
 import io.vicinal.core.segment.SegmentDescriptor;
+import io.vicinal.core.shared.BackedDirectory;
+import io.vicinal.core.shared.SegmentReference;
 import io.vicinal.core.shared.SharedLedger;
 import io.vicinal.core.shared.SharedSegment;
 import java.nio.ByteBuffer;
@@ -60,12 +62,17 @@ public final class SegmentExchange {
   private record Failure(long purge, String message) {}
 
   /**
-   * A segment that can be uploaded. A merge may delete its files at any time.
+   * A segment that can be published. A merge may delete its files at any time.
    *
    * @param position a log entry that is no earlier than the write of any of its rows
+   * @param isClean false while it may have values that the last purge removes
    */
   public record Offer(
-      StorageDirectory files, SegmentDescriptor descriptor, FileChecksum checksum, long position) {
+      StorageDirectory files,
+      SegmentDescriptor descriptor,
+      FileChecksum checksum,
+      long position,
+      boolean isClean) {
     /** The names of its files, with the descriptor last. */
     public List<String> names() {
       return Stream.concat(
@@ -73,9 +80,27 @@ public final class SegmentExchange {
           .toList();
     }
 
+    /** Reads its reference, if it has one now. */
+    public Optional<SegmentReference> reference() {
+      return files instanceof BackedDirectory backed
+          ? SegmentReference.find(backed.local())
+          : SegmentReference.find(files);
+    }
+
     /** How a ledger lists it once a job has uploaded it. */
     public SharedSegment uploadedBy(UUID job) {
       return new SharedSegment(job, descriptor.uuid(), checksum, names().size(), position);
+    }
+
+    /** How a ledger lists it once a job has published the upload that a reference names. */
+    public SharedSegment linkedBy(UUID job, SegmentReference reference) {
+      return new SharedSegment(
+          job,
+          descriptor.uuid(),
+          reference.descriptor(),
+          names().size(),
+          position,
+          Optional.of(reference.folder()));
     }
   }
 
@@ -163,8 +188,14 @@ public final class SegmentExchange {
                             each.directory(),
                             each.descriptor(),
                             each.descriptorChecksum(),
-                            saved.position().sequenceNumber()))
+                            saved.position().sequenceNumber(),
+                            maintenance.purge().isClean(each.id())))
                 .toList());
+  }
+
+  /** Deletes the segments that only older manifests name, whose references keep objects. */
+  public void deleteSuperseded() {
+    checkpoints.deleteSuperseded();
   }
 
   /** Has the sealed files verified in the background, after one of them could not be read. */

@@ -7,6 +7,7 @@ import io.vicinal.core.engine.write.BatchOutcome;
 import io.vicinal.core.engine.write.EngineState;
 import io.vicinal.core.engine.write.EntryBatch;
 import io.vicinal.core.engine.write.EntryBatchFormat;
+import io.vicinal.core.engine.write.EvictedRows;
 import io.vicinal.core.engine.write.ViewDraft;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.log.LogPosition;
@@ -139,6 +140,9 @@ final class TransactionApplier {
       // The copies from before a crash, beside which there may be no room for the new ones.
       checkpoints.deleteOrphans();
     }
+    if (state.hasEvictedRows()) {
+      parts.stream().filter(part -> !part.isSegment()).forEach(part -> fetchFor(part, rules));
+    }
     Queue<SealedSegment> segments = new ArrayDeque<>();
     try {
       parts.stream().filter(HeldBatch::isSegment).forEach(part -> segments.add(assemble(part)));
@@ -156,6 +160,17 @@ final class TransactionApplier {
       return isWhole.get() ? Optional.of(done) : Optional.empty();
     } finally {
       segments.forEach(SealedSegment::release);
+    }
+  }
+
+  private void fetchFor(HeldBatch part, DocumentRules rules) {
+    for (StagedChunk piece : part.pieces()) {
+      EntryBatch batch = read(part, piece).under(rules);
+      try {
+        new EvictedRows(state).fetchFor(batch);
+      } finally {
+        batch.changes().close();
+      }
     }
   }
 

@@ -4,7 +4,6 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.view.StoredRow;
-import io.vicinal.core.rows.OpenRowGroups;
 import io.vicinal.core.rows.SegmentSchema;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.Segment;
@@ -57,14 +56,14 @@ final class Adoption {
     SegmentView offered = new SegmentView(target, target.rows(), new RoaringBitmap()).as(version);
     // Rows that were replaced before the seal have no key, and no later write could find them.
     boolean hasAllKeys = target.descriptor().keys() == target.descriptor().rows();
-    try (OpenRowGroups open = new OpenRowGroups()) {
-      TwinFinder finder = new TwinFinder(SegmentView.as(sources, version), open);
+    try (ComparedRows offeredRows = new ComparedRows();
+        ComparedRows ownRows = new ComparedRows()) {
+      TwinFinder finder = new TwinFinder(SegmentView.as(sources, version), ownRows);
       for (int row = 0; row < offered.rows().count(); row++) {
         if (row % ROWS_BETWEEN_CHECKS == 0) {
           check.run();
         }
-        open.trim();
-        StoredRow wanted = StoredRow.of(offered.rows(), row, open);
+        StoredRow wanted = offeredRows.read(offered.rows(), row);
         boolean hasKey = hasAllKeys || target.find(wanted.id(), target.rows()) == row;
         if (hasKey && finder.find(wanted)) {
           adoption.add(sources.get(finder.source).segment(), finder.row, row);
@@ -120,16 +119,16 @@ final class Adoption {
   /** Finds the live row that equals another. Most twins follow the twin of the row before. */
   private static final class TwinFinder {
     private final List<SegmentView> sources;
-    private final OpenRowGroups open;
+    private final ComparedRows rows;
 
     /** The place of the last twin. */
     private int source;
 
     private int row = -1;
 
-    TwinFinder(List<SegmentView> sources, OpenRowGroups open) {
+    TwinFinder(List<SegmentView> sources, ComparedRows rows) {
       this.sources = sources;
-      this.open = open;
+      this.rows = rows;
     }
 
     boolean find(StoredRow wanted) {
@@ -155,7 +154,7 @@ final class Adoption {
       if (otherRow < 0 || otherRow >= view.rows().count() || !view.isLive(otherRow)) {
         return false;
       }
-      StoredRow candidate = StoredRow.of(view.rows(), otherRow, open);
+      StoredRow candidate = rows.read(view.rows(), otherRow);
       if (sequenceNumber(candidate) != sequenceNumber(wanted) || !candidate.isSameRecord(wanted)) {
         return false;
       }

@@ -84,6 +84,9 @@ public final class Compactor {
   /** The compaction whose indexes are being built, until it is given up. */
   private final AtomicReference<@Nullable MergeTarget> building = new AtomicReference<>();
 
+  /** The segments that the compaction or the adoption under way reads, and knows by identity. */
+  private volatile List<SegmentView> reading = List.of();
+
   public Compactor(
       EngineState state,
       Checkpoints checkpoints,
@@ -226,13 +229,23 @@ public final class Compactor {
   }
 
   /**
-   * Rewrites every segment of the newest manifest that has a deleted row or a dropped column. No
-   * other compaction runs meanwhile, so none carries such values into a segment that is not seen.
+   * The segments of the newest manifest that have a deleted row or a dropped column. It waits for a
+   * compaction under way, which could carry such values into a segment that is not seen.
    */
-  public void rewriteUnclean() {
+  public List<Long> findUnclean() {
     running.acquireUninterruptibly();
     try {
-      for (long id : checkpoints.withSaved(this::unclean)) {
+      return checkpoints.withSaved(this::unclean);
+    } finally {
+      running.release();
+    }
+  }
+
+  /** Rewrites those of some segments that the newest manifest still has with live rows. */
+  public void rewrite(List<Long> segments) {
+    running.acquireUninterruptibly();
+    try {
+      for (long id : segments) {
         // Also again after a rewrite that was given up for another kind of index.
         while (compactOnce((saved, reservation) -> chooseRewrite(id, saved, reservation))) {
           lifetime.requireOpen();
@@ -241,6 +254,14 @@ public final class Compactor {
     } finally {
       running.release();
     }
+  }
+
+  /**
+   * Whether a compaction or an adoption reads a segment, so that it must not be opened anew. The
+   * answer cannot turn to true during {@link Checkpoints#withSaved}.
+   */
+  public boolean isReading(Segment segment) {
+    return reading.stream().anyMatch(each -> each.segment() == segment);
   }
 
   private List<Long> unclean(CheckpointState saved) {
@@ -276,6 +297,7 @@ public final class Compactor {
       }
       return isPublished;
     } finally {
+      reading = List.of();
       if (!isPublished) {
         segment.release();
       }
@@ -292,7 +314,7 @@ public final class Compactor {
     CheckpointState saved =
         checkpoints.withSaved(
             newest -> {
-              newest.segments().forEach(each -> each.rows().retain());
+              beginReading(newest.segments());
               return newest;
             });
     try {
@@ -346,17 +368,23 @@ public final class Compactor {
   private boolean compactOnce(
       BiFunction<CheckpointState, Reservation, Job> choice, Reservation reservation) {
     state.damage().requireNone();
-    Job job = checkpoints.withSaved(saved -> choice.apply(saved, reservation).retained());
+    Job job =
+        checkpoints.withSaved(
+            saved -> {
+              Job chosen = choice.apply(saved, reservation);
+              beginReading(chosen.compaction().sources());
+              return chosen;
+            });
     return compact(job.compaction(), job.target(), reservation);
   }
 
-  /** A compaction, and what its result is like. */
-  private record Job(Compaction compaction, MergeTarget target) {
-    Job retained() {
-      compaction.sources().forEach(source -> source.rows().retain());
-      return this;
-    }
+  private void beginReading(List<SegmentView> segments) {
+    segments.forEach(each -> each.rows().retain());
+    reading = segments;
   }
+
+  /** A compaction, and what its result is like. */
+  private record Job(Compaction compaction, MergeTarget target) {}
 
   private Job choose(CheckpointState saved, Occasion occasion, Reservation reservation) {
     MergeTarget target = target(saved, occasion);
@@ -434,6 +462,7 @@ public final class Compactor {
       return true;
     } finally {
       building.set(null);
+      reading = List.of();
       compaction.sources().forEach(source -> source.rows().release());
     }
   }

@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongToIntFunction;
 import java.util.function.UnaryOperator;
@@ -358,6 +359,28 @@ public final class Checkpoints {
     }
     state.replace(replacement);
     release(before, after);
+  }
+
+  /** The segments that the newest manifest and the snapshots name, each once. */
+  public synchronized List<ManifestSegment> namedSegments() {
+    state.requireOpen();
+    Map<Long, ManifestSegment> named = new TreeMap<>(entries);
+    manifests.snapshots().values().stream()
+        .flatMap(each -> each.manifest().segments().stream())
+        .forEach(each -> named.putIfAbsent(each.id(), each));
+    return List.copyOf(named.values());
+  }
+
+  /** Puts a second opening of a segment of the newest manifest in the place of the first. */
+  public synchronized void reopened(SealedSegment former, SealedSegment opened) {
+    UnaryOperator<List<SegmentView>> replacement =
+        segments ->
+            segments.stream()
+                .map(each -> each.segment() == former ? each.with(opened, opened.rows()) : each)
+                .toList();
+    state.replace(replacement);
+    saved = saved.with(saved.nextSegmentId(), replacement.apply(saved.segments()));
+    former.release();
   }
 
   /** Deletes the files of a segment that no manifest is to name. */

@@ -15,6 +15,7 @@ import io.vicinal.core.manifest.ManifestStore;
 import io.vicinal.core.manifest.SavedSnapshot;
 import io.vicinal.core.manifest.Tombstones;
 import io.vicinal.core.manifest.TombstonesFile;
+import io.vicinal.core.segment.SegmentCopies;
 import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.segment.SegmentFiles;
 import io.vicinal.core.transaction.StagedChunk;
@@ -174,7 +175,7 @@ public record FileVerifier(StorageDirectory directory, ManifestStore manifests, 
     try {
       SegmentFiles files =
           SegmentFiles.open(directory, entry.id(), entry.descriptor(), state.schemas().history());
-      files.names().forEach(files::verify);
+      SegmentCopies.verify(directory.subdirectory(name));
       if (entry.deletes().isPresent()) {
         name = entry.deletes().get().file();
         DeletesFile.read(directory, entry.deletes().get(), files.descriptor().uuid(), entry.rows());

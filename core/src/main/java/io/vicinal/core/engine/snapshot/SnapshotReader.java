@@ -16,6 +16,7 @@ import io.vicinal.core.manifest.StateCopier;
 import io.vicinal.core.manifest.StateVerifier;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.Segment;
+import io.vicinal.core.segment.SegmentDescriptor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -96,16 +97,7 @@ public final class SnapshotReader {
       for (ManifestSegment entry : manifest.segments()) {
         Optional<SealedSegment> shared = sealed(present, entry.id());
         shared.ifPresent(segment -> requireNamed(saved, entry, segment));
-        SealedSegment segment =
-            shared.isPresent()
-                ? shared.get()
-                : SealedSegment.open(
-                    directory,
-                    entry.id(),
-                    entry.descriptor(),
-                    state.schemas().history(),
-                    allocator,
-                    state.budget());
+        SealedSegment segment = shared.orElseGet(() -> open(entry));
         if (shared.isEmpty()) {
           opened.add(segment);
           // Maintenance moves only the indexes of the present state.
@@ -126,6 +118,27 @@ public final class SnapshotReader {
     } finally {
       // The view uses their rows, if there is one.
       opened.forEach(Segment::release);
+    }
+  }
+
+  /** Tries again if a file was evicted during the opening. */
+  private SealedSegment open(ManifestSegment entry) {
+    StorageDirectory files = directory.subdirectory(SegmentDescriptor.directory(entry.id()));
+    while (true) {
+      List<String> before = files.list();
+      try {
+        return SealedSegment.open(
+            directory,
+            entry.id(),
+            entry.descriptor(),
+            state.schemas().history(),
+            allocator,
+            state.budget());
+      } catch (DamagedFileException e) {
+        if (files.list().equals(before)) {
+          throw e;
+        }
+      }
     }
   }
 

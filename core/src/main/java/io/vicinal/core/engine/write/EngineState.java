@@ -401,6 +401,11 @@ public final class EngineState {
         .anyMatch(each -> each.segment() == segment && each.overlay().isPresent());
   }
 
+  /** Whether a segment reads rows or indexes from an object store. Asking waits for no entry. */
+  public boolean hasEvictedRows() {
+    return view.segments().stream().anyMatch(each -> each.rows().isRemote());
+  }
+
   /** That of the sealed segments. */
   public SegmentMemory sealedMemory() {
     return view.segments().stream()

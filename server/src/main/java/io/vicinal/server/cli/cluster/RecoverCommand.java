@@ -3,15 +3,20 @@ package io.vicinal.server.cli.cluster;
 import io.vicinal.api.Printable;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.recover.ClusterRecovery;
+import io.vicinal.core.remote.SegmentStore;
 import io.vicinal.server.cli.convention.VersionProvider;
 import io.vicinal.server.config.LogFormat;
 import io.vicinal.server.config.LogLevel;
 import io.vicinal.server.config.NodeConfiguration;
+import io.vicinal.server.config.Settings;
+import io.vicinal.server.config.YamlFile;
 import io.vicinal.server.logging.NodeLogging;
+import io.vicinal.server.s3.S3SegmentStore;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -78,6 +83,14 @@ final class RecoverCommand implements Runnable {
       })
   private @Nullable String formerKey;
 
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description =
+          "A surviving node's configuration. The command takes only the options shared.* from it,"
+              + " with which it reads the evicted records of shared collections.")
+  private @Nullable Path config;
+
   @Override
   public void run() {
     NodeLogging.configure(new NodeConfiguration.Log(LogFormat.TEXT, LogLevel.ERROR));
@@ -86,11 +99,26 @@ final class RecoverCommand implements Runnable {
     try (ClusterRecovery recovery = ClusterRecovery.plan(survivors, into, options)) {
       recovery.report().forEach(this::print);
       if (yes) {
-        recovery.run(this::print);
+        write(recovery);
         print("recovered; start it without cluster.members: vicinal server --data " + into);
       } else {
         print("nothing was written; add --yes to write " + into);
       }
+    }
+  }
+
+  private void write(ClusterRecovery recovery) {
+    Settings settings =
+        Settings.of(
+            config == null ? List.of() : YamlFile.read(config),
+            Settings.ofEnvironment(System.getenv()));
+    Optional<SegmentStore> store =
+        NodeConfiguration.Sharing.of(settings)
+            .map(place -> S3SegmentStore.orMounted(place, System.getenv()));
+    try {
+      recovery.run(store, this::print);
+    } finally {
+      store.ifPresent(SegmentStore::close);
     }
   }
 

@@ -1,4 +1,4 @@
-package io.vicinal.cluster.shared;
+package io.vicinal.core.shared;
 
 import java.util.Optional;
 import java.util.UUID;
@@ -10,16 +10,21 @@ import java.util.regex.Pattern;
  *
  * @param group that of the shard's Raft log
  */
-record JobFolder(UUID group, UUID job) {
+public record JobFolder(UUID group, UUID job) {
   /** The prefix of the segments of all shards. */
-  static final String ALL = "segments/";
+  public static final String ALL = "segments/";
 
-  private static final String ID = "([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})";
+  static final String ID = "([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})";
   private static final Pattern KEY = Pattern.compile(ALL + ID + "/" + ID + "/[^/]+");
 
   /** The folder of an object; empty for a key that no node writes, which is never deleted. */
-  static Optional<JobFolder> ofKey(String key) {
-    Matcher parts = KEY.matcher(key);
+  public static Optional<JobFolder> ofKey(String key) {
+    return parse(KEY, key);
+  }
+
+  /** The folder whose group and job a pattern captures. */
+  static Optional<JobFolder> parse(Pattern pattern, String text) {
+    Matcher parts = pattern.matcher(text);
     return parts.matches()
         ? Optional.of(
             new JobFolder(UUID.fromString(parts.group(1)), UUID.fromString(parts.group(2))))
@@ -27,15 +32,17 @@ record JobFolder(UUID group, UUID job) {
   }
 
   /** The prefix of the segments of one shard. */
-  static String prefix(UUID group) {
+  public static String prefix(UUID group) {
     return ALL + group + "/";
   }
 
-  String path() {
+  /** The key of the folder, without a slash at its end. */
+  public String path() {
     return prefix(group) + job;
   }
 
-  String key(String file) {
+  /** The key of one of its files. */
+  public String key(String file) {
     return path() + "/" + file;
   }
 }

@@ -1,0 +1,36 @@
+package io.vicinal.cluster.replica;
+
+import io.vicinal.api.VicinalException;
+import io.vicinal.core.io.BackingStore;
+import io.vicinal.core.shared.SegmentReference;
+import java.util.HashSet;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds the files that one copy of a shard leaves in the object store. For one thread. */
+final class StoredFiles {
+  private static final Logger logger = LoggerFactory.getLogger(StoredFiles.class);
+
+  private final BackingStore store;
+  private boolean hasFailed;
+
+  StoredFiles(BackingStore store) {
+    this.store = store;
+  }
+
+  /** The evictable files of a segment that the store lists; none once the store has failed. */
+  Set<String> of(SegmentReference reference) {
+    Set<String> files = new HashSet<>(reference.evictable());
+    try {
+      if (!hasFailed && !files.isEmpty()) {
+        files.retainAll(store.list(reference.folder().path()));
+        return files;
+      }
+    } catch (VicinalException e) {
+      logger.info("a copy of a shard takes all files from its source: {}", e.getMessage());
+      hasFailed = true;
+    }
+    return Set.of();
+  }
+}

@@ -1,0 +1,92 @@
+package io.vicinal.cluster.shared;
+
+import io.vicinal.cluster.metadata.MetadataLog;
+import io.vicinal.cluster.placement.Placement;
+import io.vicinal.core.catalog.CatalogEntry;
+import io.vicinal.core.engine.TimeSource;
+import io.vicinal.core.shared.JobFolder;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Deletes the objects of the shards that were dropped, split or replaced. Thread safe. */
+final class FormerShards {
+  private static final Logger logger = LoggerFactory.getLogger(FormerShards.class);
+
+  private final MetadataLog metadata;
+  private final SharedStore store;
+  private final Census census;
+  private final TimeSource clock;
+  private final SweepSchedule schedule;
+
+  /** The layouts that the catalog had at the last sweep. */
+  private volatile Set<UUID> sweptLayouts = Set.of();
+
+  private volatile boolean isSweeping;
+  private volatile boolean isFailing;
+
+  FormerShards(MetadataLog metadata, SharedStore store, Census census, TimeSource clock) {
+    this.metadata = metadata;
+    this.store = store;
+    this.census = census;
+    this.clock = clock;
+    this.schedule = new SweepSchedule(clock.nanoTime());
+  }
+
+  /** Starts a sweep if this node leads the catalog, and one is due. For one thread. */
+  void advance(Executor transfers) {
+    if (isSweeping || !metadata.isLeader()) {
+      return;
+    }
+    Set<UUID> layouts =
+        metadata.entries().stream().map(CatalogEntry::uuid).collect(Collectors.toSet());
+    if (!layouts.containsAll(sweptLayouts)) {
+      schedule.restart();
+    }
+    sweptLayouts = layouts;
+    if (schedule.isDue(clock.nanoTime())) {
+      isSweeping = true;
+      transfers.execute(this::sweepInBackground);
+    }
+  }
+
+  private void sweepInBackground() {
+    boolean hasLeftovers = true;
+    try {
+      Leftovers left = sweep();
+      left.requireCensus();
+      hasLeftovers = left.exist();
+      isFailing = false;
+    } catch (RuntimeException e) {
+      if (!isFailing && !Thread.currentThread().isInterrupted()) {
+        logger.warn("Cannot delete the shared segments of former shards yet: {}", e.toString());
+      }
+      isFailing = true;
+    } finally {
+      schedule.swept(clock.nanoTime(), hasLeftovers, false);
+      isSweeping = false;
+    }
+  }
+
+  /** Deletes the objects that no clone and no successor needs. It fails with the store's error. */
+  Leftovers sweep() {
+    StoredObjects stored = store.list(JobFolder.ALL);
+    if (former(stored).isEmpty()) {
+      return Leftovers.NONE;
+    }
+    store.requireOwned();
+    // This catalog is later than the listing, so it knows every shard that has written there.
+    metadata.awaitLatest();
+    return Leftovers.ofDeleting(former(stored), stored, census, Optional.empty());
+  }
+
+  private List<JobFolder> former(StoredObjects stored) {
+    Set<UUID> groups = Placement.allGroups(metadata.entries());
+    return stored.folders().stream().filter(each -> !groups.contains(each.group())).toList();
+  }
+}

@@ -1,0 +1,42 @@
+package io.vicinal.cluster.shared;
+
+import io.vicinal.api.VicinalException;
+import io.vicinal.core.shared.JobFolder;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Describes the garbage that a sweep has had to leave in the store.
+ *
+ * @param exist whether a node still needs any of it, or could not tell
+ * @param delayPurge whether a purge must wait for a later sweep
+ * @param obstacle why no census could be taken
+ */
+record Leftovers(boolean exist, boolean delayPurge, Optional<VicinalException> obstacle) {
+  static final Leftovers NONE = new Leftovers(false, false, Optional.empty());
+
+  /** Deletes those of some folders that no node needs. Their shards' ledgers must lack them. */
+  static Leftovers ofDeleting(
+      List<JobFolder> garbage, StoredObjects stored, Census census, Optional<Census.Purge> purge) {
+    if (garbage.isEmpty()) {
+      return NONE;
+    }
+    FolderUse use;
+    try {
+      use = census.take(purge);
+    } catch (VicinalException e) {
+      return new Leftovers(true, true, Optional.of(e));
+    }
+    garbage.stream().filter(folder -> !use.needs(folder)).forEach(stored::delete);
+    List<JobFolder> left = garbage.stream().filter(use::needs).toList();
+    return new Leftovers(
+        !left.isEmpty(), left.stream().anyMatch(use::delaysPurge), Optional.empty());
+  }
+
+  /** Throws the obstacle, if there was one. */
+  void requireCensus() {
+    if (obstacle.isPresent()) {
+      throw obstacle.get();
+    }
+  }
+}

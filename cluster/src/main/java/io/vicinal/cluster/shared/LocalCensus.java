@@ -1,0 +1,63 @@
+package io.vicinal.cluster.shared;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.replica.LocalShard;
+import io.vicinal.core.engine.collection.SegmentExchange;
+import io.vicinal.core.shared.JobFolder;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Answers a census for this node. Thread safe.
+ *
+ * @param replicas those that are open
+ * @param hasOtherFiles whether the node has files of the shard with some log outside an open
+ *     replica, as during a copy
+ */
+record LocalCensus(
+    BackedDisk disk, Supplier<List<LocalShard>> replicas, Predicate<UUID> hasOtherFiles)
+    implements Census.Member {
+  @Override
+  public Census.Listing list(Optional<Census.Purge> purge) {
+    FolderHolds.Mark mark = disk.holds().mark();
+    // First, so that the listing has no reference that a finished purge has deleted.
+    Optional<Set<JobFolder>> awaited = purge.map(this::awaitedBy).orElse(Optional.of(Set.of()));
+    Set<JobFolder> references = disk.references();
+    Set<JobFolder> kept = new HashSet<>(references);
+    replicas.get().forEach(shard -> kept.addAll(foldersOfLedger(shard)));
+    return new Census.Listing(mark, new FolderUse(kept, Set.of(), awaited.orElse(references)));
+  }
+
+  /** Empty while files of the shard lie outside an open replica, so that any folder may count. */
+  private Optional<Set<JobFolder>> awaitedBy(Census.Purge purge) {
+    if (hasOtherFiles.test(purge.group())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        replicas.get().stream()
+            .filter(shard -> shard.group().equals(purge.group()))
+            .findAny()
+            .map(shard -> shard.engine().maintenance().purge().awaitedFolders(purge.entry()))
+            .orElse(Set.of()));
+  }
+
+  private static Set<JobFolder> foldersOfLedger(LocalShard shard) {
+    SegmentExchange exchange = shard.engine().maintenance().exchange();
+    // Its log may end with an entry that publishes a folder, and that is yet to be applied.
+    if (exchange.isInUse() && !shard.isReady()) {
+      throw new VicinalException(ErrorCode.UNAVAILABLE, shard.name() + " has not caught up");
+    }
+    return exchange.ledger().folders(shard.group());
+  }
+
+  @Override
+  public Set<JobFolder> heldSince(FolderHolds.Mark mark) {
+    return disk.holds().heldSince(mark);
+  }
+}

@@ -1,0 +1,356 @@
+package io.vicinal.cluster.shared;
+
+import static io.vicinal.cluster.TestCluster.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.vicinal.api.Attribute;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Existing;
+import io.vicinal.api.IdType;
+import io.vicinal.api.IndexType;
+import io.vicinal.api.Metric;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.RecordPatch;
+import io.vicinal.api.RestoreOptions;
+import io.vicinal.api.ScalarType;
+import io.vicinal.api.SearchRequest;
+import io.vicinal.api.SearchResult;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.Points;
+import io.vicinal.cluster.ShardedDatabase;
+import io.vicinal.cluster.membership.Membership;
+import io.vicinal.cluster.recover.ClusterRecovery;
+import io.vicinal.cluster.replica.LocalShard;
+import io.vicinal.core.backup.BackupStore;
+import io.vicinal.core.backup.Compression;
+import io.vicinal.core.backup.Progress;
+import io.vicinal.core.encryption.TestKeys;
+import io.vicinal.core.engine.collection.LocalCopies;
+import io.vicinal.core.engine.collection.SegmentExchange;
+import io.vicinal.core.remote.RangeCache;
+import io.vicinal.core.shared.JobFolder;
+import io.vicinal.core.shared.SharedLedger;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.apache.arrow.memory.RootAllocator;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes share a collection whose files do not fit into their caches. */
+class EvictionIT extends SharingCluster {
+  private static final int DIMENSION = 128;
+  private static final int ROWS = 3000;
+  private static final CollectionSchema SCHEMA =
+      new CollectionSchema(
+          IdType.INT64,
+          List.of(VectorField.of("v", DIMENSION, Metric.EUCLIDEAN).with(IndexType.IVF)),
+          List.of(new Attribute("note", ScalarType.STRING)));
+
+  EvictionIT(@TempDir Path folder) throws IOException {
+    super(folder);
+    cacheBytes = OptionalLong.of(RangeCache.LEAST_BYTES);
+  }
+
+  @Override
+  CollectionSchema schema() {
+    return SCHEMA;
+  }
+
+  @Override
+  DenseVector vector(long id) {
+    SplittableRandom random = new SplittableRandom(id);
+    float[] components = new float[DIMENSION];
+    for (int i = 0; i < DIMENSION; i++) {
+      components[i] = random.nextFloat();
+    }
+    return DenseVector.of(components);
+  }
+
+  @Test
+  void evictedRecordsAreSearchedChangedMergedAndPurged() {
+    encryption = TestKeys.under(1);
+    load();
+
+    write(ROWS - 100, ROWS + 1500, "second");
+    patch(0, 600, "patched");
+    delete(1000, 1400);
+    assertSearches();
+    shard(leader()).flush();
+    shard(leader()).compact();
+    awaitEvicted();
+    purge();
+
+    awaitEvicted();
+    assertSearches();
+    assertThat(notes("b").statistics().deletedRows()).isZero();
+  }
+
+  @Test
+  @Tag("slow") // It waits for the store in earnest.
+  void whileTheStoreIsDownColdReadsFailAndWritesAndRestartsGoOn() {
+    load();
+    String node = followers().get(0);
+    ways.values().forEach(way -> way.before((verb, key) -> refuse()));
+    restart(node);
+
+    write(0, 50, "replaced");
+    delete(50, 100);
+    assertUnavailable(() -> search(node, 2000));
+    assertUnavailable(() -> Points.all(notes(node)));
+    assertUnavailable(() -> notes(node).write(List.of(patchOf(200, "refused"))));
+
+    ways.values().forEach(way -> way.before((verb, key) -> {}));
+    way(node).before((verb, key) -> refuse());
+    patch(300, 310, "awaited");
+    way(node).before((verb, key) -> {});
+
+    assertRecords();
+    assertSearches();
+    assertThat(cluster().node(node).status().damagedReplicas()).isEmpty();
+  }
+
+  @Test
+  void aSnapshotAndACloneKeepTheirObjectsAndCopyNone() {
+    load();
+    Map<RecordId, VectorRecord> first = new TreeMap<>(model);
+    Set<JobFolder> folders = storedFolders();
+    long uploaded = uploadedBytes();
+    notes("a").createSnapshot("first", Optional.empty());
+
+    cluster().node("a").restoreCollection(NAME + "@first", "clone", Existing.KEPT);
+    await().atMost(PATIENCE).until(() -> ledgerOf("clone").uuids().equals(ledgerOf(NAME).uuids()));
+    assertThat(uploadedBytes()).isEqualTo(uploaded);
+    write(0, ROWS, "second");
+    shard(leader()).flush();
+    purge();
+    assertThat(storedFolders()).containsAll(folders);
+    assertThat(Points.all(cluster().node("b").collection(NAME + "@first"))).isEqualTo(first);
+    cluster().node("a").dropCollectionPermanently(NAME);
+
+    await().atMost(PATIENCE).until(() -> storedFolders().equals(folders));
+    assertThat(Points.all(cluster().node("c").collection("clone"))).isEqualTo(first);
+    cluster().node("a").dropCollectionPermanently("clone");
+    await().atMost(PATIENCE).until(() -> storedFolders().isEmpty());
+  }
+
+  @Test
+  @Tag("slow") // CensusTest is the quick test.
+  void aNodeThatIsDownKeepsItsObjectsAndAReplacedOneCopiesNoEvictableFile() {
+    cacheBytes = OptionalLong.empty();
+    create();
+    write(0, ROWS, "first");
+    shard(leader()).flush();
+    awaitShared();
+    await()
+        .atMost(PATIENCE)
+        .until(() -> NODES.stream().allMatch(n -> statistics(n).localBytes() > 0));
+    // This trims the logs, so that the new replica needs a copy.
+    purge();
+    String node = followers().get(0);
+    String leader = leader();
+    cluster().stop(node);
+    cluster().loseDirectory(node);
+
+    cluster().start(node);
+    cluster().awaitCaughtUp(node);
+
+    await().atMost(PATIENCE).until(() -> statistics(node).evictedBytes() > 0);
+    assertThat(statistics(node).localBytes()).isZero();
+    assertSearches();
+    await().atMost(PATIENCE).until(() -> statistics(node).evictedBytes() == 0);
+
+    Set<JobFolder> folders = storedFolders();
+    cluster().stop(node);
+    notes(leader).upsert(records(0, ROWS, "second"));
+    assertThatThrownBy(() -> cluster().node(leader).admin().purges().purge(NAME, new Progress()))
+        .hasMessageContaining("until node '" + node + "' says");
+    assertThat(storedFolders()).containsAll(folders);
+    cluster().start(node);
+    cluster().awaitCaughtUp(node);
+    awaitShared();
+    assertThat(storedFolders()).doesNotContainAnyElementsOf(folders);
+  }
+
+  @Test
+  @Tag("slow") // A clone takes over folders as a split does.
+  void aSplitABackupAndTheEndOfSharingKeepEveryRecord() {
+    load();
+    cluster().node("a").admin().split(NAME, 2);
+    assertRecords();
+    notes("a").createSnapshot("all", Optional.empty());
+
+    try (BackupStore backups =
+        BackupStore.open(folder.resolve("backups"), Compression.NONE, encryption)) {
+      cluster().node("a").backUp(NAME + "@all", backups);
+      setShared("false");
+      await().atMost(PATIENCE).until(() -> storedFolders().isEmpty());
+
+      cluster()
+          .node("a")
+          .restoreBackup(backups, NAME + "@all", "back", RestoreOptions.of(Existing.KEPT));
+    }
+    assertRecords();
+    assertThat(Points.all(cluster().node("b").collection(NAME + "@all"))).isEqualTo(model);
+    assertThat(Points.all(cluster().node("b").collection("back"))).isEqualTo(model);
+  }
+
+  @Test
+  void aDamagedObjectReplacesNoFileAndALostOneClosesNoReplica() {
+    AtomicReference<String> spoiled = new AtomicReference<>();
+    start(List.of("a"), 0);
+    way("a")
+        .before(
+            (verb, key) -> {
+              if (verb.equals("get")
+                  && key.endsWith("/rows.arrow")
+                  && spoiled.compareAndSet(null, key)) {
+                ByteBuffer bytes = store.get(key).orElseThrow();
+                store.put(key, bytes.put(100_000, (byte) ~bytes.get(100_000)));
+              }
+            });
+    cluster()
+        .node("a")
+        .createCollection(new CollectionSpec(NAME, SharingFixture.shared(SCHEMA, "true"), 1));
+    notes("a").upsert(records(0, ROWS, "first"));
+    notes("a").flush();
+    await().atMost(PATIENCE).until(() -> isEvicted("a") && storedFolders().size() == 1);
+    assertThat(rowsObject()).isNotEqualTo(spoiled.get());
+    assertThat(Points.all(notes("a"))).isEqualTo(model);
+
+    String key = rowsObject();
+    ByteBuffer bytes = store.get(key).orElseThrow();
+    store.delete(key);
+    restart("a");
+    assertThatThrownBy(() -> Points.all(notes("a"))).hasMessageContainingAll(key, "put the object");
+
+    store.put(key, bytes);
+    assertThat(Points.all(notes("a"))).isEqualTo(model);
+  }
+
+  @Test
+  void aRecoveredNodeGoesOnWithTheObjectsOfItsCluster() {
+    load();
+    patch(0, 10, "patched");
+    assertRecords();
+    cluster().close();
+
+    try (ClusterRecovery recovery =
+        ClusterRecovery.plan(List.of(folder.resolve("b")), folder.resolve("new"), options())) {
+      assertThat(recovery.report()).anyMatch(line -> line.contains("owner.json"));
+      recovery.run(Optional.of(store), loss -> assertThat(loss).isNull());
+    }
+    store.delete("owner.json");
+
+    try (ShardedDatabase node =
+        ShardedDatabase.open(
+            folder.resolve("new"),
+            options(),
+            Membership.ALONE,
+            new RootAllocator(),
+            location("new"))) {
+      SegmentExchange exchange =
+          SharingFixture.replicas(node.collection(NAME)).get(0).engine().maintenance().exchange();
+      await().atMost(PATIENCE).until(() -> exchange.ledger().uuids().equals(exchange.sealed()));
+      node.admin().purges().purge(NAME, new Progress());
+      assertThat(Points.all(node.collection(NAME))).isEqualTo(model);
+    }
+  }
+
+  private void load() {
+    create();
+    write(0, ROWS, "first");
+    shard(leader()).flush();
+    awaitEvicted();
+  }
+
+  private void awaitEvicted() {
+    awaitShared();
+    await().atMost(PATIENCE).until(() -> NODES.stream().allMatch(this::isEvicted));
+    assertRecords();
+  }
+
+  private boolean isEvicted(String node) {
+    List<LocalCopies.Copy> copies = shard(node).engine().maintenance().copies().list();
+    return copies.size() == exchange(node).sealed().size()
+        && copies.stream().anyMatch(copy -> copy.evicted().contains("rows.arrow"))
+        && copies.stream().allMatch(copy -> copy.evicted().equals(copy.reference().evictable()));
+  }
+
+  private void restart(String node) {
+    cluster().stop(node);
+    cluster().start(node);
+    cluster().awaitCaughtUp(node);
+  }
+
+  private void patch(long from, long to, String note) {
+    notes(leader()).write(LongStream.range(from, to).mapToObj(id -> patchOf(id, note)).toList());
+    records(from, to, note);
+  }
+
+  private static Mutation patchOf(long id, String note) {
+    return RecordPatch.setting(Map.of("note", note)).forRecord(RecordId.of(id));
+  }
+
+  private void delete(long from, long to) {
+    List<RecordId> ids = LongStream.range(from, to).mapToObj(RecordId::of).toList();
+    notes("b").delete(ids);
+    ids.forEach(model::remove);
+  }
+
+  private void assertSearches() {
+    for (String node : NODES) {
+      notes(node).awaitLatest();
+      for (long id = 5; id < ROWS; id += 330) {
+        boolean isFound = search(node, id).neighbors().get(0).record().id().equals(RecordId.of(id));
+        assertThat(isFound).as("%d on %s", id, node).isEqualTo(model.containsKey(RecordId.of(id)));
+      }
+    }
+  }
+
+  private SearchResult search(String node, long id) {
+    return notes(node).search(SearchRequest.nearest("v", vector(id), 3));
+  }
+
+  private static void assertUnavailable(ThrowingCallable call) {
+    assertThatThrownBy(call)
+        .hasMessageContaining("the store is down")
+        .isInstanceOfSatisfying(
+            VicinalException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE));
+  }
+
+  private SharedLedger ledgerOf(String collection) {
+    LocalShard replica = SharingFixture.replicas(cluster().node("a").collection(collection)).get(0);
+    return replica.engine().maintenance().exchange().ledger();
+  }
+
+  private long uploadedBytes() {
+    return NODES.stream().mapToLong(node -> statistics(node).uploadedBytes()).sum();
+  }
+
+  private Set<JobFolder> storedFolders() {
+    return store.list(JobFolder.ALL).stream()
+        .map(each -> JobFolder.ofKey(each.key()).orElseThrow())
+        .collect(Collectors.toSet());
+  }
+}
