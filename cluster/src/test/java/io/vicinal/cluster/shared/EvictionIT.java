@@ -111,7 +111,7 @@ class EvictionIT extends SharingCluster {
   void whileTheStoreIsDownColdReadsFailAndWritesAndRestartsGoOn() {
     load();
     String node = followers().get(0);
-    ways.values().forEach(way -> way.before((verb, key) -> refuse()));
+    ways.values().forEach(way -> way.refuseAll());
     restart(node);
 
     write(0, 50, "replaced");
@@ -121,7 +121,7 @@ class EvictionIT extends SharingCluster {
     assertUnavailable(() -> notes(node).write(List.of(patchOf(200, "refused"))));
 
     ways.values().forEach(way -> way.before((verb, key) -> {}));
-    way(node).before((verb, key) -> refuse());
+    way(node).refuseAll();
     patch(300, 310, "awaited");
     way(node).before((verb, key) -> {});
 

@@ -1,5 +1,7 @@
 package io.vicinal.cluster.shared;
 
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
 import io.vicinal.core.remote.RemoteFiles;
 import io.vicinal.core.remote.SegmentStore;
 import java.nio.ByteBuffer;
@@ -20,6 +22,18 @@ final class FaultyStore implements SegmentStore {
   /** Has an action run before each request, with its verb and its key. */
   void before(BiConsumer<String, String> action) {
     before = action;
+  }
+
+  /** Fails each request, until another action is set. */
+  void refuseAll() {
+    before(
+        (verb, key) -> {
+          throw down();
+        });
+  }
+
+  static VicinalException down() {
+    return new VicinalException(ErrorCode.UNAVAILABLE, "the store is down");
   }
 
   @Override

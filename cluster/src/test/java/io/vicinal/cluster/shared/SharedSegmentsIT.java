@@ -98,7 +98,7 @@ class SharedSegmentsIT extends SharingCluster {
     awaitShared();
     assertThat(filesWith("secret", bucket)).isNotEmpty();
 
-    ways.values().forEach(way -> way.before((verb, key) -> refuse()));
+    ways.values().forEach(way -> way.refuseAll());
     write(0, 10, "replaced");
     NODES.forEach(node -> shard(node).flush());
     await().atMost(PATIENCE).until(() -> statistics(leader()).failingShards() == 1);
@@ -158,7 +158,7 @@ class SharedSegmentsIT extends SharingCluster {
   @Test
   void aDamagedOrLostObjectIsUploadedAgain() {
     create();
-    followers().forEach(node -> way(node).before((verb, key) -> refuse()));
+    followers().forEach(node -> way(node).refuseAll());
     write(0, 20, "first");
     shard(leader()).flush();
     await().atMost(PATIENCE).until(() -> !exchange(leader()).ledger().segments().isEmpty());
@@ -189,7 +189,7 @@ class SharedSegmentsIT extends SharingCluster {
           (verb, key) -> {
             if (verb.equals("put") && key.endsWith("/segment.json")) {
               attempts.incrementAndGet();
-              refuse();
+              throw FaultyStore.down();
             }
           });
     }
@@ -279,7 +279,7 @@ class SharedSegmentsIT extends SharingCluster {
     notes("a").upsert(records(0, 10, "secret"));
     notes("a").flush();
     await().atMost(PATIENCE).until(() -> !filesWith("secret", bucket).isEmpty());
-    way("a").before((verb, key) -> refuse());
+    way("a").refuseAll();
     cluster().node("a").dropCollectionPermanently(NAME);
     cluster().node("a").createCollection(new CollectionSpec(NAME, SCHEMA, 1));
     cluster().stop("a");

@@ -9,11 +9,9 @@ import static org.awaitility.Awaitility.await;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
-import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.Points;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.TestCluster;
@@ -150,10 +148,6 @@ abstract class SharingCluster {
 
   void purge() {
     cluster().node("a").admin().purges().purge(NAME, new Progress());
-  }
-
-  static void refuse() {
-    throw new VicinalException(ErrorCode.UNAVAILABLE, "the store is down");
   }
 
   /** Waits until all replicas have the segments of their ledgers, and the store has no others. */

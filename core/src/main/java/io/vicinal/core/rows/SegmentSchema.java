@@ -6,6 +6,7 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.shared.BackedDirectory;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -91,6 +92,6 @@ public final class SegmentSchema {
 
   /** Whether the segment in a directory was written before its version got all its columns. */
   public static boolean lacksColumns(StorageDirectory segment, CollectionSchema schema) {
-    return RowsFile.columns(segment).size() < of(schema).getFields().size();
+    return RowsFile.columns(BackedDirectory.of(segment)).size() < of(schema).getFields().size();
   }
 }

@@ -8,6 +8,7 @@ import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.log.LogPosition;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -98,6 +99,17 @@ class SharedLedgerTest {
     apply(1, new LedgerChange.End());
 
     assertThat(ledger).isEqualTo(SharedLedger.NONE);
+  }
+
+  @Test
+  void aSegmentOfAnotherShardKeepsItsFolder() {
+    JobFolder source = new JobFolder(new UUID(3, 1), new UUID(3, 2));
+
+    publish(
+        new SharedSegment(
+            FIRST.job(), FIRST.uuid(), FIRST.descriptor(), 4, 0, Optional.of(source)));
+
+    assertThat(ledger.folders(new UUID(4, 4))).containsExactly(source);
   }
 
   private void publish(SharedSegment segment) {

@@ -14,13 +14,17 @@ import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.manifest.Manifest;
 import io.vicinal.core.manifest.ManifestStore;
+import io.vicinal.core.manifest.SavedSnapshot;
 import io.vicinal.core.segment.SegmentDescriptor;
+import io.vicinal.core.shared.JobFolder;
+import io.vicinal.core.shared.SegmentReference;
 import io.vicinal.core.shared.SharedSegment;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +32,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 
 /**
@@ -60,8 +65,8 @@ final class StoreAudit {
   }
 
   /**
-   * Requires that the store has no other objects, and that every replica has only segments of the
-   * store. No client may write. Returns the result for people.
+   * Requires that the store has no other objects but those of snapshots, and that every replica has
+   * only segments of the store. No client may write. Returns the result for people.
    */
   String requireSettled(List<Member> members) {
     awaitSuccess(
@@ -69,10 +74,13 @@ final class StoreAudit {
         () -> {
           members.forEach(StoreAudit::flush);
           Map<String, List<Replica>> shards = replicas(members);
-          assertThat(store.objects()).isNotEmpty().isEqualTo(referenced(shards));
+          Map<UUID, Integer> live = referenced(shards);
+          Map<UUID, Integer> stored = new HashMap<>(store.objects());
+          pinned(members).stream().filter(job -> !live.containsKey(job)).forEach(stored::remove);
+          assertThat(stored).isNotEmpty().isEqualTo(live);
           shards.forEach(StoreAudit::requireAdopted);
         });
-    return "%d shared segments seen complete, and only the %d live ones left in the store"
+    return "%d shared segments seen complete, and only the %d live or pinned ones left in the store"
         .formatted(published.size(), store.objects().size());
   }
 
@@ -107,7 +115,37 @@ final class StoreAudit {
   private static Map<UUID, Integer> referenced(Map<String, List<Replica>> shards) {
     return shards.values().stream()
         .flatMap(replicas -> live(replicas).stream())
-        .collect(Collectors.toMap(SharedSegment::job, SharedSegment::files));
+        .collect(Collectors.toMap(StoreAudit::upload, SharedSegment::files, Math::max));
+  }
+
+  private static UUID upload(SharedSegment segment) {
+    return segment.source().map(JobFolder::job).orElse(segment.job());
+  }
+
+  /** The uploads to which the segments of the members' snapshots refer. */
+  private static Set<UUID> pinned(List<Member> members) {
+    Set<UUID> uploads = new HashSet<>();
+    for (Member member : members) {
+      StorageDirectory data = files(member);
+      for (CatalogEntry entry : sharedEntries(data)) {
+        StorageDirectory collection = data.subdirectory(entry.directory());
+        collection.subdirectories().stream()
+            .map(collection::subdirectory)
+            .flatMap(StoreAudit::segmentsOfSnapshots)
+            .flatMap(segment -> SegmentReference.find(segment).stream())
+            .forEach(reference -> uploads.add(reference.folder().job()));
+      }
+    }
+    return uploads;
+  }
+
+  private static Stream<StorageDirectory> segmentsOfSnapshots(StorageDirectory shard) {
+    return shard.list().stream()
+        .filter(SavedSnapshot::isName)
+        .flatMap(file -> SavedSnapshot.read(shard, file).manifest().segments().stream())
+        .map(segment -> SegmentDescriptor.directory(segment.id()))
+        .filter(shard.subdirectories()::contains)
+        .map(shard::subdirectory);
   }
 
   private static List<SharedSegment> live(List<Replica> replicas) {

@@ -166,7 +166,8 @@ public final class LocalCopies {
                     entry.orElseThrow().descriptor(),
                     state.schemas().history()));
     // The view keeps the allocator open.
-    try (EngineView unused = state.acquire()) {
+    EngineView view = state.acquire();
+    try (view) {
       return files
           .filter(some -> !(some.directory() instanceof BackedDirectory))
           .map(

@@ -1,0 +1,94 @@
+package io.vicinal.cluster.shared;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vicinal.cluster.node.ShardedOptions;
+import io.vicinal.core.io.FaultyDirectory;
+import io.vicinal.core.io.FileChecksum;
+import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.shared.Excerpt;
+import io.vicinal.core.shared.JobFolder;
+import io.vicinal.core.shared.SegmentReference;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class CensusTest {
+  private static final JobFolder FOLDER = new JobFolder(new UUID(0, 1), new UUID(0, 2));
+  private static final String REFERENCE =
+      new SegmentReference(new UUID(0, 3), FOLDER, new FileChecksum(0, 0), Excerpt.NONE).name();
+
+  private final Node first = new Node();
+  private final Node second = new Node();
+
+  /** A node without replicas, at which something can happen just before it lists its disk. */
+  private static final class Node implements Census.Member {
+    private final BackedDisk disk =
+        new BackedDisk(
+            FaultyDirectory.create(),
+            Optional.empty(),
+            ShardedOptions.within(MemoryBudget.ofHeap(1 << 30)));
+    private final LocalCensus census = new LocalCensus(disk, List::of, group -> false);
+    private Runnable beforeListing = () -> {};
+
+    StorageDirectory segment() {
+      return disk.directory().subdirectory("collection-1").subdirectory("segment-1");
+    }
+
+    @Override
+    public Census.Listing list(Optional<Census.Purge> purge) {
+      beforeListing.run();
+      return census.list(purge);
+    }
+
+    @Override
+    public Set<JobFolder> heldSince(FolderHolds.Mark mark) {
+      return census.heldSince(mark);
+    }
+  }
+
+  @Test
+  void aFolderIsNeededUntilTheLastReferenceIsDeleted() {
+    second.segment().create(REFERENCE).close();
+    assertThat(take().needs(FOLDER)).isTrue();
+    assertThat(take().delaysPurge(FOLDER)).isFalse();
+
+    second.segment().delete(REFERENCE);
+
+    assertThat(take().needs(FOLDER)).isFalse();
+  }
+
+  @Test
+  void aReferenceThatMovesToANodeWhichHasAnsweredIsFound() {
+    second.segment().create(REFERENCE).close();
+    second.beforeListing =
+        () -> {
+          first.segment().create(REFERENCE).close();
+          second.segment().delete(REFERENCE);
+        };
+
+    assertThat(take().needs(FOLDER)).isTrue();
+  }
+
+  @Test
+  void aReaderOfADeletedSegmentDelaysAPurge() {
+    first.disk.holds().begin(FOLDER);
+
+    assertThat(take().delaysPurge(FOLDER)).isTrue();
+  }
+
+  @Test
+  void aNodeThatHasRestartedBetweenTheRoundsCannotTell() {
+    FolderHolds.Mark mark = first.list(Optional.empty()).mark();
+
+    assertThatThrownBy(() -> second.heldSince(mark)).hasMessageContaining("has restarted");
+  }
+
+  private FolderUse take() {
+    return Census.among(List.of(first, second), Optional.empty());
+  }
+}
