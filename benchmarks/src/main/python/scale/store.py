@@ -61,10 +61,10 @@ class Store:
             "--set=lake.poll-interval=1h",
         ]
 
-    def sharing_options(self, *, is_distant: bool = False) -> list[str]:
+    def sharing_options(self, *, is_distant: bool = False, prefix: str = "shared") -> list[str]:
         port = self.upload_listener.getsockname()[1] if is_distant else self._port
         return [
-            f"--set=shared.location=s3://{BUCKET}/shared",
+            f"--set=shared.location=s3://{BUCKET}/{prefix}",
             f"--set=shared.s3.endpoint=http://127.0.0.1:{port}",
             f"--set=shared.s3.credentials-file={self._credentials()}",
         ]

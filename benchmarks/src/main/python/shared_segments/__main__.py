@@ -19,12 +19,15 @@ def parser() -> commandline.Parser:
         PROG,
         "Streams rows into an inverted file on one node, on three replicas, and on three replicas\n"
         "that share their segments through MinIO. Linux only.",
-        "Writes shared.md or shared-serving.md. Takes up to twenty minutes.",
+        "Writes shared.md, or a page such as shared-serving.md. Takes up to twenty minutes.",
     )
     add = made.add_argument
     add("--rows", type=positive, default=600_000, metavar="N", help="default 600000")
-    add("--serving", action="store_true", help="time small writes and searches instead")
     options.add_out(add, "the page goes")
+    add = made.add_mutually_exclusive_group().add_argument
+    add("--serving", action="store_true", help="time small writes and searches instead")
+    add("--eviction", action="store_true", help="change and search ten times the caches instead")
+    add("--copies", action="store_true", help="time clones and new replicas at two sizes instead")
     return made
 
 
@@ -32,15 +35,16 @@ def measure(settings: argparse.Namespace) -> tuple[str, list[str]]:
     """The first words of the page, and its table."""
     from scale import data, store
 
-    from shared_segments import load, serving
+    from shared_segments import copies, eviction, load, serving
 
     with store.running(WORK / "store") as s3:
         s3.create_bucket()
         if settings.serving:
             lines = serving.compare(s3, WORK / "nodes")
         else:
-            lines = load.compare(settings.rows, s3, WORK / "nodes")
-    rows = "Rows" if settings.serving else f"{settings.rows:,} rows"
+            trial = eviction if settings.eviction else copies if settings.copies else load
+            lines = trial.compare(settings.rows, s3, WORK / "nodes")
+    rows = "Rows" if settings.serving or settings.copies else f"{settings.rows:,} rows"
     return f"{rows} of {data.DIMENSION} components. Each node has 2 GiB of heap.", lines
 
 
@@ -52,7 +56,8 @@ def main() -> None:
     os.environ["VICINAL_JAVA_OPTS"] = f"{processes.JAVA_OPTIONS} -Xmx2g"
     words, lines = measure(settings)
     command = commandline.command(parser(), settings, options.PLACES)
-    name = "shared-serving" if settings.serving else "shared"
+    trials = [each for each in ("serving", "eviction", "copies") if getattr(settings, each)]
+    name = "-".join(["shared", *trials])
     page.write(settings.out, name, words, lines, command)
 
 

@@ -4,11 +4,16 @@ import functools
 from typing import Any
 
 import pyarrow
-from scale import data
+from scale import data, engines
 
 from cluster import processes
 
 FORMAT_VERSION = 17
+# The collections that are compared on the same nodes, and whether each is shared.
+NAMES = {"plain": False, "shared": True}
+# The number of a batch that no collection reaches.
+QUERY_BATCH = 1 << 30
+UPLOADED = 'vicinal_shared_bytes_total{direction="upload"}'
 
 
 @functools.cache
@@ -16,11 +21,14 @@ def films() -> Any:
     return data.embeddings(data.shared("movies") / "movie_embeddings.parquet")
 
 
-def batch(number: int) -> Any:
-    ids = range(number * data.BATCH, (number + 1) * data.BATCH)
-    return pyarrow.record_batch(
-        {"id": list(ids), "v": data.vector_column(data.blend(films(), number))}
-    )
+def ids(number: int) -> range:
+    return range(number * data.BATCH, (number + 1) * data.BATCH)
+
+
+def batch(number: int, *, vectors_of: int | None = None) -> Any:
+    """The rows of a batch, with their own vectors or with those of another batch."""
+    vectors = data.blend(films(), number if vectors_of is None else vectors_of)
+    return pyarrow.record_batch({"id": list(ids(number)), "v": data.vector_column(vectors)})
 
 
 def create(nodes: list[processes.Node], name: str, *, is_shared: bool) -> None:
@@ -30,7 +38,28 @@ def create(nodes: list[processes.Node], name: str, *, is_shared: bool) -> None:
             lambda: nodes[0].status()["versions"]["agreed"] >= FORMAT_VERSION,
         )
     field = {"dimension": data.DIMENSION, "metric": "cosine", "index": "ivf"}
-    nodes[0].ask("/v1/collections", {"name": name, "vectors": {"v": field}, "shared": is_shared})
+    definition = {"name": name, "vectors": {"v": field}, "attributes": {"patched": "boolean"}}
+    nodes[0].ask("/v1/collections", definition | {"shared": is_shared})
+
+
+def client(node: processes.Node, name: str) -> engines.Vicinal:
+    """Its searches return only ids."""
+    engine = engines.Vicinal(node, "ivf", name)
+    engine.fields = []
+    return engine
+
+
+def load(nodes: list[processes.Node], name: str, batches: int) -> None:
+    """Streams the first batches, and returns when they are sealed and merged."""
+    with engines.stream(nodes[0], name, batch(0).schema) as write:
+        for number in range(batches):
+            write(batch(number))
+    settle(nodes, name)
+
+
+def settle(nodes: list[processes.Node], name: str) -> None:
+    flush(nodes, name)
+    engines.await_idle(nodes, engines.REST_SECONDS)
 
 
 def flush(nodes: list[processes.Node], name: str) -> None:

@@ -12,7 +12,6 @@ from shared_segments import collection
 NAME = "blends"
 # The nodes, and whether they share, of each way. The first is the one to which ratios refer.
 WAYS = {"one node": (1, False), "three replicas": (3, False), "three, shared": (3, True)}
-UPLOADED = 'vicinal_shared_bytes_total{direction="upload"}'
 
 
 def _load(nodes: list[processes.Node], rows: int) -> list[tuple[float, float]]:
@@ -21,11 +20,7 @@ def _load(nodes: list[processes.Node], rows: int) -> list[tuple[float, float]]:
     engines.await_idle(nodes)
     before = [processes.cpu_seconds(node.process) for node in nodes]
     compiled = [processes.compiler_seconds(node.process) for node in nodes]
-    with engines.stream(nodes[0], NAME, collection.batch(0).schema) as write:
-        for number in range(-(-rows // data.BATCH)):
-            write(collection.batch(number))
-    collection.flush(nodes, NAME)
-    engines.await_idle(nodes, engines.REST_SECONDS)
+    collection.load(nodes, NAME, -(-rows // data.BATCH))
     after = [processes.cpu_seconds(node.process) for node in nodes]
     return [
         (after[place] - before[place], processes.compiler_seconds(node.process) - compiled[place])
@@ -47,7 +42,7 @@ def compare(rows: int, s3: store.Store, folder: pathlib.Path) -> list[str]:
             cpu, compilers = zip(*sorted(_load(nodes, rows), reverse=True), strict=True)
             stored = _bytes(s3.folder / "objects" / store.BUCKET)
             share = stored / max(node.shard_bytes() for node in nodes)
-            uploaded = sum(node.metric(UPLOADED) for node in nodes) / stored if is_shared else 0
+            uploaded = sum(node.metric(collection.UPLOADED) for node in nodes)
         alone = alone or sum(cpu)
         lines.append(
             [
@@ -56,7 +51,7 @@ def compare(rows: int, s3: store.Store, folder: pathlib.Path) -> list[str]:
                 " + ".join(f"{each:.0f}" for each in compilers),
                 f"{sum(cpu) / alone:.2f}",
                 f"{share:.2f}" if is_shared else "",
-                f"{uploaded:.2f}" if is_shared else "",
+                f"{uploaded / stored:.2f}" if is_shared else "",
             ]
         )
     heads = ["way", "CPU of each node, s", "of which JIT", "against one node"]

@@ -14,16 +14,14 @@ from scale import data, engines, store, trials
 
 from cluster import processes
 from shared_segments import collection
+from shared_segments.collection import NAMES
 
-NAMES = {"plain": False, "shared": True}
 ROWS_OF_WRITE = 20
 BATCHES_OF_ROUND = 4
 WARM_UP_ROUNDS, ROUNDS = 2, 5
 # Longer than a leader takes to notice a new segment.
 PAUSE_SECONDS = 3
 EFFORT = {"ef": 32}
-# The number of a batch that no collection reaches.
-QUERY_BATCH = 1 << 30
 
 
 def _round(nodes: list[processes.Node], name: str, batches: list[Any]) -> list[float]:
@@ -56,12 +54,8 @@ def _acknowledgements(nodes: list[processes.Node], rounds: range) -> list[float]
 
 def _searches(nodes: list[processes.Node], name: str) -> trials.Round:
     """Each node answers the queries of a round."""
-    queries = data.blend(collection.films(), QUERY_BATCH)
-    rounds = []
-    for node in nodes:
-        engine = engines.Vicinal(node, "ivf", name)
-        engine.fields = []
-        rounds.append(trials.searches(engine, queries, EFFORT))
+    queries = data.blend(collection.films(), collection.QUERY_BATCH)
+    rounds = [trials.searches(collection.client(node, name), queries, EFFORT) for node in nodes]
     return lambda number: statistics.mean(each(number) for each in rounds)
 
 
