@@ -1,9 +1,11 @@
 """MinIO behind a proxy that delays each request, and notes when it began and ended."""
 
 import asyncio
+import collections
 import contextlib
 import dataclasses
 import pathlib
+import re
 import shutil
 import socket
 import subprocess
@@ -23,6 +25,7 @@ MINIO = "minio-server=2025.01.20.14.49.07"
 CHUNK_BYTES = 1 << 20
 # That may be opened at once.
 CONNECTIONS = 1024
+REQUEST = re.compile(rb"(GET|HEAD|PUT|POST|DELETE) /")
 
 
 @dataclasses.dataclass
@@ -52,6 +55,8 @@ class Store:
         self.upload_listener = socket.create_server(("127.0.0.1", 0))
         # Whether the proxy of uploads breaks every connection off.
         self.is_down = False
+        # The requests that have passed that proxy, by their methods.
+        self.methods: collections.Counter[bytes] = collections.Counter()
 
     def node_options(self) -> list[str]:
         return [
@@ -139,6 +144,8 @@ class Store:
             # A client may close a connection at any time, and so may the end of the store.
             with contextlib.suppress(ConnectionError, asyncio.CancelledError):
                 while (chunk := await source.read(CHUNK_BYTES)) and not self.is_down:
+                    if source is requests and (request := REQUEST.match(chunk)):
+                        self.methods[request[1]] += 1
                     asyncio.get_running_loop().call_later(ms / 1000, to.write, chunk)
             to.close()
 

@@ -23,6 +23,7 @@ UPSERTED, DELETED, PATCHED = 0, 1, 2
 PATCHES_OF_BATCH = 200
 # The numbers of the batches with new vectors begin here.
 NEW_BATCHES = 1 << 20
+WARM_UP_QUERIES = 600
 
 
 def _change(node: processes.Node, name: str, batches: int) -> list[float]:
@@ -74,41 +75,58 @@ def _wrong_counts(node: processes.Node, name: str, batches: int) -> int:
     )
 
 
-def _search(nodes: list[processes.Node], name: str, queries: Any, truth: Any) -> list[float]:
-    """The recall and the median milliseconds of searches with no option, on all nodes in turn."""
+def _queries() -> Any:
+    return data.blend(collection.films(), collection.QUERY_BATCH)
+
+
+def _search(nodes: list[processes.Node], name: str, queries: Any) -> tuple[list[list[int]], float]:
+    """The ids and the median milliseconds of searches with no option, on all nodes in turn."""
     clients = [collection.client(node, name) for node in nodes]
     found, millis = [], []
     for number, query in enumerate(queries):
         began = time.perf_counter()
         found.append(clients[number % len(clients)].search(query, {}))
         millis.append(1000 * (time.perf_counter() - began))
-    return [data.recall(found, truth), statistics.median(millis)]
+    return found, statistics.median(millis)
 
 
-def _measure(nodes: list[processes.Node], name: str, queries: Any, truth: Any, batches: int) -> Any:
+def _measure(
+    nodes: list[processes.Node], s3: store.Store, name: str, batches: int, truth: Any
+) -> dict[str, str]:
     say(name)
     before = [node.shard_bytes() for node in nodes]
     collection.create(nodes, name, is_shared=collection.NAMES[name])
+    s3.methods.clear()
     collection.load(nodes, name, batches)
+    loaded = s3.methods.copy()
     disk = max(node.shard_bytes() - bytes_ for node, bytes_ in zip(nodes, before, strict=True))
-    changes = _change(nodes[0], name, batches)
+    upserts, patches, deletes = _change(nodes[0], name, batches)
     collection.settle(nodes, name)
-    recall, millis = _search(nodes, name, queries, truth)
+    _search(nodes, name, _queries()[data.QUERIES : WARM_UP_QUERIES + data.QUERIES])
+    s3.methods.clear()
+    found, millis = _search(nodes, name, _queries()[: data.QUERIES])
+    reads = s3.methods[b"GET"] / data.QUERIES
     wrong = sum(_wrong_counts(node, name, batches) for node in nodes)
-    figures = [f"{each:,.0f}" for each in (disk / 1e6, *changes, wrong)]
-    return [*figures, f"{recall:.3f}", f"{millis:.1f}"]
+    return {
+        "segments on a node's disk after the load, MB": f"{disk / 1e6:,.0f}",
+        "PUT and POST requests of the load": f"{loaded[b'PUT'] + loaded[b'POST']:,}",
+        "GET requests of the load": f"{loaded[b'GET']:,}",
+        "upserts of 1,000 records, ms": f"{upserts:,.0f}",
+        "patches of 1,000 records, ms": f"{patches:,.0f}",
+        "deletes of 1,000 records, ms": f"{deletes:,.0f}",
+        "records that counts miss or add": f"{wrong}",
+        "recall@10": f"{data.recall(found, truth):.3f}",
+        "median search, ms": f"{millis:.1f}",
+        "GET requests of a search": f"{reads:.1f}",
+    }
 
 
 def compare(rows: int, s3: store.Store, folder: pathlib.Path) -> list[str]:
     batches = -(-rows // data.BATCH)
     cache_mib = rows * ROW_BYTES // CACHES >> 20
-    queries = data.blend(collection.films(), collection.QUERY_BATCH)[: data.QUERIES]
-    truth = data.nearest(queries, _final_vectors(batches))
-    flags = [*s3.sharing_options(), f"--set=shared.cache-size={cache_mib}MiB"]
+    truth = data.nearest(_queries()[: data.QUERIES], _final_vectors(batches))
+    flags = [*s3.sharing_options(is_distant=True), f"--set=shared.cache-size={cache_mib}MiB"]
     with processes.cluster(3, folder, options=flags) as nodes:
-        columns = [_measure(nodes, name, queries, truth, batches) for name in collection.NAMES]
-    what = ["segments on a node's disk after the load, MB"]
-    what += [f"{kind} of 1,000 records, ms" for kind in ("upserts", "patches", "deletes")]
-    what += ["records that counts miss or add", "recall@10", "median search, ms"]
+        plain, shared = (_measure(nodes, s3, name, batches, truth) for name in collection.NAMES)
     heads = ["", "plain", f"shared, with a cache of {cache_mib} MiB"]
-    return list(tables.table(heads, [list(line) for line in zip(what, *columns, strict=True)]))
+    return list(tables.table(heads, [[what, plain[what], shared[what]] for what in plain]))
