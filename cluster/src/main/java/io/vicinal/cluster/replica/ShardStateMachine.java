@@ -201,7 +201,7 @@ final class ShardStateMachine implements ReplicatedStateMachine {
     return SnapshotEntries.result(
         isTaken
             ? present.filter(each -> each.createdAt().equals(wanted.createdAt()))
-            : Optional.of(engine.patiently(() -> engine.snapshots().create(wanted))));
+            : Optional.of(engine.retryingStore(() -> engine.snapshots().create(wanted))));
   }
 
   /** Deletes a snapshot, unless there is another of its name by now. */

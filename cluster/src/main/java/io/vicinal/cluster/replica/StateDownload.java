@@ -75,7 +75,8 @@ public record StateDownload(Peers peers, String node, UUID group) {
    * @param former another state, which does not change meanwhile, and whose segments may be shared
    */
   public void fetch(ByteBuffer what, StorageDirectory target, Optional<StorageDirectory> former) {
-    fetch(OfferedState.decode(ask(Kind.OFFER_STATE, what)), target, former, needingRoomIn(target));
+    OfferedState offered = OfferedState.decode(ask(Kind.OFFER_STATE, what));
+    fetch(offered, target, former, new StoredFiles(target.backing()), needingRoomIn(target));
   }
 
   /**
@@ -99,7 +100,8 @@ public record StateDownload(Peers peers, String node, UUID group) {
       logger.debug("node {} cannot catch up, and is asked for what it has applied", node, e);
       offered = offerApplied(former, known);
     }
-    fetch(offered, target, Optional.of(former), needingRoomIn(target));
+    StoredFiles stored = new StoredFiles(target.backing());
+    fetch(offered, target, Optional.of(former), stored, needingRoomIn(target));
   }
 
   private static LongConsumer needingRoomIn(StorageDirectory target) {
@@ -145,7 +147,8 @@ public record StateDownload(Peers peers, String node, UUID group) {
         ManifestStore.versions(replaced).isEmpty()
             ? needingRoomIn(target)
             : bytes -> requireRoom(target, bytes);
-    fetch(offered, target, Optional.of(replaced), admission);
+    // A spoiled object may be why the state is replaced.
+    fetch(offered, target, Optional.of(replaced), StoredFiles.none(), admission);
   }
 
   private OfferedState offerApplied(StorageDirectory replaced, ByteBuffer history) {
@@ -180,6 +183,7 @@ public record StateDownload(Peers peers, String node, UUID group) {
       OfferedState offered,
       StorageDirectory target,
       Optional<StorageDirectory> former,
+      StoredFiles stored,
       LongConsumer admission) {
     try {
       List<String> names = offered.subdirectories();
@@ -187,7 +191,6 @@ public record StateDownload(Peers peers, String node, UUID group) {
           .filter(name -> !names.contains(name))
           .forEach(target::deleteSubdirectory);
       List<OfferedState.File> missing = new ArrayList<>();
-      StoredFiles stored = new StoredFiles(target.backing());
       for (String name : names) {
         if (!reuse(offered, name, target, former)) {
           missing.addAll(withoutStored(offered, name, target, stored));

@@ -13,23 +13,30 @@ final class StoredFiles {
   private static final Logger logger = LoggerFactory.getLogger(StoredFiles.class);
 
   private final BackingStore store;
-  private boolean hasFailed;
+  private boolean takesAll;
 
   StoredFiles(BackingStore store) {
     this.store = store;
+  }
+
+  /** For a copy that takes every file that its source has. */
+  static StoredFiles none() {
+    StoredFiles none = new StoredFiles(BackingStore.NONE);
+    none.takesAll = true;
+    return none;
   }
 
   /** The evictable files of a segment that the store lists; none once the store has failed. */
   Set<String> of(SegmentReference reference) {
     Set<String> files = new HashSet<>(reference.evictable());
     try {
-      if (!hasFailed && !files.isEmpty()) {
+      if (!takesAll && !files.isEmpty()) {
         files.retainAll(store.list(reference.folder().path()));
         return files;
       }
     } catch (VicinalException e) {
       logger.info("a copy of a shard takes all files from its source: {}", e.getMessage());
-      hasFailed = true;
+      takesAll = true;
     }
     return Set.of();
   }

@@ -28,20 +28,12 @@ final class Adopter {
   /** A download counts as stalled after so long without a byte. */
   private static final Duration DOWNLOADING = Duration.ofSeconds(5);
 
-  /** Without this pause, a node that cannot read the store would cause endless uploads. */
-  private static final Duration BETWEEN_REPORTS = Duration.ofHours(1);
-
   private final LedgerLog ledger;
+  private final ObjectHealth health;
   private final TimeSource clock;
 
   /** The live segments that this replica has had, or has found to hold none of its records. */
   private final Set<UUID> adopted = ConcurrentHashMap.newKeySet();
-
-  /** When the objects of each live job have proved to be damaged, in nanoseconds. */
-  private final Map<UUID, Long> damagedAt = new ConcurrentHashMap<>();
-
-  /** When each segment was reported as damaged, in nanoseconds. */
-  private final Map<UUID, Long> reportedAt = new ConcurrentHashMap<>();
 
   /** When the last bytes of a download arrived, in nanoseconds. */
   private volatile long downloadedAt;
@@ -52,7 +44,8 @@ final class Adopter {
   /** Those of them that had waited for too long when they were last observed. */
   private Set<UUID> overdue = Set.of();
 
-  Adopter(LedgerLog ledger, TimeSource clock) {
+  Adopter(LedgerLog ledger, ObjectHealth health, TimeSource clock) {
+    this.health = health;
     this.ledger = ledger;
     this.clock = clock;
     this.downloadedAt = clock.nanoTime();
@@ -78,9 +71,6 @@ final class Adopter {
     }
     adopted.addAll(sealed);
     adopted.retainAll(live);
-    damagedAt.keySet().removeIf(job -> !ledger.applied().isLive(job));
-    damagedAt.values().removeIf(time -> now - time >= BETWEEN_REPORTS.toNanos());
-    reportedAt.values().removeIf(time -> now - time >= BETWEEN_REPORTS.toNanos());
   }
 
   /** The segments that have waited for too long, unless a download is about to replace them. */
@@ -95,7 +85,7 @@ final class Adopter {
     return known.segments().stream()
         // Until the store has followed a purge, earlier segments may have the purged values.
         .filter(each -> known.purged() >= purge || each.position() >= purge)
-        .filter(each -> !adopted.contains(each.uuid()) && !damagedAt.containsKey(each.job()))
+        .filter(each -> !adopted.contains(each.uuid()) && !health.isDamaged(each))
         .toList();
   }
 
@@ -134,10 +124,11 @@ final class Adopter {
           exchange,
           () -> downloadedAt = clock.nanoTime());
       adopted.add(segment.uuid());
+      health.foundSound(segment);
     } catch (DamagedFileException e) {
       // The objects of a retired segment may be deleted during a download.
       if (isWanted(segment)) {
-        report(segment);
+        health.foundDamaged(segment);
         throw e;
       }
     }
@@ -145,13 +136,5 @@ final class Adopter {
 
   private boolean isWanted(SharedSegment segment) {
     return ledger.applied().isLive(segment.job()) && !ledger.shard().isLeader();
-  }
-
-  private void report(SharedSegment segment) {
-    if (!reportedAt.containsKey(segment.uuid())) {
-      ledger.reportUseless(segment.job());
-      reportedAt.put(segment.uuid(), clock.nanoTime());
-    }
-    damagedAt.put(segment.job(), clock.nanoTime());
   }
 }

@@ -34,16 +34,16 @@ record ClusterCensus(
   private static final long ANSWER_SECONDS = 20;
 
   /** The body of {@link Kind#CENSUS}. It has a mark in the second round. */
-  record Question(@Nullable Purge purge, FolderHolds.@Nullable Mark mark) {}
+  record Request(@Nullable Purge purge, FolderHolds.@Nullable Mark mark) {}
 
   record Held(Set<JobFolder> folders) {}
 
   ByteBuffer answer(ByteBuffer body) {
-    Question question = PeerJson.decode(body, Question.class);
-    FolderHolds.Mark mark = question.mark();
+    Request asked = PeerJson.decode(body, Request.class);
+    FolderHolds.Mark mark = asked.mark();
     return PeerJson.encode(
         mark == null
-            ? local.list(Optional.ofNullable(question.purge()))
+            ? local.list(Optional.ofNullable(asked.purge()))
             : new Held(local.heldSince(mark)));
   }
 
@@ -72,19 +72,19 @@ record ClusterCensus(
   private record Remote(String node, Peers peers) implements Member {
     @Override
     public Listing list(Optional<Purge> purge) {
-      return ask(new Question(purge.orElse(null), null), Listing.class);
+      return ask(new Request(purge.orElse(null), null), Listing.class);
     }
 
     @Override
     public Set<JobFolder> heldSince(FolderHolds.Mark mark) {
-      return ask(new Question(null, mark), Held.class).folders();
+      return ask(new Request(null, mark), Held.class).folders();
     }
 
-    private <T extends Record> T ask(Question question, Class<T> type) {
+    private <T extends Record> T ask(Request asked, Class<T> type) {
       if (peers.isSilent(node)) {
         throw unanswered("it sends no heartbeats", null);
       }
-      PeerRequest request = new PeerRequest(Kind.CENSUS, new UUID(0, 0), PeerJson.encode(question));
+      PeerRequest request = new PeerRequest(Kind.CENSUS, new UUID(0, 0), PeerJson.encode(asked));
       try {
         return PeerJson.decode(
             peers.ask(node, request.encode()).orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS).join(),

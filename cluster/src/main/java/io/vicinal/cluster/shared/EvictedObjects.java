@@ -13,6 +13,7 @@ import io.vicinal.core.remote.RemoteFiles;
 import io.vicinal.core.shared.JobFolder;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -29,6 +30,7 @@ final class EvictedObjects implements BackingStore {
   private final StoreKeys keys;
   private final FolderHolds holds;
   private final MemoryBudget budget;
+  private final CircuitBreaker breaker = new CircuitBreaker(Duration.ofSeconds(1));
 
   // Guarded by this object's monitor.
   private final Map<String, OpenObject> open = new HashMap<>();
@@ -70,7 +72,7 @@ final class EvictedObjects implements BackingStore {
 
   @Override
   public Set<String> list(String folder) {
-    return new ObjectRanges(location.store().reader(), keys, 0).list(folder).keySet();
+    return new ObjectRanges(location.store().reader(), keys, breaker, 0).list(folder).keySet();
   }
 
   @Override
@@ -101,7 +103,8 @@ final class EvictedObjects implements BackingStore {
     }
     ReadableFile cached = object.cached;
     if (cached == null) {
-      RemoteFiles ranges = new ObjectRanges(location.store().reader(), keys, object.length);
+      RemoteFiles ranges =
+          new ObjectRanges(location.store().reader(), keys, breaker, object.length);
       cached = pages.cache().file(ranges, object.key, object.length);
       object.cached = cached;
     }

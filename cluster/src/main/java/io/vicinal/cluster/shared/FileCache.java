@@ -1,6 +1,5 @@
 package io.vicinal.cluster.shared;
 
-import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.core.engine.TimeSource;
 import io.vicinal.core.io.DiskLevels;
@@ -13,8 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the local copies of a node's shared segments within the size of its cache, and within the
@@ -22,16 +19,12 @@ import org.slf4j.LoggerFactory;
  * at a time {@linkplain #balance balances}.
  */
 final class FileCache {
-  private static final Logger logger = LoggerFactory.getLogger(FileCache.class);
-
   private final StorageDirectory disk;
   private final long limit;
   private final SharedStore store;
   private final TimeSource clock;
   private final Map<LocalShard, ReplicaCopies> replicas = new HashMap<>();
   private volatile Use use = new Use(0, 0);
-  private boolean isFailing;
-  private long failedAt;
 
   /** The bytes of the evictable files that are on the disk, and of those that are not. */
   record Use(long localBytes, long evictedBytes) {}
@@ -59,15 +52,12 @@ final class FileCache {
       ReplicaCopies replica =
           replicas.computeIfAbsent(
               shard, any -> new ReplicaCopies(LedgerLog.of(shard), store, clock));
-      attempt(replica, () -> files.addAll(replica.files()));
+      replica.attempt(() -> files.addAll(replica.files()));
       if (!replica.isShared()) {
-        attempt(replica, replica::dropReferences);
+        replica.attempt(replica::dropReferences);
       }
     }
     use = new Use(bytes(files, true), bytes(files, false));
-    if (isFailing && clock.nanoTime() - failedAt < ShardSharing.RETRY.toNanos()) {
-      return false;
-    }
     return carryOut(files);
   }
 
@@ -80,21 +70,19 @@ final class FileCache {
     long local = bytes(shared, true);
     CachePlan<ReplicaCopies.File> plan =
         CachePlan.of(shared, local + Math.min(limit - local, spare));
-    boolean isSound = true;
     for (ReplicaCopies.File file : plan.evictions()) {
-      isSound = isSound && attempt(file.replica(), () -> file.replica().evict(file));
+      if (!file.replica().isPaused()) {
+        file.replica().attempt(() -> file.replica().evict(file));
+      }
     }
     // A collection that is no longer shared gets all its files back, whatever the cache's size.
     Optional<ReplicaCopies.File> next =
         Stream.concat(byShared.getOrDefault(false, List.of()).stream(), plan.fetches().stream())
             .filter(file -> !file.isLocal() && file.bytes() <= spare)
-            .filter(file -> !file.replica().isDamaged(file))
+            .filter(file -> !file.replica().isDamaged(file) && !file.replica().isPaused())
             .findFirst();
-    if (isSound && next.isPresent()) {
-      isSound = attempt(next.get().replica(), () -> next.get().replica().fetch(next.get()));
-    }
-    isFailing = !isSound;
-    return isSound && next.isPresent();
+    return next.filter(file -> file.replica().attempt(() -> file.replica().fetch(file)))
+        .isPresent();
   }
 
   private static long bytes(List<ReplicaCopies.File> files, boolean areLocal) {
@@ -102,27 +90,5 @@ final class FileCache {
         .filter(file -> file.isLocal() == areLocal)
         .mapToLong(ReplicaCopies.File::bytes)
         .sum();
-  }
-
-  /** Returns false if the store has failed, which would fail the other files too. */
-  private boolean attempt(ReplicaCopies replica, Runnable work) {
-    try {
-      work.run();
-      return true;
-    } catch (VicinalException e) {
-      if (replica.shard().engine().hasEnded()) {
-        logger.debug("{} was closed while its cache changed", replica.shard().name(), e);
-        return true;
-      }
-      if (!isFailing) {
-        logger.warn(
-            "{} cannot evict or fetch a shared file, and will try again: {}",
-            replica.shard().name(),
-            e.getMessage());
-      }
-      isFailing = true;
-      failedAt = clock.nanoTime();
-      return false;
-    }
   }
 }

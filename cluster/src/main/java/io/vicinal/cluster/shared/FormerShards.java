@@ -59,7 +59,7 @@ final class FormerShards {
     boolean hasLeftovers = true;
     try {
       Leftovers left = sweep();
-      left.requireCensus();
+      left.requireNoObstacle();
       hasLeftovers = left.exist();
       isFailing = false;
     } catch (RuntimeException e) {

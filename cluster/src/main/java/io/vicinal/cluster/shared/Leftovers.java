@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * @param exist whether a node still needs any of it, or could not tell
  * @param delayPurge whether a purge must wait for a later sweep
- * @param obstacle why no census could be taken
+ * @param obstacle why nothing could be deleted, such as a node that does not answer
  */
 record Leftovers(boolean exist, boolean delayPurge, Optional<VicinalException> obstacle) {
   static final Leftovers NONE = new Leftovers(false, false, Optional.empty());
@@ -34,7 +34,7 @@ record Leftovers(boolean exist, boolean delayPurge, Optional<VicinalException> o
   }
 
   /** Throws the obstacle, if there was one. */
-  void requireCensus() {
+  void requireNoObstacle() {
     if (obstacle.isPresent()) {
       throw obstacle.get();
     }

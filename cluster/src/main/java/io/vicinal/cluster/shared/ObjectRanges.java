@@ -1,9 +1,6 @@
 package io.vicinal.cluster.shared;
 
-import io.vicinal.api.ErrorCode;
-import io.vicinal.api.VicinalException;
 import io.vicinal.core.encryption.EncryptedRanges;
-import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.remote.RemoteFiles;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class ObjectRanges implements RemoteFiles {
   private final RemoteFiles files;
   private final StoreKeys keys;
+  private final CircuitBreaker breaker;
   private final long length;
   private volatile @Nullable EncryptedRanges decrypted;
 
@@ -20,7 +18,8 @@ final class ObjectRanges implements RemoteFiles {
    *
    * @param length of the content
    */
-  ObjectRanges(RemoteFiles files, StoreKeys keys, long length) {
+  ObjectRanges(RemoteFiles files, StoreKeys keys, CircuitBreaker breaker, long length) {
+    this.breaker = breaker;
     this.files = files;
     this.keys = keys;
     this.length = length;
@@ -33,24 +32,20 @@ final class ObjectRanges implements RemoteFiles {
 
   @Override
   public Map<String, Long> list(String folder) {
-    try {
-      return files.list(folder);
-    } catch (VicinalException e) {
-      throw unavailable(e);
-    }
+    return breaker.call(() -> files.list(folder));
   }
 
   @Override
   public void read(String path, long position, byte[] into) {
-    try {
-      if (keys.isEncrypted()) {
-        decrypted(path).read(position, into);
-      } else {
-        files.read(path, position, into);
-      }
-    } catch (VicinalException e) {
-      throw unavailable(e);
-    }
+    breaker.call(
+        () -> {
+          if (keys.isEncrypted()) {
+            decrypted(path).read(position, into);
+          } else {
+            files.read(path, position, into);
+          }
+          return into;
+        });
   }
 
   /** It takes no lock, behind which the readers of a silent store would time out one by one. */
@@ -61,15 +56,5 @@ final class ObjectRanges implements RemoteFiles {
       decrypted = known;
     }
     return known;
-  }
-
-  /** A store that denies access, or is not mounted, may work again as one that is down may. */
-  private static VicinalException unavailable(VicinalException failure) {
-    return failure instanceof DamagedFileException
-        ? failure
-        : new VicinalException(
-            ErrorCode.UNAVAILABLE,
-            "The store of shared segments is unavailable: " + failure.getMessage(),
-            failure);
   }
 }

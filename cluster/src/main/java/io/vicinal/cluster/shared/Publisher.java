@@ -112,7 +112,9 @@ final class Publisher {
   private boolean isReusable(Offer offer, SegmentReference reference) {
     JobFolder folder = reference.folder();
     return offer.files().isRemote()
-        || (!folder.group().equals(ledger.shard().group()) && !inherited.contains(folder));
+        || (!folder.group().equals(ledger.shard().group())
+            && !inherited.contains(folder)
+            && store.objects(folder) >= offer.names().size());
   }
 
   /** Publishes the folder of a reference, as after a clone or a split. */
@@ -162,26 +164,31 @@ final class Publisher {
     UUID group = ledger.shard().group();
     SharedLedger before = ledger.applied();
     StoredObjects stored = store.list(JobFolder.prefix(group));
-    Leftovers left = Leftovers.NONE;
-    if (!before.folders(group).containsAll(stored.folders())) {
-      store.requireOwned();
-      // This ledger is later than the listing, so it knows every job that has written there.
-      Set<JobFolder> needed = ledger.confirmed().folders(group);
-      List<JobFolder> garbage =
-          stored.folders().stream().filter(each -> !needed.contains(each)).toList();
-      left = Leftovers.ofDeleting(garbage, stored, access.census(), purge);
+    Optional<VicinalException> loss =
+        retireIncomplete(
+            before.segments().stream()
+                .filter(each -> each.folder(group).group().equals(group))
+                .filter(each -> stored.objects(each.folder(group)) < each.files())
+                .toList());
+    if (before.folders(group).containsAll(stored.folders())) {
+      return Leftovers.NONE;
     }
-    retireIncomplete(
-        before.segments().stream()
-            .filter(each -> each.folder(group).group().equals(group))
-            .filter(each -> stored.objects(each.folder(group)) < each.files())
-            .toList());
-    return left;
+    if (loss.isPresent()) {
+      // After a return to older disks, the other objects may be the last copy of those records.
+      return new Leftovers(true, true, loss);
+    }
+    store.requireOwned();
+    // This ledger is later than the listing, so it knows every job that has written there.
+    Set<JobFolder> needed = ledger.confirmed().folders(group);
+    List<JobFolder> garbage =
+        stored.folders().stream().filter(each -> !needed.contains(each)).toList();
+    return Leftovers.ofDeleting(garbage, stored, access.census(), purge);
   }
 
-  private void retireIncomplete(List<SharedSegment> incomplete) {
+  /** Returns the loss of a segment that this replica cannot upload again, if there is one. */
+  private Optional<VicinalException> retireIncomplete(List<SharedSegment> incomplete) {
     if (incomplete.isEmpty()) {
-      return;
+      return Optional.empty();
     }
     Set<UUID> evicted =
         exchange.offers().stream()
@@ -189,22 +196,27 @@ final class Publisher {
             .map(offer -> offer.descriptor().uuid())
             .collect(Collectors.toSet());
     List<UUID> retired = new ArrayList<>();
+    Optional<VicinalException> loss = Optional.empty();
     for (SharedSegment segment : incomplete) {
-      String path = segment.folder(ledger.shard().group()).path();
+      String lost =
+          ledger.shard().name()
+              + " has lost objects of "
+              + segment.folder(ledger.shard().group()).path();
       if (!evicted.contains(segment.uuid())) {
-        logger.warn(
-            "{} has lost objects of {}, and uploads them again", ledger.shard().name(), path);
+        logger.warn("{}, and uploads them again", lost);
         retired.add(segment.job());
       } else if (ledger.applied().isLive(segment.job())) {
-        logger.error(
-            "{} has lost objects of {}, and this node has no whole copy; put the objects back, or"
-                + " restore the collection from a backup",
-            ledger.shard().name(),
-            path);
+        String message =
+            lost
+                + ", and its leader has no whole copy; put the objects back, or restore the"
+                + " collection from a backup. Until then, it deletes no object";
+        logger.error(message);
+        loss = Optional.of(new VicinalException(ErrorCode.DAMAGED_FILE, message));
       }
     }
     if (!retired.isEmpty()) {
       ledger.submit(new LedgerChange.Retire(retired));
     }
+    return loss;
   }
 }

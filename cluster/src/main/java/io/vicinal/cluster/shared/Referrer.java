@@ -2,33 +2,47 @@ package io.vicinal.cluster.shared;
 
 import io.vicinal.core.engine.collection.LocalCopies;
 import io.vicinal.core.engine.collection.LocalCopies.Copy;
+import io.vicinal.core.engine.collection.SegmentExchange.Offer;
+import io.vicinal.core.io.DamagedFileException;
+import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.shared.JobFolder;
 import io.vicinal.core.shared.SegmentReference;
 import io.vicinal.core.shared.SharedSegment;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gives each segment of a replica that is live in the ledger a {@link SegmentReference} to its
- * folder, whether the replica leads or follows. Only then may its files be evicted. One transfer at
- * a time uses it.
+ * folder, whether the replica leads or follows. Its files may then be evicted, and a copy of the
+ * replica may leave them out, so the replica must have verified the objects. One transfer at a time
+ * uses it.
  */
 final class Referrer {
+  private static final Logger logger = LoggerFactory.getLogger(Referrer.class);
+
   private final LedgerLog ledger;
+  private final ObjectHealth health;
+  private final SharedStore store;
   private final FolderHolds holds;
   private final LocalCopies copies;
 
   /** What the last complete call has covered; null before the first. */
   private volatile @Nullable Covered covered;
 
+  private boolean hasFoundFolders;
+
   private record Covered(long manifest, List<SharedSegment> live) {}
 
-  Referrer(LedgerLog ledger, FolderHolds holds) {
+  Referrer(LedgerLog ledger, ObjectHealth health, NodeSharing access) {
     this.ledger = ledger;
-    this.holds = holds;
+    this.health = health;
+    this.store = access.store();
+    this.holds = access.holds();
     this.copies = ledger.shard().engine().maintenance().copies();
   }
 
@@ -41,32 +55,59 @@ final class Referrer {
   }
 
   /** Writes the references that are missing, or that name an upload which was replaced. */
-  void referAll(SharedStore store) {
+  void referAll() {
     if (!isDue()) {
       return;
     }
     Covered before = present();
-    List<Copy> referring = copies.list().stream().filter(Copy::isPresent).toList();
-    if (covered == null) {
-      requireFolders(referring, before.live(), store);
-    }
-    Set<UUID> sealed = ledger.exchange().sealed();
+    List<Copy> referring = presentCopies();
+    List<Offer> offers = ledger.exchange().offers();
     for (SharedSegment segment : before.live()) {
-      List<Copy> own =
-          referring.stream()
-              .filter(each -> each.reference().segment().equals(segment.uuid()))
-              .toList();
-      boolean isCurrent =
-          !own.isEmpty()
-              && own.stream().allMatch(each -> each.reference().folder().equals(folder(segment)));
-      // A replica that depends on one folder must not trade it for an incomplete one.
-      if (sealed.contains(segment.uuid())
-          && !isCurrent
-          && (own.isEmpty() || store.objects(folder(segment)) >= segment.files())) {
+      Optional<SegmentDescriptor> own =
+          offers.stream()
+              .map(Offer::descriptor)
+              .filter(each -> each.uuid().equals(segment.uuid()))
+              .findAny();
+      if (own.isPresent() && !isCurrent(segment, referring) && isSound(segment, own.get())) {
         refer(segment);
       }
     }
     covered = before;
+  }
+
+  private List<Copy> presentCopies() {
+    return copies.list().stream().filter(Copy::isPresent).toList();
+  }
+
+  private boolean isCurrent(SharedSegment segment, List<Copy> referring) {
+    return referring.stream()
+        .map(Copy::reference)
+        .filter(each -> each.segment().equals(segment.uuid()))
+        .map(SegmentReference::folder)
+        .collect(Collectors.toSet())
+        .equals(Set.of(folder(segment)));
+  }
+
+  /** Reads the objects that could be evicted, unless an adoption has just read them. */
+  private boolean isSound(SharedSegment segment, SegmentDescriptor own) {
+    if (health.isSound(segment) || health.isDamaged(segment)) {
+      return health.isSound(segment);
+    }
+    try {
+      for (String file : own.filesWithBlockChecksums()) {
+        ledger.exchange().requireTransferWanted();
+        store.read(folder(segment), file, object -> own.verify(file, object));
+      }
+      health.foundSound(segment);
+      return true;
+    } catch (DamagedFileException e) {
+      // The objects of a retired segment may be deleted meanwhile.
+      if (ledger.applied().isLive(segment.job())) {
+        logger.warn("{} cannot use a shared object: {}", ledger.shard().name(), e.getMessage());
+        health.foundDamaged(segment);
+      }
+      return false;
+    }
   }
 
   private JobFolder folder(SharedSegment segment) {
@@ -87,11 +128,16 @@ final class Referrer {
 
   /**
    * A disk that was restored from an older copy has references that no census has seen. Such a
-   * replica must be copied anew. If the store lacks the live folders too, the fault is the store's.
+   * replica must be copied anew before it publishes them. If the store lacks the live folders too,
+   * the fault is the store's.
    */
-  private void requireFolders(List<Copy> referring, List<SharedSegment> live, SharedStore store) {
+  void requireFolders() {
+    if (hasFoundFolders) {
+      return;
+    }
+    List<SharedSegment> live = ledger.applied().segments();
     Set<JobFolder> folders = live.stream().map(this::folder).collect(Collectors.toSet());
-    for (Copy copy : referring) {
+    for (Copy copy : presentCopies()) {
       JobFolder folder = copy.reference().folder();
       if (!copy.evicted().isEmpty()
           && !folders.contains(folder)
@@ -101,5 +147,6 @@ final class Referrer {
         copies.reportLost(copy);
       }
     }
+    hasFoundFolders = true;
   }
 }

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Gives every directory of a node its backing store, and holds a folder while a file gets the name
- * of a {@link SegmentReference} to it. Every way of copying a segment passes through here.
+ * Gives every directory of a node its backing store, and holds a folder while a file gets or loses
+ * the name of a {@link SegmentReference} to it. Every way of copying a segment passes through here.
  */
 final class ReferringDirectory extends ForwardingDirectory {
   private final BackingStore backing;
@@ -74,6 +74,22 @@ final class ReferringDirectory extends ForwardingDirectory {
   @Override
   public void rename(String from, String to) {
     naming(to, () -> directory.rename(from, to));
+  }
+
+  /** A power failure must not bring back a reference that a census has missed. */
+  @Override
+  public void delete(String file) {
+    Optional<JobFolder> folder = SegmentReference.folderOf(file);
+    if (folder.isEmpty()) {
+      directory.delete(file);
+      return;
+    }
+    holds.during(
+        folder.get(),
+        () -> {
+          directory.delete(file);
+          directory.sync();
+        });
   }
 
   @Override

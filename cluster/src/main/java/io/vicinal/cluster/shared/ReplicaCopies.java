@@ -1,5 +1,6 @@
 package io.vicinal.cluster.shared;
 
+import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.core.engine.TimeSource;
 import io.vicinal.core.engine.collection.LocalCopies;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +43,9 @@ final class ReplicaCopies {
 
   private long searchedUntil;
   private List<Copy> listed = List.of();
-  private long listedVersion = -1;
+  private LocalCopies.@Nullable Version listedVersion;
+  private boolean isFailing;
+  private long failedAt;
 
   /** One evictable file, as it was at the last listing. */
   record File(ReplicaCopies replica, Copy copy, String name, boolean isSearched)
@@ -95,6 +99,36 @@ final class ReplicaCopies {
     return ledger.exchange().isShared();
   }
 
+  /**
+   * Whether a failure has made it pause. The other replicas go on, since the fault may be its own.
+   */
+  boolean isPaused() {
+    return isFailing && clock.nanoTime() - failedAt < ShardSharing.RETRY.toNanos();
+  }
+
+  /** Does some work, and pauses if that fails. Returns whether it has succeeded. */
+  boolean attempt(Runnable work) {
+    try {
+      work.run();
+      return true;
+    } catch (VicinalException e) {
+      if (shard().engine().hasEnded()) {
+        logger.debug("{} was closed while its cache changed", shard().name(), e);
+      } else if (!isFailing) {
+        logger.warn(
+            "{} cannot evict or fetch a shared file, and will try again: {}",
+            shard().name(),
+            e.getMessage());
+      }
+      if (e instanceof DamagedFileException) {
+        ledger.exchange().suspectDamage();
+      }
+      isFailing = true;
+      failedAt = clock.nanoTime();
+      return false;
+    }
+  }
+
   /** Lists the evictable files. It reads the disk only if the segments have changed. */
   List<File> files() {
     long now = clock.nanoTime();
@@ -103,12 +137,12 @@ final class ReplicaCopies {
     }
     evictedUntil.values().removeIf(time -> now - time >= 0);
     damagedUntil.values().removeIf(time -> now - time >= 0);
-    long version = copies.version();
-    if (listedVersion < 0) {
+    LocalCopies.Version version = copies.version();
+    if (listedVersion == null) {
       listed = copies.list();
       listed.forEach(copies::deleteUnfinished);
-    } else if (version != listedVersion && (isShared() || !listed.isEmpty())) {
-      // A replica gains references only while it is shared.
+    } else if (!version.equals(listedVersion)
+        && (ledger.exchange().isInUse() || !listed.isEmpty())) {
       listed = copies.list();
       // Older manifests keep the references of the segments that were replaced.
       ledger.exchange().deleteSuperseded();
@@ -140,6 +174,7 @@ final class ReplicaCopies {
       return;
     }
     copies.evict(file.copy(), file.name());
+    isFailing = false;
     evictedUntil.put(file.key(), clock.nanoTime() + EVICTED.toNanos());
   }
 
@@ -147,6 +182,7 @@ final class ReplicaCopies {
     try {
       JobFolder folder = file.copy().reference().folder();
       store.read(folder, file.name(), object -> copies.fetch(file.copy(), file.name(), object));
+      isFailing = false;
     } catch (DamagedFileException e) {
       reportDamage(file, e);
     }
@@ -166,9 +202,9 @@ final class ReplicaCopies {
       return;
     }
     logger.warn("{} cannot use a shared object: {}", shard().name(), damage.getMessage());
+    damagedUntil.put(file.key(), clock.nanoTime() + DAMAGED.toNanos());
     ledger.applied().segments().stream()
         .filter(live -> live.folder(shard().group()).equals(reference.folder()))
         .forEach(live -> ledger.reportUseless(live.job()));
-    damagedUntil.put(file.key(), clock.nanoTime() + DAMAGED.toNanos());
   }
 }

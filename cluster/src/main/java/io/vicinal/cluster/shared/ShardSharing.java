@@ -36,6 +36,7 @@ final class ShardSharing {
   private final LedgerLog ledger;
   private final SegmentExchange exchange;
   private final EnginePurge purge;
+  private final ObjectHealth health;
   private final Adopter adopter;
   private final Optional<NodeSharing> access;
   private final Optional<Publisher> publisher;
@@ -64,10 +65,11 @@ final class ShardSharing {
     this.ledger = ledger;
     this.exchange = ledger.exchange();
     this.purge = shard.engine().maintenance().purge();
-    this.adopter = new Adopter(ledger, clock);
+    this.health = new ObjectHealth(ledger, clock);
+    this.adopter = new Adopter(ledger, health, clock);
     this.access = access;
     this.publisher = access.map(some -> new Publisher(ledger, some));
-    this.referrer = access.map(some -> new Referrer(ledger, some.holds()));
+    this.referrer = access.map(some -> new Referrer(ledger, health, some));
     this.sweeps = new SweepSchedule(clock.nanoTime());
     this.clock = clock;
   }
@@ -82,6 +84,7 @@ final class ShardSharing {
     long now = clock.nanoTime();
     boolean leads = shard.isLeader();
     boolean follows = exchange.isShared() && !leads;
+    health.expire(now);
     adopter.observe(now);
     if (follows && access.isPresent()) {
       exchange.delegateAllBut(adopter.overdue(now));
@@ -149,6 +152,7 @@ final class ShardSharing {
 
   /** A full disk fails an adoption, and only segments with references can make room. */
   private void andRefer(Runnable work) {
+    referrer.ifPresent(Referrer::requireFolders);
     try {
       work.run();
     } catch (VicinalException e) {
@@ -163,7 +167,7 @@ final class ShardSharing {
   }
 
   private void refer() {
-    referrer.ifPresent(some -> some.referAll(required(access).store()));
+    referrer.ifPresent(Referrer::referAll);
   }
 
   private void report(Throwable cause) {
@@ -219,11 +223,11 @@ final class ShardSharing {
     if (!sweeps.isDue(clock.nanoTime())) {
       return;
     }
-    Optional<Census.Purge> question =
+    Optional<Census.Purge> purging =
         Optional.of(new Census.Purge(shard.group(), before.purge())).filter(any -> isPurging);
-    leftovers = required(publisher).sweep(question);
+    leftovers = required(publisher).sweep(purging);
     if (isPurging) {
-      leftovers.requireCensus();
+      leftovers.requireNoObstacle();
       sweptPurge = before.purge();
     }
     leftovers.obstacle().ifPresent(why -> logger.debug("{} keeps garbage", shard.name(), why));

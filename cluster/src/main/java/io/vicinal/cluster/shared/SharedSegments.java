@@ -134,8 +134,8 @@ public final class SharedSegments implements AutoCloseable {
   }
 
   /** Answers a round of another node's census. */
-  public ByteBuffer answerCensus(ByteBuffer question) {
-    return census.answer(question);
+  public ByteBuffer answerCensus(ByteBuffer request) {
+    return census.answer(request);
   }
 
   /** The counters of this node. */
@@ -168,7 +168,7 @@ public final class SharedSegments implements AutoCloseable {
     long known = departures.get();
     List<Leftovers> left = new ArrayList<>(List.of(parts.get().former().sweep()));
     replicas.values().forEach(replica -> left.add(replica.sweepLeftovers()));
-    left.forEach(Leftovers::requireCensus);
+    left.forEach(Leftovers::requireNoObstacle);
     if (left.stream().anyMatch(Leftovers::delayPurge)) {
       return false;
     }
@@ -238,9 +238,13 @@ public final class SharedSegments implements AutoCloseable {
     }
   }
 
-  /** Interrupts the transfers. Each engine waits for those that touch its files. */
+  /**
+   * Interrupts the transfers, and ends the waiting of log entries for the store. Each engine waits
+   * for the transfers and the evictions that touch its files.
+   */
   @Override
   public void close() {
+    collections.shards().forEach(shard -> shard.engine().stopWaitingForStore());
     transfers.shutdownNow();
     evictions.shutdown();
   }

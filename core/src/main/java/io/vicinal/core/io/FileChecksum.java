@@ -18,29 +18,34 @@ import java.util.zip.CRC32C;
 public record FileChecksum(long length, int crc32c) {
   private static final int BUFFER_LENGTH = 1 << 16;
 
+  /** The end of a framed file, which its footer's checksum does not cover. */
+  private static final int UNCOVERED_BYTES = FileFooter.LENGTH - FileFooter.CHECKSUM_OFFSET;
+
   /** Reads a file without frame and computes its checksum. */
   public static FileChecksum of(StorageDirectory directory, String name) {
-    return of(directory, name, 0);
+    try (ReadableFile file = directory.open(name)) {
+      return of(file, 0);
+    }
   }
 
   /** Reads a framed file and computes the checksum that its footer should have. */
   public static FileChecksum ofFramed(StorageDirectory directory, String name) {
-    return of(directory, name, FileFooter.LENGTH - FileFooter.CHECKSUM_OFFSET);
+    try (ReadableFile file = directory.open(name)) {
+      return of(file, UNCOVERED_BYTES);
+    }
   }
 
-  private static FileChecksum of(StorageDirectory directory, String name, int leftOut) {
+  private static FileChecksum of(ReadableFile file, int leftOut) {
     CRC32C crc = new CRC32C();
-    try (ReadableFile file = directory.open(name)) {
-      long length = file.length();
-      ByteBuffer buffer = ByteBuffer.allocate(BUFFER_LENGTH);
-      long end = length - leftOut;
-      for (long position = 0; position < end; position += buffer.limit()) {
-        buffer.clear().limit((int) Math.min(BUFFER_LENGTH, end - position));
-        file.read(position, buffer);
-        crc.update(buffer.flip());
-      }
-      return new FileChecksum(length, (int) crc.getValue());
+    long length = file.length();
+    ByteBuffer buffer = ByteBuffer.allocate(BUFFER_LENGTH);
+    long end = length - leftOut;
+    for (long position = 0; position < end; position += buffer.limit()) {
+      buffer.clear().limit((int) Math.min(BUFFER_LENGTH, end - position));
+      file.read(position, buffer);
+      crc.update(buffer.flip());
     }
+    return new FileChecksum(length, (int) crc.getValue());
   }
 
   /** The checksum as eight hexadecimal digits, which is how JSON documents hold it. */
@@ -68,11 +73,26 @@ public record FileChecksum(long length, int crc32c) {
     requireEqual(inFooter(directory, name), directory, name);
   }
 
+  /** As {@link #verify}, for a file that is open. */
+  public void verify(ReadableFile file) {
+    requireEqual(of(file, 0), file.location());
+  }
+
+  /** As {@link #verifyFramed}, for a file that is open. */
+  public void verifyFramed(ReadableFile file) {
+    requireEqual(of(file, UNCOVERED_BYTES), file.location());
+    requireEqual(inFooter(file), file.location());
+  }
+
   /** The length of a framed file and the checksum in its footer. The content is not read. */
   public static FileChecksum inFooter(StorageDirectory directory, String name) {
     try (ReadableFile file = directory.open(name)) {
-      return new FileChecksum(file.length(), FileFooter.read(file).checksum());
+      return inFooter(file);
     }
+  }
+
+  private static FileChecksum inFooter(ReadableFile file) {
+    return new FileChecksum(file.length(), FileFooter.read(file).checksum());
   }
 
   /**
@@ -81,8 +101,12 @@ public record FileChecksum(long length, int crc32c) {
    * @throws DamagedFileException when it is not
    */
   public void requireEqual(FileChecksum found, StorageDirectory directory, String name) {
+    requireEqual(found, directory.location() + "/" + name);
+  }
+
+  private void requireEqual(FileChecksum found, String location) {
     if (!equals(found)) {
-      throw new DamagedFileException(directory.location() + "/" + name, 0, "" + this, "" + found);
+      throw new DamagedFileException(location, 0, "" + this, "" + found);
     }
   }
 

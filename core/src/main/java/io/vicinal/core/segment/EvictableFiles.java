@@ -41,15 +41,12 @@ public final class EvictableFiles {
   public static SortedMap<String, Excerpt.Part> of(
       SegmentFiles segment, FileChecksum descriptor, BufferAllocator allocator, BlockCache cache) {
     SortedMap<String, Excerpt.Part> parts = new TreeMap<>();
-    Map<String, FileChecksum> files = segment.descriptor().files();
-    files.forEach(
-        (name, checksum) -> {
-          if (!ALWAYS_LOCAL.contains(name)
-              && !SegmentDescriptor.isChecksumsFile(name)
-              && files.containsKey(SegmentDescriptor.checksumsFile(name))) {
-            parts.put(name, new Excerpt.Part(checksum.length(), new RoaringBitmap()));
-          }
-        });
+    for (String name : segment.descriptor().filesWithBlockChecksums()) {
+      if (!ALWAYS_LOCAL.contains(name)) {
+        long length = segment.descriptor().checksum(name).length();
+        parts.put(name, new Excerpt.Part(length, new RoaringBitmap()));
+      }
+    }
     if (!parts.containsKey(RowsFile.FILE) || hasGraph(segment)) {
       return new TreeMap<>();
     }

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.slf4j.Logger;
@@ -80,15 +81,30 @@ public final class SegmentCopies {
   /** As {@link #verify}, for the files that a segment reads from its backing store. */
   public static void verifyEvicted(StorageDirectory segment) {
     SegmentDescriptor descriptor = SegmentDescriptor.read(segment);
-    StorageDirectory whole = BackedDirectory.of(segment);
-    for (String file : descriptor.files().keySet()) {
+    if (BackedDirectory.of(segment) instanceof BackedDirectory whole) {
       try {
-        if (!segment.exists(file)) {
-          descriptor.verify(whole, file);
-        }
+        descriptor.files().keySet().stream()
+            .filter(whole::isEvicted)
+            .forEach(file -> descriptor.verify(whole, file));
       } catch (DamagedFileException e) {
         throw new DamagedObjectException(e);
       }
+    }
+  }
+
+  /** As {@link #verifyEvicted}, but it only asks the store whether it has those files. */
+  public static void requireEvicted(StorageDirectory segment) {
+    Optional<SegmentReference> reference = SegmentReference.find(segment);
+    Set<String> lacking =
+        new TreeSet<>(reference.map(some -> some.evictedFrom(segment)).orElse(Set.of()));
+    if (lacking.isEmpty()) {
+      return;
+    }
+    String folder = reference.orElseThrow().folder().path();
+    lacking.removeAll(segment.backing().list(folder));
+    if (!lacking.isEmpty()) {
+      throw new DamagedObjectException(
+          new DamagedFileException(folder, 0, "the objects " + lacking, "none of them"));
     }
   }
 
@@ -99,13 +115,16 @@ public final class SegmentCopies {
   public static void link(StorageDirectory segment, StorageDirectory copy) {
     List<String> linked = new ArrayList<>();
     List<String> wanted = finishedFiles(segment);
-    for (List<String> before = List.of(); !wanted.equals(before); wanted = finishedFiles(segment)) {
-      before = wanted;
+    boolean hasChanged = true;
+    while (hasChanged) {
       for (String file : wanted) {
         if (!linked.contains(file) && linkIfPresent(segment, file, copy)) {
           linked.add(file);
         }
       }
+      List<String> now = finishedFiles(segment);
+      hasChanged = !now.equals(wanted);
+      wanted = now;
     }
     linked.removeAll(wanted);
     linked.forEach(copy::delete);

@@ -202,16 +202,28 @@ public record SegmentDescriptor(
 
   /** Reads a file of the segment and compares it with its checksum. */
   void verify(StorageDirectory directory, String file) {
-    verify(directory, file, file);
+    if (file.equals(RowsFile.FILE)) {
+      checksum(file).verify(directory, file);
+    } else {
+      checksum(file).verifyFramed(directory, file);
+    }
   }
 
-  /** The same for a copy of a file under another name. */
-  public void verify(StorageDirectory directory, String file, String copy) {
+  /** The same for a copy of a file elsewhere. */
+  public void verify(String file, ReadableFile copy) {
     if (file.equals(RowsFile.FILE)) {
-      checksum(file).verify(directory, copy);
+      checksum(file).verify(copy);
     } else {
-      checksum(file).verifyFramed(directory, copy);
+      checksum(file).verifyFramed(copy);
     }
+  }
+
+  /** The files whose blocks can be verified one by one. Only these can be evicted. */
+  public List<String> filesWithBlockChecksums() {
+    return files.keySet().stream()
+        .filter(file -> !isChecksumsFile(file) && files.containsKey(checksumsFile(file)))
+        .sorted()
+        .toList();
   }
 
   /** As {@link #verify}, and returns the checksums of the file's blocks. */

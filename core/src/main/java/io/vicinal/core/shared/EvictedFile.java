@@ -60,7 +60,7 @@ final class EvictedFile implements ReadableFile {
 
   private void readStored(long position, ByteBuffer run) {
     try {
-      StorePatience.retrying(() -> stored.read(position, run.clear()));
+      StoreRetry.retrying(() -> stored.read(position, run.clear()));
     } catch (DamagedFileException e) {
       throw new DamagedObjectException(e);
     }

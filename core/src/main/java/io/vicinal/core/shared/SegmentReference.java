@@ -76,11 +76,6 @@ public record SegmentReference(
     return evictable().stream().filter(file -> !directory.exists(file)).collect(Collectors.toSet());
   }
 
-  /** The same for another upload of the segment. */
-  public SegmentReference to(JobFolder other, FileChecksum otherDescriptor) {
-    return new SegmentReference(segment, other, otherDescriptor, excerpt);
-  }
-
   /**
    * Reads the reference of a segment, which another thread may replace or delete meanwhile.
    *

@@ -64,7 +64,11 @@ class SegmentReferenceTest {
   @Test
   void aReferenceToAnotherFolderReplacesTheFirst() {
     SegmentReference other =
-        reference.to(new JobFolder(FOLDER.group(), new UUID(0, 3)), reference.descriptor());
+        new SegmentReference(
+            SEGMENT,
+            new JobFolder(FOLDER.group(), new UUID(0, 3)),
+            reference.descriptor(),
+            reference.excerpt());
 
     other.write(disk);
 

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -26,7 +27,10 @@ import java.util.stream.IntStream;
  * applied without it. It sees the applied records, not writes that are under way. Thread safe.
  */
 public final class WriteAdmission {
+  /** The batches that wait for evicted rows at once. No write budget counts their copies. */
+  private static final int MOST_FETCHES = 4;
 
+  private final Semaphore fetches = new Semaphore(MOST_FETCHES);
   private final EngineState state;
   private final KnownSchemas schemas;
   private final Map<Integer, BatchValidator> validators = new ConcurrentHashMap<>();
@@ -74,11 +78,12 @@ public final class WriteAdmission {
    *     {@link ErrorCode#UNAVAILABLE} if the batch needs evicted rows, and the store is down
    */
   public void checkPatches(ByteBuffer message, int schemaId) {
-    if (state.hasEvictedRows()) {
-      // Not in turn with other batches, which would all wait for the store.
-      decode(message, schemaId, (batch, view) -> new EvictedRows(state).fetchFor(batch));
+    boolean hasPatches =
+        !EntryBatchFormat.hasColumns(message, schemas.batches(schemaId).schema(), "a write");
+    if (state.hasEvictedRows() && (hasPatches || EntryBatchFormat.hasGuard(message, "a write"))) {
+      fetchRows(message, schemaId);
     }
-    if (!EntryBatchFormat.hasColumns(message, schemas.batches(schemaId).schema(), "a write")) {
+    if (hasPatches) {
       decoded(
           message,
           schemaId,
@@ -87,6 +92,16 @@ public final class WriteAdmission {
               checkSizes(batch, view);
             }
           });
+    }
+  }
+
+  /** Not in turn with the other checks, which would all wait for the store. */
+  private void fetchRows(ByteBuffer message, int schemaId) {
+    fetches.acquireUninterruptibly();
+    try {
+      decode(message, schemaId, (batch, view) -> new EvictedRows(state).fetchFor(batch));
+    } finally {
+      fetches.release();
     }
   }
 

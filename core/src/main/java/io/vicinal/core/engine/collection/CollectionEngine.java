@@ -44,7 +44,7 @@ import io.vicinal.core.memory.Demand;
 import io.vicinal.core.segment.SegmentVersions;
 import io.vicinal.core.segment.SegmentWriter;
 import io.vicinal.core.shared.DamagedObjectException;
-import io.vicinal.core.shared.StorePatience;
+import io.vicinal.core.shared.StoreRetry;
 import io.vicinal.core.transaction.LogTime;
 import io.vicinal.core.transaction.PendingCommit;
 import io.vicinal.core.transaction.Step;
@@ -91,7 +91,7 @@ public final class CollectionEngine implements AutoCloseable {
   private final EngineSnapshots snapshots;
   private final Maintenance maintenance;
   private final RecallFile recallFile;
-  private final StorePatience patience;
+  private final StoreRetry storeRetry;
   private volatile LongSupplier logBytes = () -> 0;
 
   private final InstantSource clock;
@@ -117,7 +117,7 @@ public final class CollectionEngine implements AutoCloseable {
     this.checkpoints = checkpoints;
     this.lifetime = lifetime;
     this.rowSets = options.filterCache().open();
-    this.patience = new StorePatience(checkpoints.location());
+    this.storeRetry = new StoreRetry(checkpoints.location());
     this.recallFile = RecallFile.in(checkpoints.directory());
     RecallMonitor recall =
         new RecallMonitor(
@@ -274,7 +274,7 @@ public final class CollectionEngine implements AutoCloseable {
    */
   public List<BatchOutcome> apply(LogPosition position, List<EntryBatch> batches) {
     List<BatchOutcome> outcomes =
-        patiently(
+        retryingStore(
             () -> {
               batches.forEach(new EvictedRows(state)::fetchFor);
               return maintenance.withinLimits(() -> state.apply(position, batches));
@@ -287,7 +287,7 @@ public final class CollectionEngine implements AutoCloseable {
   public StepOutcome applyStep(LogPosition position, Step step) {
     boolean isBulk = steps.isBulk(step);
     StepOutcome outcome =
-        patiently(() -> maintenance.withinLimits(() -> steps.apply(position, step)));
+        retryingStore(() -> maintenance.withinLimits(() -> steps.apply(position, step)));
     if (step instanceof Step.Apply) {
       noteUntimed();
     }
@@ -307,9 +307,9 @@ public final class CollectionEngine implements AutoCloseable {
    * Does the work of a log entry, which waits while the store of evicted files is unavailable. A
    * damaged object counts as damage of this replica, which can go on only from another's state.
    */
-  public <T> T patiently(Supplier<T> entry) {
+  public <T> T retryingStore(Supplier<T> entry) {
     try {
-      return patience.during(entry);
+      return storeRetry.during(entry);
     } catch (DamagedObjectException e) {
       throw state.damage().inPresent(e.damage());
     }
@@ -323,7 +323,7 @@ public final class CollectionEngine implements AutoCloseable {
 
   /** Lets the present entry and all later ones fail if they need a store that is unavailable. */
   public void stopWaitingForStore() {
-    patience.end();
+    storeRetry.end();
   }
 
   private void noteUntimed() {

@@ -1,5 +1,6 @@
 package io.vicinal.core.engine.collection;
 
+import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.engine.Lifetime;
 import io.vicinal.core.engine.merge.Compactor;
@@ -11,7 +12,6 @@ import io.vicinal.core.io.AppendableFile;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.DiskLevels;
 import io.vicinal.core.io.FileChecksum;
-import io.vicinal.core.io.ForwardingDirectory;
 import io.vicinal.core.io.ReadableFile;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.manifest.Manifest.ManifestSegment;
@@ -33,7 +33,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -62,6 +61,9 @@ public final class LocalCopies {
    */
   public record Copy(long id, SegmentReference reference, Set<String> evicted, boolean isPresent) {}
 
+  /** What a listing depends on. */
+  public record Version(long manifest, long changes, List<Snapshot> snapshots) {}
+
   LocalCopies(
       EngineState state,
       Checkpoints checkpoints,
@@ -75,9 +77,9 @@ public final class LocalCopies {
     this.lifetime = lifetime;
   }
 
-  /** Grows whenever the result of {@link #list} changes, except by the delete of a snapshot. */
-  public long version() {
-    return checkpoints.manifestVersion() + changes.get();
+  /** Changes whenever the result of {@link #list} does. Asking waits for no checkpoint. */
+  public Version version() {
+    return new Version(checkpoints.manifestVersion(), changes.get(), snapshots.kept());
   }
 
   void searched() {
@@ -242,35 +244,7 @@ public final class LocalCopies {
    * @throws DamagedFileException if it differs from what the segment's descriptor says
    */
   public void verify(Copy copy, String file, ReadableFile object) {
-    StorageDirectory folder = new OneObject(checkpoints.directory(), file, object);
-    descriptor(copy).ifPresent(descriptor -> descriptor.verify(folder, file, file));
-  }
-
-  /** Shows an object under the name of its file. */
-  private static final class OneObject extends ForwardingDirectory {
-    private final String name;
-    private final ReadableFile object;
-
-    OneObject(StorageDirectory directory, String name, ReadableFile object) {
-      super(directory);
-      this.name = name;
-      this.object = object;
-    }
-
-    @Override
-    public String location() {
-      return object.location().replaceFirst(Pattern.quote("/" + name) + "$", "");
-    }
-
-    @Override
-    public StorageDirectory subdirectory(String other) {
-      throw new IllegalStateException(location() + " has no subdirectories");
-    }
-
-    @Override
-    public ReadableFile open(String file) {
-      return object;
-    }
+    descriptor(copy).ifPresent(descriptor -> descriptor.verify(file, object));
   }
 
   /** Counts it as damage of this replica that the store has lost the folder of a segment. */
@@ -279,10 +253,16 @@ public final class LocalCopies {
     throw state.damage().inPresent(new DamagedFileException(folder, 0, "objects", "none"));
   }
 
-  /** Whether a merge or an adoption reads a segment, so that its files cannot be evicted now. */
+  /**
+   * Whether a segment's files cannot be evicted now: a merge or an adoption reads them, or the next
+   * checkpoint must read them for an overlay.
+   */
   public boolean isBusy(Copy copy) {
     return checkpoints.withSaved(
-        saved -> present(saved, copy.id()).filter(compactor::isReading).isPresent());
+        saved ->
+            present(saved, copy.id())
+                .filter(each -> compactor.isReading(each) || state.hasOverlay(each))
+                .isPresent());
   }
 
   /**
@@ -319,7 +299,9 @@ public final class LocalCopies {
     try (AppendableFile output = created.get()) {
       object.copyTo(output, object.length());
       output.sync();
-      descriptor.orElseThrow().verify(directory.orElseThrow(), file, unfinished);
+      try (ReadableFile fetched = directory.orElseThrow().open(unfinished)) {
+        descriptor.orElseThrow().verify(file, fetched);
+      }
       change(
           copy.id(),
           files -> {

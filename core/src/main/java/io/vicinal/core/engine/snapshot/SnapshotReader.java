@@ -16,11 +16,13 @@ import io.vicinal.core.manifest.StateCopier;
 import io.vicinal.core.manifest.StateVerifier;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.Segment;
+import io.vicinal.core.segment.SegmentCopies;
 import io.vicinal.core.segment.SegmentDescriptor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
 
 /**
@@ -194,6 +196,7 @@ public final class SnapshotReader {
             // Others are about to depend on these files alone; and some may have been deleted while
             // they were copied.
             StateVerifier.verifyRecords(target, List.of(chosen.manifest()));
+            segments(target, chosen).forEach(SegmentCopies::requireEvicted);
           } catch (DamagedFileException e) {
             // The copy is about to go. If the original is damaged, the error must name that.
             verify(snapshot);
@@ -218,7 +221,13 @@ public final class SnapshotReader {
         () -> {
           requireNamed(saved);
           files.verify(saved, () -> saved(snapshot));
+          segments(directory, saved).forEach(SegmentCopies::verifyEvicted);
         });
+  }
+
+  private static Stream<StorageDirectory> segments(StorageDirectory home, SavedSnapshot snapshot) {
+    return snapshot.manifest().segments().stream()
+        .map(each -> home.subdirectory(SegmentDescriptor.directory(each.id())));
   }
 
   /** The verification of the engine's files. */

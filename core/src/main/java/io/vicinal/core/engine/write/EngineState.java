@@ -71,6 +71,7 @@ public final class EngineState {
 
   private volatile EngineView view;
   private volatile long growingBytes;
+  private volatile long growingRows;
   private volatile @Nullable CloseReason ending;
   private volatile PurgeState purge;
   private volatile Delegation delegation = Delegation.NONE;
@@ -376,8 +377,8 @@ public final class EngineState {
   }
 
   /** Rows in memory: of the growing segment and of those that are not sealed yet. */
-  public synchronized long growingRows() {
-    return growing().mapToLong(segment -> segment.rows().count()).sum();
+  public long growingRows() {
+    return growingRows;
   }
 
   /** The components in the same segments that get no index before they are sealed. */
@@ -515,6 +516,7 @@ public final class EngineState {
     memory.retain();
     view = EngineView.of(position, transactions, growing.schema(), segments, memory::release);
     growingBytes = growing().mapToLong(GrowingSegment::bytes).sum();
+    growingRows = growing().mapToLong(segment -> segment.rows().count()).sum();
     indexer.follow(growing().flatMap(segment -> segment.indexes().stream()).toList());
     account.count(segments, tombstones);
     before.close();

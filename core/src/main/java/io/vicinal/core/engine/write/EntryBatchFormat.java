@@ -184,6 +184,11 @@ public final class EntryBatchFormat {
     return BatchMessages.hasColumns(source, schema, location);
   }
 
+  /** Whether a batch has a guard. */
+  public static boolean hasGuard(ByteBuffer bytes, String location) {
+    return isGuarded(afterExtension(bytes, location));
+  }
+
   /** A view of the bytes without their extension header, if they have one. */
   private static ByteBuffer afterExtension(ByteBuffer bytes, String location) {
     ByteBuffer source = bytes.slice().order(ByteOrder.LITTLE_ENDIAN);

@@ -128,9 +128,10 @@ final class OverlayDraft implements AutoCloseable {
     return false;
   }
 
-  /** A segment has an overlay for one field at a time. */
+  /** A segment has one overlay at a time. No checkpoint may depend on an object store. */
   private boolean accepts(SegmentView segment) {
     return !isFull
+        && !segment.rows().isRemote()
         && segment.segment() instanceof SealedSegment sealed
         && sealed.rowBytes() <= VectorOverlay.MOST_SEGMENT_BYTES
         && VectorOverlay.canPay(segment.rows().count(), version.schema())

@@ -12,19 +12,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Has the thread that applies a log wait for an unavailable object store. A logged entry must be
- * applied, whereas any other reader fails. The thread carries the patience, because the reads
- * happen far below the interfaces that know about entries. Thread safe.
+ * applied, whereas any other reader fails. The thread carries this object, because the reads happen
+ * far below the interfaces that know about entries. Thread safe.
  */
-public final class StorePatience {
-  private static final Logger logger = LoggerFactory.getLogger(StorePatience.class);
+public final class StoreRetry {
+  private static final Logger logger = LoggerFactory.getLogger(StoreRetry.class);
   private static final Duration PAUSE = Duration.ofMillis(500);
-  private static final ThreadLocal<@Nullable StorePatience> BOUND = new ThreadLocal<>();
+  private static final ThreadLocal<@Nullable StoreRetry> BOUND = new ThreadLocal<>();
 
   private final String location;
   private final CountDownLatch ended = new CountDownLatch(1);
 
-  /** The patience of the engine in a directory. */
-  public StorePatience(String location) {
+  /** The retries of the engine in a directory. */
+  public StoreRetry(String location) {
     this.location = location;
   }
 
@@ -43,15 +43,15 @@ public final class StorePatience {
     ended.countDown();
   }
 
-  /** Runs a read, again and again if this thread is patient. */
+  /** Runs a read, again and again if this thread applies a log. */
   static void retrying(Runnable read) {
     for (boolean isFirst = true; ; isFirst = false) {
       try {
         read.run();
         return;
       } catch (VicinalException e) {
-        StorePatience patience = BOUND.get();
-        if (patience == null || e.code() != ErrorCode.UNAVAILABLE || !patience.pause(e, isFirst)) {
+        StoreRetry retry = BOUND.get();
+        if (retry == null || e.code() != ErrorCode.UNAVAILABLE || !retry.pause(e, isFirst)) {
           throw e;
         }
       }
