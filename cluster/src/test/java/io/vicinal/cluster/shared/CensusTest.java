@@ -27,11 +27,10 @@ class CensusTest {
 
   /** A node without replicas, at which something can happen just before it lists its disk. */
   private static final class Node implements Census.Member {
+    private final FaultyDirectory files = FaultyDirectory.create();
     private final BackedDisk disk =
         new BackedDisk(
-            FaultyDirectory.create(),
-            Optional.empty(),
-            ShardedOptions.within(MemoryBudget.ofHeap(1 << 30)));
+            files, Optional.empty(), ShardedOptions.within(MemoryBudget.ofHeap(1 << 30)));
     private final LocalCensus census = new LocalCensus(disk, List::of, group -> false);
     private Runnable beforeListing = () -> {};
 
@@ -72,6 +71,21 @@ class CensusTest {
         };
 
     assertThat(take().needs(FOLDER)).isTrue();
+  }
+
+  @Test
+  void aDeletedReferenceDoesNotComeBackAfterAPowerFailure() {
+    first.segment().create(REFERENCE).close();
+    first.segment().sync();
+    first.disk.directory().subdirectory("collection-1").sync();
+    first.disk.directory().sync();
+
+    first.segment().delete(REFERENCE);
+
+    for (FaultyDirectory.Unsynced unsynced : FaultyDirectory.Unsynced.values()) {
+      FaultyDirectory after = first.files.afterPowerFailure(unsynced, 1);
+      assertThat(after.subdirectory("collection-1").subdirectory("segment-1").list()).isEmpty();
+    }
   }
 
   @Test

@@ -41,6 +41,7 @@ import io.vicinal.core.shared.SharedLedger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +49,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -217,32 +219,26 @@ class EvictionIT extends SharingCluster {
 
   @Test
   void aDamagedObjectReplacesNoFileAndALostOneClosesNoReplica() {
-    AtomicReference<String> spoiled = new AtomicReference<>();
-    start(List.of("a"), 0);
-    way("a")
-        .before(
-            (verb, key) -> {
-              if (verb.equals("get")
-                  && key.endsWith("/rows.arrow")
-                  && spoiled.compareAndSet(null, key)) {
-                ByteBuffer bytes = store.get(key).orElseThrow();
-                store.put(key, bytes.put(100_000, (byte) ~bytes.get(100_000)));
-              }
-            });
-    cluster()
-        .node("a")
-        .createCollection(new CollectionSpec(NAME, SharingFixture.shared(SCHEMA, "true"), 1));
-    notes("a").upsert(records(0, ROWS, "first"));
-    notes("a").flush();
+    AtomicReference<String> spoiled = startAloneAndSpoilTheFirstUpload();
     await().atMost(PATIENCE).until(() -> isEvicted("a") && storedFolders().size() == 1);
     assertThat(rowsObject()).isNotEqualTo(spoiled.get());
     assertThat(Points.all(notes("a"))).isEqualTo(model);
 
     String key = rowsObject();
     ByteBuffer bytes = store.get(key).orElseThrow();
+    notes("a").createSnapshot("kept", Optional.empty());
     store.delete(key);
+    // What a later state has uploaded, before the node returned to an older disk.
+    String later = new JobFolder(shard("a").group(), new UUID(0, 1)).key("rows.arrow");
+    store.put(later, bytes.duplicate());
     restart("a");
     assertThatThrownBy(() -> Points.all(notes("a"))).hasMessageContainingAll(key, "put the object");
+    assertThatThrownBy(() -> notes("a").verifySnapshot("kept")).hasMessageContaining(key);
+    assertThatThrownBy(
+            () -> cluster().node("a").restoreCollection(NAME + "@kept", NAME, Existing.REPLACED))
+        .hasMessageContainingAll("rows.arrow", "put the object");
+    assertThatThrownBy(this::purge).hasMessageContaining("deletes no object");
+    assertThat(store.get(later)).isPresent();
 
     store.put(key, bytes);
     assertThat(Points.all(notes("a"))).isEqualTo(model);
@@ -275,6 +271,63 @@ class EvictionIT extends SharingCluster {
       node.admin().purges().purge(NAME, new Progress());
       assertThat(Points.all(node.collection(NAME))).isEqualTo(model);
     }
+  }
+
+  @Test
+  @Tag("slow") // SharedSegmentsIT has these steps without eviction.
+  void evictedRecordsSurviveANewKeyARollbackAndAnUndrop() {
+    encryption = TestKeys.under(1);
+    load();
+    NODES.forEach(node -> cluster().node(node).admin().retainDropped(Duration.ofDays(1)));
+    NODES.forEach(node -> cluster().node(node).admin().shared().changeKey(TestKeys.key(2)));
+    write(ROWS, 2 * ROWS, "second key");
+    shard(leader()).flush();
+    awaitEvicted();
+    Map<RecordId, VectorRecord> kept = new TreeMap<>(model);
+    notes("a").createSnapshot("kept", Optional.empty());
+    write(0, 2 * ROWS, "mistake");
+    shard(leader()).flush();
+
+    cluster().node("a").restoreCollection(NAME + "@kept", NAME, Existing.REPLACED);
+    cluster().node("a").dropCollection(NAME);
+    cluster().node("a").undropCollection(NAME);
+    purge();
+
+    NODES.forEach(node -> assertThat(Points.all(notes(node))).as(node).isEqualTo(kept));
+  }
+
+  @Test
+  void aSpoiledUploadIsReplacedAlthoughNothingIsEvicted() {
+    cacheBytes = OptionalLong.empty();
+    AtomicReference<String> spoiled = startAloneAndSpoilTheFirstUpload();
+
+    await().atMost(PATIENCE).until(() -> statistics("a").localBytes() > 0);
+
+    assertThat(spoiled.get()).isNotNull();
+    assertThat(shard("a").engine().maintenance().copies().list())
+        .noneMatch(copy -> spoiled.get().startsWith(copy.reference().folder().path()));
+  }
+
+  /** Loads one node, and returns the key of the spoiled object once there is one. */
+  private AtomicReference<String> startAloneAndSpoilTheFirstUpload() {
+    AtomicReference<String> spoiled = new AtomicReference<>();
+    start(List.of("a"), 0);
+    way("a")
+        .before(
+            (verb, key) -> {
+              if (verb.equals("get")
+                  && key.endsWith("/rows.arrow")
+                  && spoiled.compareAndSet(null, key)) {
+                ByteBuffer bytes = store.get(key).orElseThrow();
+                store.put(key, bytes.put(100_000, (byte) ~bytes.get(100_000)));
+              }
+            });
+    cluster()
+        .node("a")
+        .createCollection(new CollectionSpec(NAME, SharingFixture.shared(SCHEMA, "true"), 1));
+    notes("a").upsert(records(0, ROWS, "first"));
+    notes("a").flush();
+    return spoiled;
   }
 
   private void load() {

@@ -24,6 +24,7 @@ import io.vicinal.core.encryption.TestKeys;
 import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.engine.collection.EngineOptions;
 import io.vicinal.core.engine.collection.EnginePurge;
+import io.vicinal.core.engine.collection.LocalCopies;
 import io.vicinal.core.engine.collection.SegmentExchange;
 import io.vicinal.core.engine.view.VectorOverlay;
 import io.vicinal.core.io.DiskLevels;
@@ -39,6 +40,7 @@ import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.segment.SegmentFiles;
+import io.vicinal.core.shared.StoreFixture;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
@@ -111,6 +113,27 @@ final class VectorOverlayTest {
 
       assertThat(segments(trial)).containsExactly(ROWS - 200L, 200L);
       trial.compareAround(trial.engine::checkpoint);
+    }
+  }
+
+  @Test
+  void anOverlayAndAnEvictionExcludeEachOtherSoThatCheckpointsNeedNoStore() {
+    StoreFixture store = new StoreFixture();
+    try (BackfillTrial trial = loaded(store.backing(disk), IndexType.IVF, 1, 6000)) {
+      store.evict(trial.engine, store.upload(trial.engine));
+      trial.apply(trial.fills(range(0, 1000), "w"));
+
+      store.setDown(true);
+      trial.engine.checkpoint();
+
+      store.setDown(false);
+      trial.compare();
+    }
+    try (BackfillTrial trial = loaded(FaultyDirectory.create(), IndexType.IVF, 1, 6000)) {
+      LocalCopies.Copy copy = new StoreFixture().upload(trial.engine);
+      trial.apply(trial.fills(range(0, 1000), "w"));
+
+      assertThat(trial.engine.maintenance().copies().isBusy(copy)).isTrue();
     }
   }
 
