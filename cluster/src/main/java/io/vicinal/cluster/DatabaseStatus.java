@@ -8,6 +8,7 @@ import io.vicinal.cluster.health.NodeHealth;
 import io.vicinal.cluster.metadata.MetadataLog;
 import io.vicinal.cluster.raft.LogStatus;
 import io.vicinal.cluster.raft.LogStorage;
+import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.replica.ShardLocation;
 import io.vicinal.cluster.scrub.ScrubPass;
 import io.vicinal.cluster.search.CacheUse;
@@ -178,15 +179,21 @@ public final class DatabaseStatus {
         .reduce(MemoryUse.NONE, MemoryUse::plus);
   }
 
-  /** The records in this node's replicas, by the names of the open collections. */
+  /**
+   * The records in this node's replicas, by the names of the open collections. It leaves out a
+   * collection whose searches would read evicted files from an object store.
+   */
   public Map<String, Long> localRecords() {
     Map<String, Long> all = new TreeMap<>();
     for (OpenCollection each : served()) {
-      all.put(
-          each.entry().spec().name(),
-          each.shards().stream()
-              .mapToLong(shard -> shard.engine().reader().statistics().records())
-              .sum());
+      List<LocalShard> shards = each.shards();
+      if (shards.stream().noneMatch(shard -> shard.engine().maintenance().copies().areEvicted())) {
+        all.put(
+            each.entry().spec().name(),
+            shards.stream()
+                .mapToLong(shard -> shard.engine().reader().statistics().records())
+                .sum());
+      }
     }
     return all;
   }

@@ -40,10 +40,12 @@ import io.vicinal.core.shared.JobFolder;
 import io.vicinal.core.shared.SharedLedger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -118,6 +120,7 @@ class EvictionIT extends SharingCluster {
 
     write(0, 50, "replaced");
     delete(50, 100);
+    assertThat(cluster().node(node).status().localRecords()).as("to warm up on").isEmpty();
     assertUnavailable(() -> search(node, 2000));
     assertUnavailable(() -> Points.all(notes(node)));
     assertUnavailable(() -> notes(node).write(List.of(patchOf(200, "refused"))));
@@ -297,15 +300,33 @@ class EvictionIT extends SharingCluster {
   }
 
   @Test
+  void anUnmountedVolumeIsAnOutageAndNoDamage() throws Exception {
+    start(List.of("a"), 0);
+    loadAlone();
+    await().atMost(PATIENCE).until(() -> isEvicted("a"));
+    notes("a").write(List.of(patchOf(7, "patched")));
+    records(7, 8, "patched");
+
+    Path away = Files.move(bucket, folder.resolve("away"));
+    assertThatThrownBy(() -> Points.all(notes("a")))
+        .hasMessageContaining("mount its volume")
+        .isInstanceOfSatisfying(
+            VicinalException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE));
+    Files.move(away, bucket);
+
+    assertThat(Points.all(notes("a"))).isEqualTo(model);
+  }
+
+  @Test
   void aSpoiledUploadIsReplacedAlthoughNothingIsEvicted() {
     cacheBytes = OptionalLong.empty();
     AtomicReference<String> spoiled = startAloneAndSpoilTheFirstUpload();
 
     await().atMost(PATIENCE).until(() -> statistics("a").localBytes() > 0);
 
-    assertThat(spoiled.get()).isNotNull();
+    String key = Objects.requireNonNull(spoiled.get());
     assertThat(shard("a").engine().maintenance().copies().list())
-        .noneMatch(copy -> spoiled.get().startsWith(copy.reference().folder().path()));
+        .noneMatch(copy -> key.startsWith(copy.reference().folder().path()));
   }
 
   /** Loads one node, and returns the key of the spoiled object once there is one. */
@@ -322,12 +343,16 @@ class EvictionIT extends SharingCluster {
                 store.put(key, bytes.put(100_000, (byte) ~bytes.get(100_000)));
               }
             });
+    loadAlone();
+    return spoiled;
+  }
+
+  private void loadAlone() {
     cluster()
         .node("a")
         .createCollection(new CollectionSpec(NAME, SharingFixture.shared(SCHEMA, "true"), 1));
     notes("a").upsert(records(0, ROWS, "first"));
     notes("a").flush();
-    return spoiled;
   }
 
   private void load() {

@@ -5,7 +5,10 @@ import io.vicinal.api.VicinalException;
 import java.nio.ByteBuffer;
 import java.util.Set;
 
-/** Stands for the store of a process that has none. */
+/**
+ * Stands for the store of a process that has none. It fails as a store that is down does, so that a
+ * replica waits instead of stopping.
+ */
 final class NoBackingStore implements BackingStore {
   @Override
   public ReadableFile open(String folder, String name, long length) {
@@ -22,7 +25,7 @@ final class NoBackingStore implements BackingStore {
 
   private static VicinalException refusal(String key) {
     return new VicinalException(
-        ErrorCode.INVALID_CONFIGURATION,
+        ErrorCode.UNAVAILABLE,
         ("Cannot read %s: it is in the store of shared segments, and this process has no"
                 + " shared.location; configure the location of its cluster")
             .formatted(key));

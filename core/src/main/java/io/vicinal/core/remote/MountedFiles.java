@@ -24,11 +24,18 @@ final class MountedFiles implements RemoteFiles {
   private static final int PIECE_BYTES = 32 << 10;
 
   private final Path root;
+  private final Runnable requireVolume;
 
   /** Of the files that were read: resolving a path takes several times as long as a read. */
   private final Map<String, Path> resolved = new ConcurrentHashMap<>();
 
-  MountedFiles(Path root) {
+  /**
+   * Touches no file yet.
+   *
+   * @param requireVolume runs when a file is absent, and throws if that only means an outage
+   */
+  MountedFiles(Path root, Runnable requireVolume) {
+    this.requireVolume = requireVolume;
     this.root = root;
   }
 
@@ -44,6 +51,7 @@ final class MountedFiles implements RemoteFiles {
     try {
       directory = FileSystemDirectory.openReadOnly(resolve(folder));
     } catch (NoSuchFileException e) {
+      requireVolume.run();
       return lengths;
     } catch (IOException e) {
       throw failure(folder, e);
@@ -77,6 +85,7 @@ final class MountedFiles implements RemoteFiles {
         target.position(target.position() + count);
       }
     } catch (NoSuchFileException e) {
+      requireVolume.run();
       throw missing(path);
     } catch (IOException e) {
       throw failure(path, e);

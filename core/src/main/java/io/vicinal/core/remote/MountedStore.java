@@ -144,8 +144,7 @@ final class MountedStore implements SegmentStore {
 
   @Override
   public RemoteFiles reader() {
-    requireRoot();
-    return new MountedFiles(root);
+    return new MountedFiles(root, this::requireRoot);
   }
 
   private Path resolve(String key) {

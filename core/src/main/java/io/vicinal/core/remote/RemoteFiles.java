@@ -32,6 +32,6 @@ public interface RemoteFiles {
 
   /** The files below a folder of a mounted file system. */
   static RemoteFiles of(Path folder) {
-    return new MountedFiles(folder.toAbsolutePath().normalize());
+    return new MountedFiles(folder.toAbsolutePath().normalize(), () -> {});
   }
 }

@@ -368,7 +368,7 @@ final class RatisStateMachine extends BaseStateMachine {
   VicinalException stopped() {
     return new VicinalException(
         ErrorCode.READ_ONLY,
-        name + " takes no more writes: " + cause() + "; it does after " + remedy(),
+        name + " takes no more writes: " + cause() + ". It takes writes again after " + remedy(),
         failure);
   }
 
@@ -376,7 +376,7 @@ final class RatisStateMachine extends BaseStateMachine {
     Throwable cause = failure;
     return cause != null && cause.getCause() instanceof OutOfMemoryError
         ? "a restart with more memory (-Xmx, -XX:MaxDirectMemorySize)"
-        : "a restart that succeeds, or in a cluster when a full disk has room";
+        : "a restart. If the disk was full, a node of a cluster also recovers once there is room";
   }
 
   private String cause() {

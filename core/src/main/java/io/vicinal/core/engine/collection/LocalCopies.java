@@ -82,6 +82,11 @@ public final class LocalCopies {
     return new Version(checkpoints.manifestVersion(), changes.get(), snapshots.kept());
   }
 
+  /** Whether the present records have an evicted file. */
+  public boolean areEvicted() {
+    return state.hasEvictedRows();
+  }
+
   void searched() {
     if (!isSearched) {
       isSearched = true;
