@@ -40,20 +40,23 @@ def compare(rows: int, s3: store.Store, folder: pathlib.Path) -> list[str]:
         with processes.cluster(count, folder, options=flags) as nodes:
             collection.create(nodes, NAME, is_shared=is_shared)
             cpu, compilers = zip(*sorted(_load(nodes, rows), reverse=True), strict=True)
+            segments = [collection.client(node, NAME).segments() for node in nodes]
             stored = _bytes(s3.folder / "objects" / store.BUCKET)
-            share = stored / max(node.shard_bytes() for node in nodes)
+            replica = min(node.shard_bytes() for node in nodes)
             uploaded = sum(node.metric(collection.UPLOADED) for node in nodes)
         alone = alone or sum(cpu)
         lines.append(
             [
                 way,
+                ", ".join(map(str, segments)),
                 " + ".join(f"{each:.0f}" for each in cpu),
                 " + ".join(f"{each:.0f}" for each in compilers),
                 f"{sum(cpu) / alone:.2f}",
-                f"{share:.2f}" if is_shared else "",
+                f"{replica / 1e6:,.0f}",
+                f"{stored / replica:.2f}" if is_shared else "",
                 f"{uploaded / stored:.2f}" if is_shared else "",
             ]
         )
-    heads = ["way", "CPU of each node, s", "of which JIT", "against one node"]
-    heads += ["store against one replica", "uploads against store"]
+    heads = ["way", "segments", "CPU of each node, s", "of which JIT", "against one node"]
+    heads += ["smallest replica, MB", "store against that", "uploads against store"]
     return list(tables.table(heads, lines))
