@@ -13,6 +13,8 @@ FORMAT_VERSION = 17
 NAMES = {"plain": False, "shared": True}
 # The number of a batch that no collection reaches.
 QUERY_BATCH = 1 << 30
+# A shared shard was seen to begin its merge at rest up to a minute after its last segment.
+REST_SECONDS = 2 * engines.REST_SECONDS
 UPLOADED = 'vicinal_shared_bytes_total{direction="upload"}'
 
 
@@ -59,7 +61,7 @@ def load(nodes: list[processes.Node], name: str, batches: int) -> None:
 
 def settle(nodes: list[processes.Node], name: str) -> None:
     flush(nodes, name)
-    engines.await_idle(nodes, engines.REST_SECONDS)
+    engines.await_idle(nodes, REST_SECONDS)
 
 
 def flush(nodes: list[processes.Node], name: str) -> None:
