@@ -13,7 +13,7 @@ FORMAT_VERSION = 17
 NAMES = {"plain": False, "shared": True}
 # The number of a batch that no collection reaches.
 QUERY_BATCH = 1 << 30
-# A shared shard was seen to begin its merge at rest up to a minute after its last segment.
+# A shared shard may begin its merge at rest as late as a minute after its last segment.
 REST_SECONDS = 2 * engines.REST_SECONDS
 UPLOADED = 'vicinal_shared_bytes_total{direction="upload"}'
 
