@@ -92,7 +92,10 @@ def test_the_store_gets_the_files_of_a_segment_once_it_allows_that(site: Site) -
     wait(lambda: is_published(site) and metric(node, "vicinal_shared_failing_replicas") == 0)
 
     (segment,) = node.data.glob("collection-*/shard-0/segment-*")
-    assert objects(site) == {file.name: file.read_bytes() for file in segment.iterdir()}
+    wait(lambda: any(segment.glob("shared-*.ref")))
+    (reference,) = segment.glob("shared-*.ref")
+    files = set(segment.iterdir()) - {reference, segment / "excerpt.bin"}
+    assert objects(site) == {file.name: file.read_bytes() for file in files}
     described = node.ask("/v1/collections/books")
     assert '"vicinal.shared": "true"' in json.dumps(described)
     with vicinal.connect(node.flight, api_key=ADMIN) as database:
