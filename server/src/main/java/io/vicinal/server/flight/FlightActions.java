@@ -300,11 +300,7 @@ final class FlightActions {
       case Actions.COMMIT_PARTS -> commit(Json.readRequest(body, CommitDocument.class, "body"));
       case Actions.LIST_PARTS -> parts(Json.readRequest(body, OwnerReference.class, "body"));
       case Actions.DISCARD_PARTS -> discard(Json.readRequest(body, PartsReference.class, "body"));
-      case Actions.FLUSH -> {
-        CollectionReference reference = reference(body);
-        database.collection(reference.collection()).flush();
-        yield reference;
-      }
+      case Actions.FLUSH -> flush(reference(body));
       case Actions.COMPACT -> new CompactionDocument(batches(body).compact());
       case Actions.PURGE -> purge(reference(body).collection());
       case Actions.BACKFILL -> backfill(CollectionCall.parse(body, BackfillRequest.class));
@@ -330,6 +326,11 @@ final class FlightActions {
 
   private CollectionDescription attach(AttachDocument wanted) {
     return CollectionDescription.of(wanted.attachIn(database));
+  }
+
+  private CollectionReference flush(CollectionReference reference) {
+    database.collection(reference.collection()).flush();
+    return reference;
   }
 
   private CollectionReference drop(CollectionReference reference) {
