@@ -86,6 +86,7 @@ import io.vicinal.protocol.collection.NewAttributes;
 import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.collection.ReadColumns;
 import io.vicinal.protocol.collection.SchemaKey;
+import io.vicinal.protocol.collection.VersionLease;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.records.DeleteDocument;
 import io.vicinal.protocol.records.PatchDocument;
@@ -645,6 +646,19 @@ public final class RemoteCollection implements VectorCollection {
     byte[] answer =
         connection.attempt(Effect.NONE, () -> connection.longAction(Actions.PURGE, body));
     return Json.readResponse(answer, PurgeDocument.class);
+  }
+
+  /**
+   * Has a shared collection publish a version with every write that was acknowledged before, for a
+   * reader of its store. It waits for the uploads.
+   *
+   * @param keepHours for how long the version stays, unless the collection is purged or dropped
+   */
+  public VersionLease leaseVersion(int keepHours) {
+    byte[] body = Json.write(new VersionLease.Request(name(), keepHours));
+    byte[] answer =
+        connection.attempt(Effect.NONE, () -> connection.longAction(Actions.LEASE_VERSION, body));
+    return Json.readResponse(answer, VersionLease.class);
   }
 
   /**

@@ -6,6 +6,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.alter.DroppedCollections;
 import io.vicinal.cluster.assembly.NodeParts;
 import io.vicinal.cluster.backup.EmbeddingCheckpoint;
+import io.vicinal.cluster.backup.Promotion;
 import io.vicinal.cluster.collection.OpenCollection;
 import io.vicinal.cluster.job.Jobs;
 import io.vicinal.cluster.job.Purges;
@@ -269,6 +270,12 @@ public final class ClusterAdmin {
   /** The uploads and downloads of shared collections. */
   public SharedSegments shared() {
     return parts.shared();
+  }
+
+  /** See {@link Promotion}. */
+  public Promotion.Result promote(String collection) {
+    return new Promotion(parts.lifecycle(), parts.backups(), shared().versions())
+        .promote(collection);
   }
 
   /** The collections that are retained. */

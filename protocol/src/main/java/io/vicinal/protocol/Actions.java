@@ -24,6 +24,7 @@ import io.vicinal.protocol.collection.ModelChangeRequest;
 import io.vicinal.protocol.collection.NewName;
 import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.collection.SchemaUpdate;
+import io.vicinal.protocol.collection.VersionLease;
 import io.vicinal.protocol.records.DeleteDocument;
 import io.vicinal.protocol.records.PatchDocument;
 import io.vicinal.protocol.records.PutAcknowledgement;
@@ -148,6 +149,9 @@ public final class Actions {
 
   /** {@link CollectionReference} to {@link PurgeDocument}. */
   public static final String PURGE = "purge";
+
+  /** {@link VersionLease.Request} to {@link VersionLease}. */
+  public static final String LEASE_VERSION = "lease-version";
 
   /** {@link BackfillRequest} to {@link BackfillResult} or {@link BackfillEstimate}. */
   public static final String BACKFILL = "backfill";

@@ -314,7 +314,8 @@ public final class Node implements AutoCloseable {
   private SharedLocation openSharedStore(NodeConfiguration.Sharing place) {
     SegmentStore store = S3SegmentStore.orMounted(place, System.getenv());
     sharedStore = store;
-    return new SharedLocation(store, configuration.dataDirectory(), place.cacheBytes());
+    return new SharedLocation(
+        store, configuration.dataDirectory(), place.cacheBytes(), place.versions());
   }
 
   private Optional<UUID> uuidOf(String collection) {

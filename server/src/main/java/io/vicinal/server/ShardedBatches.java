@@ -6,6 +6,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.ShardContents;
+import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
@@ -18,6 +19,7 @@ import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.backup.EmbeddingCheckpoint;
 import io.vicinal.cluster.job.Job;
 import io.vicinal.cluster.peer.Feature;
+import io.vicinal.cluster.shared.SharedVersions;
 import io.vicinal.cluster.transaction.ShardedStaging;
 import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.catalog.ShardNodes;
@@ -29,6 +31,7 @@ import io.vicinal.protocol.backfill.FillDocument;
 import io.vicinal.protocol.collection.ModelChangeReport;
 import io.vicinal.protocol.collection.ModelChangeRequest;
 import io.vicinal.protocol.collection.PurgeDocument;
+import io.vicinal.protocol.collection.VersionLease;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.server.backfill.Backfills;
 import io.vicinal.server.backup.ConfiguredStore;
@@ -37,6 +40,7 @@ import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
 import io.vicinal.server.flight.scan.BatchSource;
 import io.vicinal.server.model.ModelChanges;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -261,6 +265,14 @@ final class ShardedBatches implements BatchDatabase {
     public ModelChangeReport changeModel(ModelChangeRequest request) {
       Job job = modelChanges.start(sharded.name(), request);
       return Json.read(job.await(), ModelChangeReport.class, "the result of job " + job.id());
+    }
+
+    @Override
+    public VersionLease leaseVersion(Duration keep) {
+      SnapshotAddress.requireCollection(sharded.name());
+      SharedVersions versions = cluster.admin().shared().versions();
+      return new VersionLease(
+          versions.areEncrypted() ? null : versions.publish(sharded.name(), keep).manifest());
     }
 
     @Override

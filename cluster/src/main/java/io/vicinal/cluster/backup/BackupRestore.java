@@ -40,6 +40,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -215,6 +216,21 @@ public final class BackupRestore {
             RestoredFormats.requiredFeature(preparedFiles.directory(files), backup.schemas()),
             "backup '" + backup.address() + "'");
     backups.progress().checkCancelled();
+  }
+
+  /**
+   * Creates a collection whose shards begin on this node.
+   *
+   * @param writing fills the directories of the shards, which it is given by their numbers
+   */
+  CollectionLayout createFrom(
+      CollectionSpec spec, SchemaHistory schemas, Consumer<IntFunction<StorageDirectory>> writing) {
+    return createWith(
+        spec,
+        schemas,
+        () -> replaced(spec.name(), Existing.KEPT),
+        files -> placeHere(files, spec.shards()),
+        files -> writing.accept(shard -> preparedFiles.shard(files, shard)));
   }
 
   /** Refuses a backup of a cluster while some node is of a release that has none. */

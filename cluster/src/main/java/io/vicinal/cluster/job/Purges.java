@@ -82,6 +82,14 @@ public record Purges(LocalPurges local, Jobs jobs) {
   private Remains purge(CollectionLayout layout, Progress progress) {
     layout.requireNoPendingSplit();
     UUID purged = request(layout);
+    Remains remains = await(layout, purged, progress);
+    // The former versions have kept objects, which the nodes delete when they are asked again.
+    return local.shared().versions().replaceAfterPurge(layout)
+        ? await(layout, purged, progress)
+        : remains;
+  }
+
+  private Remains await(CollectionLayout layout, UUID purged, Progress progress) {
     Map<String, Long> silentSince = new TreeMap<>();
     for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
       progress.checkCancelled();

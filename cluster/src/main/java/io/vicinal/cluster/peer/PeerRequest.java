@@ -142,6 +142,8 @@ public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
      * Feature#SHARED_SEGMENTS}.
      */
     CENSUS(111),
+    /** To take a {@link VersionStep} as the leader. It needs {@link Feature#SHARED_SEGMENTS}. */
+    SHARED_VERSION(112),
     /**
      * To write batches without patches and conditions, all or none; the body is an entry of them.
      * It needs {@link Feature#WRITE_ALL}.

@@ -11,6 +11,7 @@ import io.vicinal.cluster.node.Futures;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.peer.DigestStep;
 import io.vicinal.cluster.peer.PeerRequest;
+import io.vicinal.cluster.peer.VersionStep;
 import io.vicinal.cluster.raft.Applied;
 import io.vicinal.cluster.raft.HistoryConflict;
 import io.vicinal.cluster.raft.ReplicatedLog;
@@ -32,11 +33,13 @@ import io.vicinal.core.engine.collection.ShardReader;
 import io.vicinal.core.engine.search.ShardSearcher;
 import io.vicinal.core.transaction.CommitRange;
 import io.vicinal.core.transaction.PendingCommit;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.apache.arrow.memory.BufferAllocator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -392,6 +395,11 @@ public abstract sealed class LocalShard implements ServedShard
   public void flush() {
     engine.checkpoint();
     log.trim();
+  }
+
+  /** See {@link SnapshotParticipant#serveVersions}. */
+  public void serveVersions(Function<VersionStep, CompletableFuture<ByteBuffer>> steps) {
+    asLeader.snapshots().serveVersions(steps);
   }
 
   /** Removes deleted values from the files of this replica. */

@@ -5,6 +5,7 @@ import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.peer.SnapshotStep;
+import io.vicinal.cluster.peer.VersionStep;
 import io.vicinal.cluster.raft.Applied;
 import io.vicinal.cluster.search.remote.RemoteShardReads;
 import io.vicinal.cluster.shard.SnapshotAccess;
@@ -68,6 +69,12 @@ record RemoteSnapshots(
   @Override
   public boolean keepsProperties() {
     return requests.keepsProperties();
+  }
+
+  @Override
+  public CompletableFuture<Applied> stepVersion(VersionStep step) {
+    requireOpen.run();
+    return requests.stepVersion(step);
   }
 
   @Override

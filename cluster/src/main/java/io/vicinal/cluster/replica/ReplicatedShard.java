@@ -13,6 +13,7 @@ import io.vicinal.cluster.leader.ReadBarrier;
 import io.vicinal.cluster.node.Futures;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.SnapshotStep;
+import io.vicinal.cluster.peer.VersionStep;
 import io.vicinal.cluster.raft.Applied;
 import io.vicinal.cluster.snapshot.SnapshotParticipant;
 import io.vicinal.core.engine.FutureValue;
@@ -142,6 +143,11 @@ final class ReplicatedShard extends LocalShard {
     @Override
     public boolean keepsProperties() {
       return requests.keepsProperties();
+    }
+
+    @Override
+    public CompletableFuture<Applied> stepVersion(VersionStep step) {
+      return requests.stepVersion(step);
     }
 
     @Override

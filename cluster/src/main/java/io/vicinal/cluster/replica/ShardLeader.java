@@ -6,6 +6,7 @@ import io.vicinal.cluster.node.Futures;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.SnapshotStep;
+import io.vicinal.cluster.peer.VersionStep;
 import io.vicinal.cluster.raft.Applied;
 import io.vicinal.cluster.raft.ReplicatedLog;
 import io.vicinal.cluster.raft.entry.EntryHeader;
@@ -50,6 +51,10 @@ record ShardLeader(
           snapshots.admit(() -> answerNow(request));
       case STEP -> snapshots.admitStep(request.body(), () -> answerNow(request));
       case CUT -> snapshotStep(SnapshotStep.decode(request.body()));
+      case SHARED_VERSION -> {
+        freeze.requireThawed();
+        yield snapshots.answer(VersionStep.decode(request.body()));
+      }
       default -> answerNow(request);
     };
   }
@@ -117,6 +122,7 @@ record ShardLeader(
           FOLLOW_CATALOG,
           PURGE_STATE,
           CENSUS,
+          SHARED_VERSION,
           PREPARE_SPLIT,
           CHECK_SPLIT,
           DIVIDE,

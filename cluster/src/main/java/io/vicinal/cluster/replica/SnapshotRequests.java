@@ -8,6 +8,7 @@ import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.SnapshotStep;
+import io.vicinal.cluster.peer.VersionStep;
 import io.vicinal.cluster.raft.Applied;
 import io.vicinal.cluster.raft.entry.LogEntry;
 import io.vicinal.cluster.raft.entry.SnapshotEntries;
@@ -47,6 +48,10 @@ record SnapshotRequests(UUID group, LeaderChannel leader) {
 
   CompletableFuture<Applied> step(SnapshotStep step) {
     return leader.call(new PeerRequest(Kind.CUT, group, step.encode()));
+  }
+
+  CompletableFuture<Applied> stepVersion(VersionStep step) {
+    return leader.call(new PeerRequest(Kind.SHARED_VERSION, group, step.encode()));
   }
 
   /** Deletes a snapshot, on every member; says whether there was that one. */

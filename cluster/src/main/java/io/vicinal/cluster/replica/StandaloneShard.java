@@ -7,6 +7,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.leader.LeaderChannel;
 import io.vicinal.cluster.leader.StandaloneLeader;
 import io.vicinal.cluster.peer.SnapshotStep;
+import io.vicinal.cluster.peer.VersionStep;
 import io.vicinal.cluster.raft.Applied;
 import io.vicinal.cluster.snapshot.SnapshotParticipant;
 import java.util.Optional;
@@ -97,6 +98,11 @@ final class StandaloneShard extends LocalShard {
     @Override
     public boolean keepsProperties() {
       return requests.keepsProperties();
+    }
+
+    @Override
+    public CompletableFuture<Applied> stepVersion(VersionStep step) {
+      return requests.stepVersion(step);
     }
 
     @Override

@@ -18,14 +18,15 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The states of shards that other members copy from this one. Each is linked into a directory of
- * its own, where it does not change. It goes when it was copied, when nobody has asked for any of
- * it for a while, and with the next start. Thread safe.
+ * The states of shards that other members copy from this one, or that go into a version. Each is
+ * linked into a directory of its own, where it does not change. It goes when it was copied, when
+ * nobody has asked for any of it for a while, and with the next start. Thread safe.
  */
 public final class StateOffers {
   private static final Logger logger = LoggerFactory.getLogger(StateOffers.class);
@@ -127,6 +128,18 @@ public final class StateOffers {
     } catch (RuntimeException e) {
       end(offer);
       throw e;
+    }
+  }
+
+  /** Gives some work an empty directory for files of a shard, and deletes it afterwards. */
+  public <T> T withDirectory(UUID group, Function<StorageDirectory, T> work) {
+    UUID offer = UUID.randomUUID();
+    groups.put(offer, group);
+    try {
+      return work.apply(directory.subdirectory(PREFIX + offer));
+    } finally {
+      delete(PREFIX + offer);
+      groups.remove(offer);
     }
   }
 

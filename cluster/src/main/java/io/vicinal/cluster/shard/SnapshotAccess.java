@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.peer.SnapshotStep;
+import io.vicinal.cluster.peer.VersionStep;
 import io.vicinal.cluster.raft.Applied;
 import io.vicinal.core.io.StorageDirectory;
 import java.util.List;
@@ -50,6 +51,9 @@ public interface SnapshotAccess {
 
   /** Has its leader take a step of a snapshot of several shards. */
   CompletableFuture<Applied> step(SnapshotStep step);
+
+  /** Has its leader take a step of a version of a shared collection. */
+  CompletableFuture<Applied> stepVersion(VersionStep step);
 
   /** Deletes a snapshot, on every member; says whether there was that one. */
   boolean delete(Snapshot snapshot);

@@ -5,6 +5,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.core.io.BackingStore;
 import io.vicinal.core.io.MappedRegion;
 import io.vicinal.core.io.ReadableFile;
+import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.memory.Reservation;
@@ -88,10 +89,20 @@ final class EvictedObjects implements BackingStore {
     return pages == null ? 0 : pages.cache().statistics().fetchedBytes();
   }
 
-  private synchronized ReadableFile cache(OpenObject object) {
+  /** Reads other files through the same pages, until {@link #forgetDirectories}. */
+  synchronized StorageDirectory directory(RemoteFiles files) {
+    return ranges(files.location("")).directory(files);
+  }
+
+  /** Has the next purge remove the pages that were read through {@link #directory}. */
+  synchronized void forgetDirectories() {
+    hasPagesOfClosedFiles = true;
+  }
+
+  private RangeCache ranges(String wanted) {
     if (isClosed) {
       throw new VicinalException(
-          ErrorCode.UNAVAILABLE, "Cannot read " + object.key + ": the node is stopping");
+          ErrorCode.UNAVAILABLE, "Cannot read " + wanted + ": the node is stopping");
     }
     if (pages == null) {
       Path directory = location.pageDirectory();
@@ -101,11 +112,16 @@ final class EvictedObjects implements BackingStore {
               : RangeCache.open(directory, pageBytes);
       pages = new Pages(cache, budget.charge(MemoryPart.CACHES, RangeCache.memoryBytes(pageBytes)));
     }
+    return pages.cache();
+  }
+
+  private synchronized ReadableFile cache(OpenObject object) {
+    RangeCache cache = ranges(object.key);
     ReadableFile cached = object.cached;
     if (cached == null) {
       RemoteFiles ranges =
           new ObjectRanges(location.store().reader(), keys, breaker, object.length);
-      cached = pages.cache().file(ranges, object.key, object.length);
+      cached = cache.file(ranges, object.key, object.length);
       object.cached = cached;
     }
     return cached;

@@ -17,7 +17,10 @@ record Leftovers(boolean exist, boolean delayPurge, Optional<VicinalException> o
 
   /** Deletes those of some folders that no node needs. Their shards' ledgers must lack them. */
   static Leftovers ofDeleting(
-      List<JobFolder> garbage, StoredObjects stored, Census census, Optional<Census.Purge> purge) {
+      List<JobFolder> garbage,
+      StoredObjects<JobFolder> stored,
+      Census census,
+      Optional<Census.Purge> purge) {
     if (garbage.isEmpty()) {
       return NONE;
     }

@@ -22,6 +22,14 @@ final class ObjectInput implements ReadableFile {
     this.length = length;
   }
 
+  /** Reads an object that has been fetched whole, and sends no request. */
+  static ObjectInput of(RemoteFiles files, String key, ByteBuffer content) {
+    ObjectInput input = new ObjectInput(files, key, content.remaining());
+    input.window = new byte[content.remaining()];
+    content.duplicate().get(input.window);
+    return input;
+  }
+
   @Override
   public String location() {
     return files.location(key);

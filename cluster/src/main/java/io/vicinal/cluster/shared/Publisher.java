@@ -163,12 +163,12 @@ final class Publisher {
   Leftovers sweep(Optional<Census.Purge> purge) {
     UUID group = ledger.shard().group();
     SharedLedger before = ledger.applied();
-    StoredObjects stored = store.list(JobFolder.prefix(group));
+    StoredObjects<JobFolder> stored = store.list(JobFolder.prefix(group));
     Optional<VicinalException> loss =
         retireIncomplete(
             before.segments().stream()
                 .filter(each -> each.folder(group).group().equals(group))
-                .filter(each -> stored.objects(each.folder(group)) < each.files())
+                .filter(each -> stored.keys(each.folder(group)).size() < each.files())
                 .toList());
     if (before.folders(group).containsAll(stored.folders())) {
       return Leftovers.NONE;

@@ -79,6 +79,11 @@ final class ShardSharing {
     return failure.isPresent();
   }
 
+  /** Why the last transfer has failed, if it has. */
+  Optional<String> failure() {
+    return failure;
+  }
+
   /** Tells the engine what to leave to the leader, and starts the transfer that is due. */
   void advance(Executor transfers) {
     long now = clock.nanoTime();

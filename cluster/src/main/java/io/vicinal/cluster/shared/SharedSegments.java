@@ -10,6 +10,7 @@ import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.replica.StateOffers;
 import io.vicinal.core.encryption.KeyEncryptionKey;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,7 @@ public final class SharedSegments implements AutoCloseable {
   private final OpenCollections collections;
   private final ClusterCensus census;
   private final Optional<Parts> parts;
+  private final SharedVersions versions;
   private final Map<LocalShard, ShardSharing> replicas = new ConcurrentHashMap<>();
   private final ThreadPoolExecutor transfers = pool(THREADS, "share");
 
@@ -54,7 +56,11 @@ public final class SharedSegments implements AutoCloseable {
 
   /** What only a node with a store has. */
   private record Parts(
-      NodeSharing access, EvictedObjects evicted, FileCache cache, FormerShards former) {}
+      NodeSharing access,
+      BackedDisk.Store backing,
+      VersionStore versions,
+      FileCache cache,
+      FormerShards former) {}
 
   /**
    * What the node has transferred since its start, and what it keeps.
@@ -63,6 +69,8 @@ public final class SharedSegments implements AutoCloseable {
    * @param fetchedBytes those of the ranges that reads of evicted files have needed
    * @param localBytes those of the evictable files on the disk
    * @param failingShards its replicas whose last upload or download has failed
+   * @param versionLag the longest time for which writes may have missed the versions that it
+   *     publishes
    */
   public record Statistics(
       long uploadedBytes,
@@ -70,8 +78,9 @@ public final class SharedSegments implements AutoCloseable {
       long fetchedBytes,
       long localBytes,
       long evictedBytes,
-      long failingShards) {
-    public static final Statistics NONE = new Statistics(0, 0, 0, 0, 0, 0);
+      long failingShards,
+      Duration versionLag) {
+    public static final Statistics NONE = new Statistics(0, 0, 0, 0, 0, 0, Duration.ZERO);
   }
 
   /**
@@ -101,6 +110,15 @@ public final class SharedSegments implements AutoCloseable {
         new ClusterCensus(
             local, lifecycle.metadata(), cluster.node(), cluster.nodes(), cluster.peers());
     this.parts = disk.store().map(store -> connect(store, disk, lifecycle, cluster));
+    this.versions =
+        new SharedVersions(
+            lifecycle,
+            collections,
+            parts.map(
+                some ->
+                    new SharedVersions.Parts(
+                        some.access(), some.versions(), offers, some.backing())),
+            shard -> Optional.ofNullable(replicas.get(shard)).flatMap(ShardSharing::failure));
   }
 
   private Parts connect(
@@ -108,14 +126,17 @@ public final class SharedSegments implements AutoCloseable {
     SharedStore store =
         new SharedStore(backing.location().store(), cluster.directories(), backing.keys());
     lifecycle.sharing().useStore(store::requireOwned);
+    VersionStore stored = new VersionStore(store);
+    Census withVersions = stored.pinning(census);
     return new Parts(
-        new NodeSharing(store, disk.holds(), census),
-        backing.evicted(),
+        new NodeSharing(store, disk.holds(), withVersions),
+        backing,
+        stored,
         new FileCache(disk.directory(), backing.size(), store, collections.clock()),
-        new FormerShards(lifecycle.metadata(), store, census, collections.clock()));
+        new FormerShards(lifecycle.metadata(), store, stored, withVersions, collections.clock()));
   }
 
-  private static ThreadPoolExecutor pool(int threads, String name) {
+  static ThreadPoolExecutor pool(int threads, String name) {
     ThreadPoolExecutor pool =
         new ThreadPoolExecutor(
             threads,
@@ -133,6 +154,11 @@ public final class SharedSegments implements AutoCloseable {
     parts.ifPresent(some -> some.access().store().changeKey(key));
   }
 
+  /** The versions of shared collections. */
+  public SharedVersions versions() {
+    return versions;
+  }
+
   /** Answers a round of another node's census. */
   public ByteBuffer answerCensus(ByteBuffer request) {
     return census.answer(request);
@@ -147,11 +173,12 @@ public final class SharedSegments implements AutoCloseable {
                 new Statistics(
                     some.access().store().uploadedBytes(),
                     some.access().store().downloadedBytes(),
-                    some.evicted().fetchedBytes(),
+                    some.backing().evicted().fetchedBytes(),
                     some.cache().use().localBytes(),
                     some.cache().use().evictedBytes(),
-                    failing))
-        .orElse(new Statistics(0, 0, 0, 0, 0, failing));
+                    failing,
+                    versions.lag()))
+        .orElse(new Statistics(0, 0, 0, 0, 0, failing, Duration.ZERO));
   }
 
   /**
@@ -166,13 +193,13 @@ public final class SharedSegments implements AutoCloseable {
       return true;
     }
     long known = departures.get();
-    List<Leftovers> left = new ArrayList<>(List.of(parts.get().former().sweep()));
+    List<Leftovers> left = new ArrayList<>(List.of(parts.get().former().sweep(true)));
     replicas.values().forEach(replica -> left.add(replica.sweepLeftovers()));
     left.forEach(Leftovers::requireNoObstacle);
     if (left.stream().anyMatch(Leftovers::delayPurge)) {
       return false;
     }
-    parts.get().evicted().forgetClosedFiles();
+    parts.get().backing().evicted().forgetClosedFiles();
     purgedDepartures = known;
     return true;
   }
@@ -212,6 +239,7 @@ public final class SharedSegments implements AutoCloseable {
         }
       }
     }
+    versions.advance();
     if (parts.isPresent() && !transfers.isShutdown()) {
       parts.get().former().advance(transfers);
       if (!isBalancing) {
@@ -245,6 +273,7 @@ public final class SharedSegments implements AutoCloseable {
   @Override
   public void close() {
     collections.shards().forEach(shard -> shard.engine().stopWaitingForStore());
+    versions.close();
     transfers.shutdownNow();
     evictions.shutdown();
   }

@@ -3,6 +3,9 @@ package io.vicinal.cluster.shared;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.backup.StoreOwner;
+import io.vicinal.core.directory.DirectoryPaths;
+import io.vicinal.core.directory.VersionFolder;
+import io.vicinal.core.directory.VersionOrigin;
 import io.vicinal.core.encryption.KeyEncryptionKey;
 import io.vicinal.core.encryption.ObjectKeys;
 import io.vicinal.core.engine.collection.SegmentExchange;
@@ -23,6 +26,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -61,14 +65,36 @@ final class SharedStore {
       throw new VicinalException(
           ErrorCode.DIRECTORY_IN_USE,
           objects.location()
-              + " belongs to another cluster; set shared.location to another prefix, or delete"
-              + " its owner.json if that cluster is gone for good");
+              + " belongs to another cluster; set shared.location to another prefix. If that cluster is"
+              + " gone for good, promote one of its collections, or delete its owner.json");
     }
+  }
+
+  /** Takes the store over from whichever cluster owns it. */
+  void claim() {
+    if (isAnother()) {
+      new StoreOwner(objects, cluster.get()).claim();
+    }
+  }
+
+  /** Whether the store belongs to another cluster, as it does for a standby. */
+  boolean isAnother() {
+    return new StoreOwner(objects, cluster.get()).isAnother();
+  }
+
+  /** The identities of this cluster's data directories. */
+  Set<UUID> cluster() {
+    return cluster.get();
+  }
+
+  /** Whether a cluster that has since lost the store to another has published a version. */
+  boolean isOfFormerOwner(VersionOrigin version) {
+    return new StoreOwner(objects, version.cluster()).isAnother();
   }
 
   /** Wraps the store's data keys with another key. The keys of another cluster stay as they are. */
   void changeKey(KeyEncryptionKey key) {
-    storeKeys.change(key, () -> !new StoreOwner(objects, cluster.get()).isAnother());
+    storeKeys.change(key, () -> !isAnother());
   }
 
   /** How many objects a folder has. */
@@ -76,8 +102,41 @@ final class SharedStore {
     return objects.reader().list(folder.path()).size();
   }
 
-  StoredObjects list(String prefix) {
-    return StoredObjects.list(objects, prefix);
+  StoredObjects<JobFolder> list(String prefix) {
+    return StoredObjects.list(objects, prefix, JobFolder::ofKey);
+  }
+
+  StoredObjects<VersionFolder> listVersions(String prefix) {
+    return StoredObjects.list(objects, prefix, VersionFolder::ofKey);
+  }
+
+  /** Shows the versions of a collection as the files of an index directory, decrypted. */
+  RemoteFiles versionFiles(String collection) {
+    return new VersionFiles(objects.reader(), storeKeys, collection);
+  }
+
+  /** Writes an object that fits on the heap. */
+  void put(String key, ByteBuffer content) {
+    write(key, content.remaining(), storeKeys.forWriting(), output -> output.write(content));
+  }
+
+  private void write(
+      String key, long bytes, Optional<ObjectKeys> keys, Consumer<AppendableFile> writing) {
+    try (ObjectOutput object = new ObjectOutput(objects, key, bytes)) {
+      AppendableFile output = keys.map(some -> some.encrypting(object)).orElse(object);
+      writing.accept(output);
+      output.sync();
+      uploaded.add(object.length());
+    }
+  }
+
+  /** Decodes an object that fits on the heap, given its content and its location. */
+  <T> Optional<T> get(String key, BiFunction<ByteBuffer, String, T> decoder) {
+    String location = objects.location(key);
+    return objects
+        .get(key)
+        .map(bytes -> decrypted(ObjectInput.of(objects.reader(), key, bytes), storeKeys.latest()))
+        .map(content -> decoder.apply(DirectoryPaths.content(content), location));
   }
 
   /**
@@ -88,19 +147,19 @@ final class SharedStore {
   void upload(SegmentExchange.Offer segment, JobFolder folder, Runnable check) {
     Optional<ObjectKeys> keys = storeKeys.forWriting();
     for (String name : segment.names()) {
-      try (ReadableFile file = segment.files().open(name);
-          ObjectOutput object = new ObjectOutput(objects, folder.key(name), file.length())) {
-        AppendableFile output = keys.map(some -> some.encrypting(object)).orElse(object);
-        readPieces(
-            file,
-            piece -> {
-              check.run();
-              output.write(piece);
-            });
-        output.sync();
-        uploaded.add(object.length());
+      try (ReadableFile file = segment.files().open(name)) {
+        write(folder.key(name), file.length(), keys, output -> copy(file, output, check));
       }
     }
+  }
+
+  private static void copy(ReadableFile file, AppendableFile output, Runnable check) {
+    readPieces(
+        file,
+        piece -> {
+          check.run();
+          output.write(piece);
+        });
   }
 
   /**
@@ -120,7 +179,10 @@ final class SharedStore {
 
   private static ReadableFile content(
       RemoteFiles files, String key, long length, Optional<ObjectKeys> keys) {
-    ReadableFile object = new ObjectInput(files, key, length);
+    return decrypted(new ObjectInput(files, key, length), keys);
+  }
+
+  private static ReadableFile decrypted(ReadableFile object, Optional<ObjectKeys> keys) {
     return keys.map(some -> some.decrypting(object)).orElse(object);
   }
 

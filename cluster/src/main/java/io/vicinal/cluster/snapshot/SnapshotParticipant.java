@@ -2,7 +2,9 @@ package io.vicinal.cluster.snapshot;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.peer.SnapshotStep;
+import io.vicinal.cluster.peer.VersionStep;
 import io.vicinal.cluster.raft.Applied;
 import io.vicinal.cluster.raft.ReplicatedLog;
 import io.vicinal.cluster.raft.entry.EntryHeader;
@@ -15,15 +17,25 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Takes the steps of a {@link ConsistentSnapshot} on the leader of a shard. Thread safe. */
+/**
+ * Takes the steps of a {@link ConsistentSnapshot} on the leader of a shard, and passes on those of
+ * a shared collection's version. Thread safe.
+ */
 public final class SnapshotParticipant {
   private static final Applied DONE = new Applied(0, ByteBuffer.allocate(0).asReadOnlyBuffer());
 
   private final CollectionEngine engine;
   private final Protocol protocol;
   private final WriteHold writes = new WriteHold();
+  private volatile Function<VersionStep, CompletableFuture<ByteBuffer>> versions =
+      step -> {
+        throw new VicinalException(
+            ErrorCode.UNAVAILABLE,
+            "a shard's leader does not share '" + step.collection() + "' yet");
+      };
 
   /** What a step needs of the other replicas, if there are any. */
   private sealed interface Protocol {
@@ -86,6 +98,19 @@ public final class SnapshotParticipant {
         yield CompletableFuture.completedFuture(DONE);
       }
     };
+  }
+
+  /** Takes a step of a version, if this node leads. */
+  public CompletableFuture<Applied> answer(VersionStep step) {
+    return protocol
+        .leading()
+        .thenCompose(nothing -> versions.apply(step))
+        .thenApply(result -> new Applied(0, result));
+  }
+
+  /** Says what takes the steps of versions. It must not block its caller. */
+  public void serveVersions(Function<VersionStep, CompletableFuture<ByteBuffer>> steps) {
+    versions = steps;
   }
 
   private Applied position() {

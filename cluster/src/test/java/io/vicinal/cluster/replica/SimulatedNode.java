@@ -412,6 +412,7 @@ final class SimulatedNode {
           DIGEST,
           PURGE_STATE,
           CENSUS,
+          SHARED_VERSION,
           DISK_USE,
           DISK_SHORTAGE,
           FREEZE,

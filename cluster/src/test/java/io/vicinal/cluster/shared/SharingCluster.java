@@ -65,6 +65,7 @@ abstract class SharingCluster {
   final List<TestCluster> started = new ArrayList<>();
   Encryption encryption = Encryption.NONE;
   OptionalLong cacheBytes = OptionalLong.empty();
+  SharedLocation.VersionTimes times = SharedLocation.VersionTimes.ON_REQUEST;
 
   SharingCluster(Path folder) throws IOException {
     this.folder = folder;
@@ -93,7 +94,7 @@ abstract class SharingCluster {
 
   Optional<SharedLocation> location(String node) {
     FaultyStore way = ways.computeIfAbsent(node, any -> new FaultyStore(store));
-    return Optional.of(new SharedLocation(way, folder.resolve(node), cacheBytes));
+    return Optional.of(new SharedLocation(way, folder.resolve(node), cacheBytes, times));
   }
 
   ShardedOptions options() {

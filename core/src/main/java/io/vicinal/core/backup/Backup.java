@@ -81,11 +81,7 @@ public record Backup(
     if (snapshot.schemaId() > 0) {
       json.put("schemaId", snapshot.schemaId());
     }
-    ObjectNode collection = json.putObject("collection");
-    collection.put(
-        "formatVersion", schemas.hasEvolved() ? SpecJson.WITH_HISTORY : SpecJson.version(spec));
-    SpecJson.write(spec, collection);
-    SchemaJson.write(schemas, collection);
+    SchemaJson.writeCollection(spec, schemas, json.putObject("collection"));
     ArrayNode list = json.putArray("files");
     files.forEach(file -> file.write(list.addObject()));
     return json;

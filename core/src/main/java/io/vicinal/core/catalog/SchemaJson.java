@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.internal.schema.ColumnIds;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaRef;
@@ -19,6 +20,14 @@ public final class SchemaJson {
   private static final String SCHEMAS = "schemas";
 
   private SchemaJson() {}
+
+  /** Writes a collection outside the catalog: its format version, its spec and its history. */
+  public static void writeCollection(CollectionSpec spec, SchemaHistory history, ObjectNode json) {
+    json.put(
+        "formatVersion", history.hasEvolved() ? SpecJson.WITH_HISTORY : SpecJson.version(spec));
+    SpecJson.write(spec, json);
+    write(history, json);
+  }
 
   /** Adds a collection's history to the JSON object of its specification, if it has evolved. */
   public static void write(SchemaHistory history, ObjectNode spec) {

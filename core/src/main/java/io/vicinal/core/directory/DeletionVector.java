@@ -23,11 +23,16 @@ public record DeletionVector(String file, long rows, long length, int crc32c)
   /** Writes one under a new name in the folder of a job. */
   public static DeletionVector write(
       BiConsumer<String, ByteBuffer> files, UUID job, RoaringBitmap deleted) {
+    return write(files, VersionId.folder(job) + "/deletes-" + UUID.randomUUID(), deleted);
+  }
+
+  /** Writes one at a path. */
+  public static DeletionVector write(
+      BiConsumer<String, ByteBuffer> files, String file, RoaringBitmap deleted) {
     deleted.runOptimize();
     ByteBuffer bytes = ByteBuffer.allocate(deleted.serializedSizeInBytes());
     deleted.serialize(bytes);
     FileChecksum checksum = checksum(bytes.rewind());
-    String file = VersionId.folder(job) + "/deletes-" + UUID.randomUUID();
     files.accept(file, bytes);
     return new DeletionVector(file, deleted.getCardinality(), checksum.length(), checksum.crc32c());
   }

@@ -1,20 +1,20 @@
 package io.vicinal.core.directory;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.core.catalog.SchemaJson;
 import io.vicinal.core.catalog.SpecJson;
 import io.vicinal.core.index.IndexRevision;
-import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.FormatVersions;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.manifest.ChecksummedJson;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * @param lastAppend the last version that appended or synced rows, or 0
  * @param sync which source the rows equal, and at which of its commits; empty if none
  * @param revision of the indexes that jobs add
+ * @param origin present in the version of a shared collection, which only its nodes write
  */
 public record DirectoryManifest(
     CollectionSpec spec,
@@ -32,14 +33,12 @@ public record DirectoryManifest(
     long keepHours,
     long lastAppend,
     Map<String, String> sync,
-    IndexRevision revision) {
+    IndexRevision revision,
+    Optional<VersionOrigin> origin) {
   private static final long DEFAULT_KEEP_HOURS = 24;
-  private static final String BY_RANGE = "searchedByRange";
   private static final String IVF_VERSION = "ivfVersion";
-  private static final FormatVersions VERSIONS = new FormatVersions(1, 3);
-
-  /** Nothing that leads out of the directory. */
-  private static final Pattern FOLDER = Pattern.compile("[\\w-]+/[\\w-]+");
+  private static final int WITH_ORIGIN = 4;
+  private static final FormatVersions VERSIONS = new FormatVersions(1, WITH_ORIGIN);
 
   public DirectoryManifest {
     segments = List.copyOf(segments);
@@ -53,7 +52,7 @@ public record DirectoryManifest(
       long keepHours,
       long lastAppend,
       Map<String, String> sync) {
-    this(spec, segments, keepHours, lastAppend, sync, IndexRevision.INITIAL);
+    this(spec, segments, keepHours, lastAppend, sync, IndexRevision.INITIAL, Optional.empty());
   }
 
   /** That of a directory that follows no source. */
@@ -67,8 +66,26 @@ public record DirectoryManifest(
     this(spec, segments, DEFAULT_KEEP_HOURS, 0);
   }
 
+  /** That of a version of a shared collection. */
+  public static DirectoryManifest of(
+      CollectionSpec spec, List<ShippedSegment> segments, VersionOrigin origin) {
+    return new DirectoryManifest(
+        spec,
+        segments,
+        DEFAULT_KEEP_HOURS,
+        0,
+        Map.of(),
+        IndexRevision.INITIAL,
+        Optional.of(origin));
+  }
+
   public DirectoryManifest with(IndexRevision other) {
-    return new DirectoryManifest(spec, segments, keepHours, lastAppend, sync, other);
+    return new DirectoryManifest(spec, segments, keepHours, lastAppend, sync, other, origin);
+  }
+
+  /** The schemas in which the segments name their columns. Readers use the current one. */
+  public SchemaHistory schemas() {
+    return origin.map(VersionOrigin::schemas).orElseGet(() -> SchemaHistory.of(spec.schema()));
   }
 
   public long rows() {
@@ -94,7 +111,8 @@ public record DirectoryManifest(
   public ByteBuffer encode() {
     ObjectNode json = ChecksummedJson.create();
     json.put("formatVersion", formatVersion());
-    SpecJson.write(spec, json.putObject("collection").put("formatVersion", SpecJson.version(spec)));
+    SchemaJson.writeCollection(spec, schemas(), json.putObject("collection"));
+    origin.ifPresent(some -> some.write(json.putObject("origin")));
     if (keepHours != DEFAULT_KEEP_HOURS) {
       json.put("keepVersionsHours", keepHours);
     }
@@ -107,24 +125,7 @@ public record DirectoryManifest(
     if (revision != IndexRevision.INITIAL) {
       json.put(IVF_VERSION, revision.ivfVersion());
     }
-    ArrayNode list = json.putArray("segments");
-    for (ShippedSegment segment : segments) {
-      ObjectNode entry =
-          list.addObject()
-              .put("folder", segment.folder())
-              .put("rows", segment.rows())
-              .put("bytes", segment.bytes());
-      put(entry.putObject("descriptor"), segment.descriptor());
-      if (segment.searchedByRange()) {
-        entry.put(BY_RANGE, true);
-      }
-      DeletionVector deletes = segment.deletes();
-      if (deletes != null) {
-        put(
-            entry.putObject("deletes").put("file", deletes.file()).put("rows", deletes.rows()),
-            deletes.checksum());
-      }
-    }
+    ShippedSegmentJson.write(segments, json);
     return ChecksummedJson.encode(json);
   }
 
@@ -133,14 +134,13 @@ public record DirectoryManifest(
    * removed rows into a collection. Both can read all else.
    */
   private int formatVersion() {
+    if (origin.isPresent()) {
+      return WITH_ORIGIN;
+    }
     if (hasRemovals()) {
       return 3;
     }
     return deletes().findAny().isPresent() ? 2 : 1;
-  }
-
-  private static void put(ObjectNode json, FileChecksum checksum) {
-    json.put("length", checksum.length()).put("crc32c", checksum.hex());
   }
 
   /**
@@ -154,41 +154,19 @@ public record DirectoryManifest(
     json.requireVersion(VERSIONS);
     StoredJson collection = json.object("collection");
     collection.requireVersion(SpecJson.VERSIONS);
+    CollectionSpec spec = SpecJson.read(collection.node());
+    Optional<VersionOrigin> origin =
+        json.findObject("origin")
+            .map(
+                some ->
+                    VersionOrigin.read(some, SchemaJson.read(collection.node(), spec.schema())));
     return new DirectoryManifest(
-        SpecJson.read(collection.node()),
-        json.list("segments").stream().map(DirectoryManifest::segment).toList(),
+        spec,
+        origin.isPresent() ? ShippedSegmentJson.readShared(json) : ShippedSegmentJson.read(json),
         json.numberOr("keepVersionsHours", DEFAULT_KEEP_HOURS),
         json.numberOr("lastAppend", 0),
         json.findObject("sync").map(StoredJson::texts).orElse(Map.of()),
-        IndexRevision.ofIvfVersion(json.numberOr(IVF_VERSION, 1)));
-  }
-
-  private static ShippedSegment segment(StoredJson json) {
-    ShippedSegment files =
-        ShippedSegment.of(
-            path(json, "folder"),
-            json.number("rows"),
-            json.number("bytes"),
-            json.object("descriptor").checksum());
-    ShippedSegment whole =
-        json.node().has(BY_RANGE) && json.flag(BY_RANGE) ? files.asSearchedByRange() : files;
-    return json.findObject("deletes")
-        .map(DirectoryManifest::deletionVector)
-        .map(whole::with)
-        .orElse(whole);
-  }
-
-  private static DeletionVector deletionVector(StoredJson json) {
-    FileChecksum checksum = json.checksum();
-    return new DeletionVector(
-        path(json, "file"), json.number("rows"), checksum.length(), checksum.crc32c());
-  }
-
-  private static String path(StoredJson json, String field) {
-    String path = json.text(field);
-    if (!FOLDER.matcher(path).matches()) {
-      throw json.damaged("a " + field + " in the folder of a job", path);
-    }
-    return path;
+        IndexRevision.ofIvfVersion(json.numberOr(IVF_VERSION, 1)),
+        origin);
   }
 }

@@ -1,8 +1,12 @@
 package io.vicinal.core.directory;
 
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.io.FileChecksum;
+import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.segment.SegmentFiles;
 import java.io.Serializable;
 import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
 
 /**
  * A segment of a directory, as its manifest names it.
@@ -49,6 +53,18 @@ public record ShippedSegment(
 
   public long liveRows() {
     return deletes == null ? rows : rows - deletes.rows();
+  }
+
+  /** Reads its descriptor in a directory. */
+  public SegmentFiles files(StorageDirectory root, SchemaHistory schemas) {
+    return SegmentFiles.in(DirectoryPaths.folder(root, folder), descriptor(), schemas);
+  }
+
+  /** Reads its deleted rows in a directory. */
+  public RoaringBitmap deleted(StorageDirectory root) {
+    return deletes == null
+        ? new RoaringBitmap()
+        : DirectoryPaths.read(root, deletes.file(), deletes::decode);
   }
 
   public FileChecksum descriptor() {

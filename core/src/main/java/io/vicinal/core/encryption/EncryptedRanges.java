@@ -24,6 +24,13 @@ public final class EncryptedRanges {
     this.header = EncryptedHeader.decode(files.location(path), ByteBuffer.wrap(bytes), keys);
   }
 
+  /** The length of the content of an object of so many bytes. */
+  public static long contentLength(long objectLength) {
+    long frames = Math.max(0, objectLength - EncryptedFormat.HEADER_LENGTH);
+    long last = frames % EncryptedFormat.MAX_FRAME_LENGTH - EncryptedFormat.FRAME_OVERHEAD;
+    return place(frames / EncryptedFormat.MAX_FRAME_LENGTH) + Math.max(0, last);
+  }
+
   /**
    * Fills an array with the content from a position on.
    *

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.FormatVersions;
+import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.segment.SegmentDescriptor;
@@ -110,7 +111,18 @@ public record Manifest(
     return removals.tombstones();
   }
 
-  ObjectNode toJson() {
+  /** The same state with other copies of its segments. */
+  public Manifest with(List<ManifestSegment> copies) {
+    return new Manifest(version, position, transactions, schemaId, nextSegmentId, copies, removals);
+  }
+
+  /** Writes its file, durably, after everything that it names. */
+  public void write(StorageDirectory directory) {
+    ChecksummedJson.write(directory, ManifestStore.name(version), toJson());
+  }
+
+  /** The content of its file. */
+  public ObjectNode toJson() {
     ObjectNode json = ChecksummedJson.create();
     int format = format();
     json.put("formatVersion", format);
@@ -144,7 +156,8 @@ public record Manifest(
     putChecksum(node.put("file", deletes.file()).put("rows", deletes.rows()), deletes.checksum());
   }
 
-  static Manifest ofJson(StoredJson json) {
+  /** The inverse of {@link #toJson}. */
+  public static Manifest ofJson(StoredJson json) {
     json.requireVersion(VERSIONS);
     List<ManifestSegment> segments = new ArrayList<>();
     for (StoredJson entry : json.list("segments")) {

@@ -135,7 +135,7 @@ public final class ManifestStore {
   private static ManifestStore create(StorageDirectory directory, int kept) {
     requireNoSegments(directory);
     Manifest first = new Manifest(1, LogPosition.START, TransactionState.NONE, 0, 1, List.of());
-    ChecksummedJson.write(directory, name(1), first.toJson());
+    first.write(directory);
     return new ManifestStore(directory, kept, first, SavedSnapshots.open(directory));
   }
 
@@ -186,7 +186,7 @@ public final class ManifestStore {
     named.stream().filter(DeletesFile::isName).forEach(deletable::add);
     // The names of the files of deletes, before the manifest that needs them.
     directory.sync();
-    ChecksummedJson.write(directory, name(next.version()), next.toJson());
+    next.write(directory);
     current = next;
     deletable.addAll(named);
     attempt(directory, this::deleteOldManifests);

@@ -34,6 +34,16 @@ public final class StateCopier {
   }
 
   /**
+   * Has an empty directory hold the newest manifest's records at the start of a log, and returns
+   * the manifest there. No manifest may be published meanwhile.
+   */
+  public Manifest copyRecords(StorageDirectory target) {
+    Manifest newest = store.current();
+    TransactionState writers = newest.transactions().restored();
+    return copy(target, newest, LogPosition.START, writers, List.of(), name -> true);
+  }
+
+  /**
    * Has an empty directory hold the state of a snapshot as its newest manifest, at the start of a
    * log. Files are shared where the disk can do that.
    *
@@ -52,7 +62,7 @@ public final class StateCopier {
   }
 
   /** Copies segments and snapshots, and the manifest last: with it the copy is complete. */
-  private void copy(
+  private Manifest copy(
       StorageDirectory target,
       Manifest state,
       LogPosition position,
@@ -84,7 +94,8 @@ public final class StateCopier {
     transactions.pieces().forEach(piece -> directory.link(piece.file(), target));
     target.sync();
     kept.forEach(each -> each.write(target));
-    ChecksummedJson.write(target, ManifestStore.name(first.version()), first.toJson());
+    first.write(target);
+    return first;
   }
 
   /** Has another directory share a segment, or a file of deletes. */

@@ -116,8 +116,14 @@ public final class SealedSegment implements Segment {
       FileChecksum expected,
       SchemaHistory schemas,
       BufferAllocator allocator) {
+    return open(SegmentFiles.open(parent, id, expected, schemas), expected, allocator);
+  }
+
+  /** As above, of files whose descriptor has been read. */
+  public static SealedSegment open(
+      SegmentFiles files, FileChecksum expected, BufferAllocator allocator) {
     return open(
-        SegmentFiles.open(parent, id, expected, schemas),
+        files,
         expected,
         allocator,
         MemoryBudget.shared().blockCache(),

@@ -8,6 +8,7 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.api.internal.schema.SchemaMapping;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.attribute.AttributeColumns;
 import io.vicinal.core.attribute.StoredAttributes;
@@ -22,6 +23,7 @@ import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.rows.RowMapping;
 import io.vicinal.core.rows.RowVectors;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.rows.RowsFile;
@@ -84,13 +86,21 @@ public final class SegmentFiles {
   /** As {@link #open}, given the segment's own directory, of any name. */
   public static SegmentFiles in(
       StorageDirectory directory, long id, FileChecksum expected, SchemaHistory schemas) {
+    SegmentFiles files = in(directory, expected, schemas);
+    long found = files.descriptor.id();
+    if (found != id) {
+      throw files.damaged(SegmentDescriptor.FILE, "segment " + id, "segment " + found);
+    }
+    return files;
+  }
+
+  /** The same for a segment of any number, as the uploader of a shared segment has chosen it. */
+  public static SegmentFiles in(
+      StorageDirectory directory, FileChecksum expected, SchemaHistory schemas) {
     expected.verify(directory, SegmentDescriptor.FILE);
     SegmentDescriptor descriptor = SegmentDescriptor.read(directory);
     SegmentFiles files =
         new SegmentFiles(directory, descriptor, schemas.version(descriptor.schemaId()));
-    if (descriptor.id() != id) {
-      throw files.damaged(SegmentDescriptor.FILE, "segment " + id, "segment " + descriptor.id());
-    }
     files.requireNames();
     return files;
   }
@@ -181,6 +191,14 @@ public final class SegmentFiles {
         allocator);
   }
 
+  /** As {@link #rows(BufferAllocator)}, with the columns of a later version of the schema. */
+  public Rows rows(SchemaVersion later, BufferAllocator allocator) {
+    Rows stored = rows(allocator);
+    return later.ref().equals(version.ref())
+        ? stored
+        : stored.as(RowMapping.of(new SchemaMapping(version, later)));
+  }
+
   /** Opens rows that take over the files, which are closed if this fails. */
   Rows rows(SegmentInputs inputs, BufferAllocator allocator) {
     Rows rows = inputs.rows(schema, allocator);
@@ -225,6 +243,16 @@ public final class SegmentFiles {
                             directory.location(),
                             field.name(),
                             descriptor.layout().orElseThrow().formats().get(field.name()))));
+  }
+
+  /** Whether it can be read by range: its large files have block checksums. */
+  public boolean isRanged() {
+    return descriptor.layout().isPresent();
+  }
+
+  /** A search of a graph makes hundreds of dependent reads, so a graph is fetched whole. */
+  public boolean isSearchedByRange() {
+    return isRanged() && fieldsOnDisk().equals(schema.vectorFields());
   }
 
   /** The fields whose index is one that stays on disk. */

@@ -49,8 +49,12 @@ public record Excerpt(SortedMap<String, Part> files, FileChecksum checksum) {
    */
   public record Part(long length, RoaringBitmap blocks) {}
 
-  /** Copies blocks of a segment's files to a new excerpt beside them, durably. */
-  public static Excerpt write(StorageDirectory segment, UUID owner, SortedMap<String, Part> files) {
+  /** Copies blocks of the files in one directory to a new excerpt in a segment's, durably. */
+  public static Excerpt write(
+      StorageDirectory source,
+      StorageDirectory segment,
+      UUID owner,
+      SortedMap<String, Part> files) {
     if (files.isEmpty()) {
       return NONE;
     }
@@ -58,7 +62,7 @@ public record Excerpt(SortedMap<String, Part> files, FileChecksum checksum) {
     segment.delete(FILE);
     FileHeader header = new FileHeader(FileKind.EXCERPT, VERSIONS.newest(), owner);
     try (ChecksummedOutput output = ChecksummedOutput.createFramed(segment, FILE, header)) {
-      files.forEach((name, part) -> copy(segment, name, part, output));
+      files.forEach((name, part) -> copy(source, name, part, output));
       output.finish();
       segment.sync();
       return new Excerpt(files, output.fileChecksum());

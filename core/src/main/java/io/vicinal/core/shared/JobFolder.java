@@ -15,11 +15,17 @@ public record JobFolder(UUID group, UUID job) {
   public static final String ALL = "segments/";
 
   static final String ID = "([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})";
-  private static final Pattern KEY = Pattern.compile(ALL + ID + "/" + ID + "/[^/]+");
+  private static final Pattern PATH = Pattern.compile(ALL + ID + "/" + ID);
+  private static final Pattern KEY = Pattern.compile(PATH + "/[^/]+");
 
   /** The folder of an object; empty for a key that no node writes, which is never deleted. */
   public static Optional<JobFolder> ofKey(String key) {
     return parse(KEY, key);
+  }
+
+  /** The inverse of {@link #path}; empty for any other text. */
+  public static Optional<JobFolder> ofPath(String path) {
+    return parse(PATH, path);
   }
 
   /** The folder whose group and job a pattern captures. */

@@ -33,7 +33,7 @@ class SegmentReferenceTest {
     disk.create(FILE).close();
     disk.overwrite(FILE, content);
     Excerpt.Part lastBlock = new Excerpt.Part(LENGTH, RoaringBitmap.bitmapOf(2));
-    Excerpt excerpt = Excerpt.write(disk, SEGMENT, new TreeMap<>(Map.of(FILE, lastBlock)));
+    Excerpt excerpt = Excerpt.write(disk, disk, SEGMENT, new TreeMap<>(Map.of(FILE, lastBlock)));
     reference = new SegmentReference(SEGMENT, FOLDER, FileChecksum.ofHex(300, "0badcafe"), excerpt);
     reference.write(disk);
   }

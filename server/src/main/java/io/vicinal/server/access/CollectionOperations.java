@@ -86,6 +86,7 @@ final class CollectionOperations {
           .add("scanChanges", reader(), SCANS)
           .add("scanSplit", reader(), SCANS)
           .add("scanDigests", reader(), SCANS)
+          .add("leaseVersion", reader(), UNMEASURED)
           .add("requireWritable", role(Role.WRITE), UNMEASURED)
           .add("write", batchWriter(), WRITES)
           .add("commit", batchWriter(), WRITES)

@@ -5,6 +5,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.raft.LogMember;
 import io.vicinal.cluster.rebalance.BalancePolicy;
+import io.vicinal.cluster.shared.SharedLocation;
 import io.vicinal.core.backup.Compression;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.encryption.KeyEncryptionKey;
@@ -283,7 +284,11 @@ public record NodeConfiguration(
    * @param s3 how it is reached, if it is a bucket
    * @param cacheBytes the disk space for its local copies; half of the disk if empty
    */
-  public record Sharing(LakeLocation location, S3Options s3, OptionalLong cacheBytes) {
+  public record Sharing(
+      LakeLocation location,
+      S3Options s3,
+      OptionalLong cacheBytes,
+      SharedLocation.VersionTimes versions) {
     /** The store that some settings name, if they do. */
     public static Optional<Sharing> of(Settings settings) {
       Optional<LakeLocation> location = settings.value(Options.SHARED_LOCATION);
@@ -300,7 +305,12 @@ public record NodeConfiguration(
       return location.map(
           place ->
               new Sharing(
-                  place, S3Options.ofShared(settings), settings.value(Options.SHARED_CACHE_SIZE)));
+                  place,
+                  S3Options.ofShared(settings),
+                  settings.value(Options.SHARED_CACHE_SIZE),
+                  new SharedLocation.VersionTimes(
+                      settings.value(Options.SHARED_VERSION_INTERVAL),
+                      settings.value(Options.SHARED_VERSION_RETENTION))));
     }
   }
 

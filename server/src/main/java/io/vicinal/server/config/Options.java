@@ -523,6 +523,24 @@ public final class Options {
           "Disk space for the local copies of shared segments, at least 16MiB. The value auto means"
               + " half of the disk of the data directory.");
 
+  /** How often the store gets the state of a shared collection. */
+  public static final Option<Duration> SHARED_VERSION_INTERVAL =
+      new Option<>(
+          "shared.version-interval",
+          ValueType.interval(),
+          "1m",
+          "How often a shared collection that has changed publishes a version in the store. A"
+              + " standby lacks the writes since the last version.");
+
+  /** For how long readers can finish with a version. */
+  public static final Option<Duration> SHARED_VERSION_RETENTION =
+      new Option<>(
+          "shared.version-retention",
+          ValueType.interval(),
+          "5m",
+          "How long a version stays in the store after the next one is published. Keep it above the"
+              + " standby's lake.poll-interval plus the time of its longest scan.");
+
   /** The region of that bucket. */
   public static final Option<String> SHARED_S3_REGION =
       new Option<>(
@@ -674,6 +692,8 @@ public final class Options {
           LAKE_S3_TIMEOUT,
           SHARED_LOCATION,
           SHARED_CACHE_SIZE,
+          SHARED_VERSION_INTERVAL,
+          SHARED_VERSION_RETENTION,
           SHARED_S3_REGION,
           SHARED_S3_ENDPOINT,
           SHARED_S3_ADDRESSING,

@@ -47,6 +47,7 @@ import io.vicinal.protocol.collection.NewAttributes;
 import io.vicinal.protocol.collection.NewName;
 import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.collection.SchemaUpdate;
+import io.vicinal.protocol.collection.VersionLease;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.records.DeleteDocument;
 import io.vicinal.protocol.records.PatchDocument;
@@ -132,6 +133,7 @@ final class FlightActions {
           new ActionType(Actions.FLUSH, "Seals what a collection has in memory."),
           new ActionType(Actions.COMPACT, "Merges small segments, and drops deleted rows."),
           new ActionType(Actions.PURGE, "Removes deleted values from every replica's files."),
+          new ActionType(Actions.LEASE_VERSION, "Brings all records into the shared store."),
           new ActionType(Actions.BACKFILL, "Embeds the stored texts that lack a vector."),
           new ActionType(Actions.FILL_VECTORS, "Writes the vectors of unchanged texts."),
           new ActionType(Actions.LIST_SHARDS, "Shows the shards of a collection, with segments."),
@@ -303,6 +305,7 @@ final class FlightActions {
       case Actions.FLUSH -> flush(reference(body));
       case Actions.COMPACT -> new CompactionDocument(batches(body).compact());
       case Actions.PURGE -> purge(reference(body).collection());
+      case Actions.LEASE_VERSION -> lease(body);
       case Actions.BACKFILL -> backfill(CollectionCall.parse(body, BackfillRequest.class));
       case Actions.LIST_SHARDS -> batches(body).describeShards();
       case Actions.CREATE_SNAPSHOT ->
@@ -540,6 +543,17 @@ final class FlightActions {
 
   private PurgeDocument purge(String name) {
     return PurgeDocument.target(database, name, () -> batches.collection(name)).purge();
+  }
+
+  private VersionLease lease(byte[] body) {
+    VersionLease.Request asked = Json.readRequest(body, VersionLease.Request.class, "body");
+    if (asked.keepHours() < 1 || asked.keepHours() > VersionLease.MOST_HOURS) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "keepHours is %d; expected 1 to %d"
+              .formatted(asked.keepHours(), VersionLease.MOST_HOURS));
+    }
+    return batches.collection(asked.collection()).leaseVersion(Duration.ofHours(asked.keepHours()));
   }
 
   private BatchCollection batches(byte[] body) {

@@ -92,10 +92,17 @@ record AttachedDirectory(
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,
           ("Cannot finish the scan of collection '%s': version %d of %s was replaced, and has lost"
-                  + " %s. Scan again, or keep versions longer with Spark's keep-versions-hours")
-              .formatted(entry.name(), versionId.number(), entry.location(), e.file()),
+                  + " %s. Scan again, or keep versions longer with %s")
+              .formatted(
+                  entry.name(), versionId.number(), entry.location(), e.file(), retentionOption()),
           e);
     }
+  }
+
+  private String retentionOption() {
+    return AttachmentEntry.sharedCollection(entry.location()).isPresent()
+        ? "the publishing cluster's shared.version-retention"
+        : "Spark's keep-versions-hours";
   }
 
   /** Looks for a new version, and throws the damage of the old one if there is none to read. */

@@ -91,7 +91,10 @@ public final class Attachments implements AutoCloseable {
       QueryEmbedder embedder) {
     Attachments attachments =
         new Attachments(
-            database, new LakeStorage(node, budget), embedder, node.lake().pollInterval());
+            database,
+            new LakeStorage(node, budget, database.admin().shared().versions()::files),
+            embedder,
+            node.lake().pollInterval());
     Future<?> unused = attachments.every(TICK, Duration.ZERO, attachments::followCatalog);
     return attachments;
   }
@@ -120,8 +123,7 @@ public final class Attachments implements AutoCloseable {
    * See {@link VectorDatabase#attachCollection}. The catalog gets it once this node has opened it.
    */
   public BatchCollection attach(String name, String location) {
-    AttachmentEntry entry =
-        new AttachmentEntry(UUID.randomUUID(), name, storage.allowed(location).toString());
+    AttachmentEntry entry = new AttachmentEntry(UUID.randomUUID(), name, storage.spelled(location));
     if (database.externals().find(name).isPresent() || database.collectionNames().contains(name)) {
       throw MetadataLog.nameTaken(name);
     }

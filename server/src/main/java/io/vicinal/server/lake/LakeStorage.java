@@ -2,6 +2,7 @@ package io.vicinal.server.lake;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.catalog.AttachmentEntry;
 import io.vicinal.core.engine.CloseReason;
 import io.vicinal.core.io.DirectoryLock;
 import io.vicinal.core.io.FileSystemDirectory;
@@ -19,6 +20,7 @@ import io.vicinal.server.s3.S3Reader;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,7 @@ final class LakeStorage implements AutoCloseable {
   private final Path cacheDirectory;
   private final boolean isEncrypted;
   private final MemoryBudget budget;
+  private final Function<String, RemoteFiles> sharedVersions;
 
   private volatile @Nullable Cache cache;
 
@@ -45,7 +48,14 @@ final class LakeStorage implements AutoCloseable {
 
   private record Cache(RangeCache ranges, DirectoryLock lock, Reservation memory) {}
 
-  LakeStorage(NodeConfiguration node, MemoryBudget budget) {
+  /**
+   * Opens nothing yet.
+   *
+   * @param sharedVersions shows the versions of the collection with a name in the node's own store
+   */
+  LakeStorage(
+      NodeConfiguration node, MemoryBudget budget, Function<String, RemoteFiles> sharedVersions) {
+    this.sharedVersions = sharedVersions;
     this.options = node.lake();
     this.cacheDirectory = options.cacheDirectory().orElse(node.dataDirectory().resolve(CACHE));
     this.isEncrypted = node.keys().key().isPresent();
@@ -64,11 +74,15 @@ final class LakeStorage implements AutoCloseable {
   }
 
   /**
-   * The location that a text names.
+   * The location that a text names, as the catalog spells it.
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} unless it is legal and allowed
    */
-  LakeLocation allowed(String text) {
+  String spelled(String text) {
+    return AttachmentEntry.sharedCollection(text).isPresent() ? text : allowed(text).toString();
+  }
+
+  private LakeLocation allowed(String text) {
     LakeLocation location =
         LakeLocation.parse(text)
             .orElseThrow(
@@ -98,13 +112,18 @@ final class LakeStorage implements AutoCloseable {
 
   /** Shows a location as it is now, if it is allowed. */
   StorageDirectory list(String text) {
-    LakeLocation location = allowed(text);
     RemoteFiles files =
-        location
-            .bucket()
-            .map(bucket -> s3().files(bucket, location.path()))
-            .orElseGet(() -> mounted(location));
+        AttachmentEntry.sharedCollection(text)
+            .map(sharedVersions)
+            .orElseGet(() -> files(allowed(text)));
     return ranges().directory(files);
+  }
+
+  private RemoteFiles files(LakeLocation location) {
+    return location
+        .bucket()
+        .map(bucket -> s3().files(bucket, location.path()))
+        .orElseGet(() -> mounted(location));
   }
 
   private RemoteFiles mounted(LakeLocation location) {

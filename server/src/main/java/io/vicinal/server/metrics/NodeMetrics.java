@@ -250,6 +250,12 @@ public final class NodeMetrics {
         .help("Replicas on this node whose last upload or download of shared segments has failed.")
         .callback(gauge -> gauge.call((double) shared.get().failingShards()))
         .register(registry);
+    GaugeWithCallback.builder()
+        .name("vicinal_shared_version_lag_seconds")
+        .help(
+            "The longest time for which writes may have missed the versions that this node publishes.")
+        .callback(gauge -> gauge.call(shared.get().versionLag().toMillis() / 1000.0))
+        .register(registry);
   }
 
   /** Adds the free bytes that new records need. */

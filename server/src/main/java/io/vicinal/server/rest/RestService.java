@@ -96,6 +96,7 @@ public final class RestService implements AutoCloseable, ReadinessWatch.Listener
             new ClusterBackupRoutes(served.backups(), served.keys()).routes(),
             new JobRoutes(() -> served.admin().get().jobs()).routes(),
             new PurgeRoutes(served.database(), served.admin(), served.backups()).routes(),
+            new StandbyRoutes(served.admin()).routes(),
             new BackfillRoutes(served.database(), served.backfills()).routes(),
             new ModelRoutes(served.database(), served.modelChanges()).routes(),
             new DroppedRoutes(served.database()).routes(),

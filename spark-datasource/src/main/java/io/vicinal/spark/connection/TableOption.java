@@ -79,6 +79,10 @@ public enum TableOption {
   IVF_VERSION("ivf-version", null),
   /** The heap, in MiB, of the segments of directories that an executor keeps open. */
   SEGMENT_CACHE("segment-cache-megabytes", null),
+  /** The nodes' store as a path of Hadoop, from which executors then read shared collections. */
+  SHARED_LOCATION("shared-location", null),
+  /** For how many hours the store keeps the version of a shared collection that a query reads. */
+  SHARED_KEEP("shared-keep-hours", "6"),
   /** How many hours a directory keeps a version after the next was written; it remembers that. */
   KEEP_VERSIONS("keep-versions-hours", null),
   /** Where a streaming read begins: with all records, with new changes, or after a snapshot. */

@@ -95,6 +95,7 @@ final class DirectoryCommit {
 
   /** The version that the job starts from. Fails now if an overwrite could not commit later. */
   Optional<VersionId> begin() {
+    files.requireWritable();
     Optional<VersionId> found = files.latest();
     if (!mayFollow(found)) {
       // A job that will not write must not publish a killed overwrite either.
@@ -224,12 +225,12 @@ final class DirectoryCommit {
       throw refusalOfAppend();
     }
     return new DirectoryManifest(
-        spec,
-        changed(present, new SegmentJob.Built<>(segments, List.of())),
-        keepHoursAfter(before),
-        segments.isEmpty() ? before.lastAppend() : base.number() + 1,
-        before.sync(),
-        revisionAfter(Optional.of(before)));
+            spec,
+            changed(present, new SegmentJob.Built<>(segments, List.of())),
+            keepHoursAfter(before),
+            segments.isEmpty() ? before.lastAppend() : base.number() + 1,
+            before.sync())
+        .with(revisionAfter(Optional.of(before)));
   }
 
   /** The segments of a version after this job's upserts and deletes. */

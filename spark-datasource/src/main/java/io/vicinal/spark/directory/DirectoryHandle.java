@@ -61,7 +61,7 @@ record DirectoryHandle(HadoopDirectory files, long version, DirectoryManifest ma
 
   /** What tasks need to get at its segments. */
   SegmentSource source() {
-    return new SegmentSource(files, SerialSpec.of(manifest.spec()));
+    return new SegmentSource(files, SerialSpec.of(manifest.spec(), manifest.schemas()));
   }
 
   /** The records of this version, given the options of Hadoop that it was found with. */

@@ -2,7 +2,9 @@ package io.vicinal.spark.directory;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.directory.VersionFolder;
 import io.vicinal.core.remote.RemoteFiles;
+import io.vicinal.core.shared.JobFolder;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -69,7 +71,24 @@ public record HadoopDirectory(Path root, Broadcast<SerializableConfiguration> co
 
   /** Where a file is, for messages. */
   String location(String name) {
-    return new Path(root, name).toString();
+    return resolve(name).toString();
+  }
+
+  /** The versions of a shared collection have their segments two levels above the directory. */
+  private Path resolve(String name) {
+    boolean isShared = JobFolder.ofPath(name).or(() -> JobFolder.ofKey(name)).isPresent();
+    return new Path(root, isShared ? "../../" + name : name);
+  }
+
+  /** Refuses a directory that holds the versions of a shared collection. */
+  void requireWritable() {
+    if (list(".").stream().anyMatch(VersionFolder::isFolder)) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "Cannot write to %s: it has the versions of a shared collection; write to that collection"
+                  .formatted(root)
+              + " through its nodes");
+    }
   }
 
   @Override
@@ -192,7 +211,7 @@ public record HadoopDirectory(Path root, Broadcast<SerializableConfiguration> co
   }
 
   private <T> T call(String verb, String name, Operation<T> operation) {
-    return call(verb, new Path(root, name), configuration.value().value(), operation);
+    return call(verb, resolve(name), configuration.value().value(), operation);
   }
 
   private static <T> T call(

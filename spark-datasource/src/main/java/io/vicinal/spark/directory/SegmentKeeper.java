@@ -29,6 +29,6 @@ record SegmentKeeper(HadoopDirectory files, String jobFolder, IndexRevision revi
     local.list().forEach(file -> files.upload(segment.resolve(file), folder + "/" + file));
     ShippedSegment kept =
         ShippedSegment.of(folder, descriptor.rows(), descriptor.bytes(), checksum);
-    return SegmentSource.isSearchedByRange(built) ? kept.asSearchedByRange() : kept;
+    return built.isSearchedByRange() ? kept.asSearchedByRange() : kept;
   }
 }

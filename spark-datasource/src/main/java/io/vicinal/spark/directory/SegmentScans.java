@@ -2,6 +2,7 @@ package io.vicinal.spark.directory;
 
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.filter.FilterParser;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.collection.SegmentReader;
@@ -44,10 +45,10 @@ record SegmentScans(SegmentSource source, ArrowColumns columns, @Nullable String
 
   private Batches open(ShippedSegment segment) {
     RoaringBitmap deleted = source.deleted(segment);
+    SchemaVersion schema = source.spec().schemas().current();
     BatchScan scan =
         source.withRows(
-            segment,
-            files -> SegmentReader.scan(files, deleted, files.schema(), request(), BATCHES));
+            segment, files -> SegmentReader.scan(files, deleted, schema, request(), BATCHES));
     return new Batches(scan, columns.batch(scan.root()));
   }
 

@@ -1,7 +1,6 @@
 package io.vicinal.spark.directory;
 
-import io.vicinal.api.internal.schema.SchemaHistory;
-import io.vicinal.core.bulk.SegmentBuilder;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.engine.collection.SegmentReader;
 import io.vicinal.core.segment.SealedSegment;
@@ -45,11 +44,12 @@ public final class SegmentShipment implements Serializable {
    * @throws io.vicinal.api.VicinalException naming a file that is damaged or cannot be fetched
    */
   public SegmentSet open() {
+    SchemaVersion schema = source.spec().schemas().current();
     List<SegmentCache.Lease> leases = new ArrayList<>();
     try {
       // All first, lest one that is here make room for one that is not.
       for (ShippedSegment segment : segments) {
-        String key = source.files().location(segment.folder()) + " " + segment;
+        String key = source.files().location(segment.folder()) + " " + segment + " " + schema.id();
         leases.add(CACHE.lease(key, cacheBytes()));
       }
       List<SegmentReader> readers = new ArrayList<>();
@@ -57,9 +57,9 @@ public final class SegmentShipment implements Serializable {
         readers.add(
             leases
                 .get(readers.size())
-                .open(heap -> DirectoryDamage.advising(() -> open(segment, heap))));
+                .open(heap -> DirectoryDamage.advising(() -> open(segment, schema, heap))));
       }
-      return new SegmentSet(source.spec().read().schema(), readers, leases);
+      return new SegmentSet(schema.schema(), readers, leases);
     } catch (RuntimeException | Error e) {
       leases.forEach(SegmentCache.Lease::close);
       throw e;
@@ -72,12 +72,12 @@ public final class SegmentShipment implements Serializable {
         : (long) cacheMegabytes << 20;
   }
 
-  private SegmentReader open(ShippedSegment segment, LongConsumer heap) {
+  private SegmentReader open(ShippedSegment segment, SchemaVersion schema, LongConsumer heap) {
     RoaringBitmap deleted = source.deleted(segment);
     SegmentFiles files = source.remote(segment);
-    if (!SegmentSource.isSearchedByRange(files)) {
+    if (!files.isSearchedByRange()) {
       heap.accept(segment.bytes());
-      return SegmentReader.of(fetch(segment), deleted);
+      return SegmentReader.of(fetch(segment), deleted, schema);
     }
     SealedSegment ranged = SealedSegment.openMapped(files, segment.descriptor(), MAPPINGS);
     // Cached blocks are not counted: they have a limit of their own.
@@ -85,19 +85,13 @@ public final class SegmentShipment implements Serializable {
         ranged.demand(ranged.rows().count()).heap()
             + deleted.getLongSizeInBytes()
             + segment.liveRows() * SegmentReader.FILTER_BYTES_PER_ROW);
-    return SegmentReader.of(ranged, deleted);
+    return SegmentReader.of(ranged, deleted, schema);
   }
 
   private SealedSegment fetch(ShippedSegment segment) {
     return source.fetch(
         segment,
         file -> true,
-        copy ->
-            SealedSegment.open(
-                copy.parent(),
-                SegmentBuilder.ID,
-                segment.descriptor(),
-                SchemaHistory.of(copy.schema()),
-                MAPPINGS));
+        copy -> SealedSegment.open(copy.files(), segment.descriptor(), MAPPINGS));
   }
 }

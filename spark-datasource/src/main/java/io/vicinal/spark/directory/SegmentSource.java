@@ -3,7 +3,6 @@ package io.vicinal.spark.directory;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.bulk.SegmentBuilder;
 import io.vicinal.core.bulk.TemporaryFolder;
 import io.vicinal.core.directory.DeletionVector;
@@ -50,19 +49,8 @@ record SegmentSource(HadoopDirectory files, SerialSpec spec) implements Serializ
   SegmentFiles remote(ShippedSegment segment) {
     return SegmentFiles.in(
         ExecutorRanges.cache().directory(files.ranges(segment.folder())),
-        SegmentBuilder.ID,
         segment.descriptor(),
-        SchemaHistory.of(spec.read().schema()));
-  }
-
-  /** Whether a segment can be read by range: its large files have block checksums. */
-  static boolean isRanged(SegmentFiles segment) {
-    return segment.descriptor().layout().isPresent();
-  }
-
-  /** A search of a graph makes hundreds of dependent reads, so a graph is fetched whole. */
-  static boolean isSearchedByRange(SegmentFiles segment) {
-    return isRanged(segment) && segment.fieldsOnDisk().equals(segment.schema().vectorFields());
+        spec.schemas());
   }
 
   /** The folders of the segments that can be read by range. Runs a job. */
@@ -90,7 +78,7 @@ record SegmentSource(HadoopDirectory files, SerialSpec spec) implements Serializ
 
   private boolean readsAsRanged(ShippedSegment segment) {
     try {
-      return isRanged(remote(segment));
+      return remote(segment).isRanged();
     } catch (VicinalException e) {
       if (e.code() != ErrorCode.DAMAGED_FILE) {
         throw e;
@@ -104,7 +92,7 @@ record SegmentSource(HadoopDirectory files, SerialSpec spec) implements Serializ
   /** Has the rows of a segment opened, by a reader that may want only some of them. */
   <T> T withRows(ShippedSegment segment, Function<SegmentFiles, T> reading) {
     SegmentFiles found = remote(segment);
-    return isRanged(found)
+    return found.isRanged()
         ? reading.apply(found)
         : fetch(segment, SegmentFiles.ROWS::equals, copy -> reading.apply(copy.files()));
   }
@@ -120,13 +108,11 @@ record SegmentSource(HadoopDirectory files, SerialSpec spec) implements Serializ
     CollectionSchema schema = spec.read().schema();
     try (TemporaryFolder temporary = TemporaryFolder.create()) {
       StorageDirectory parent = FileSystemDirectory.open(temporary.path());
-      Path folder =
-          Path.of(parent.subdirectory(SegmentDescriptor.directory(SegmentBuilder.ID)).location());
+      StorageDirectory local = parent.subdirectory(SegmentDescriptor.directory(SegmentBuilder.ID));
+      Path folder = Path.of(local.location());
       try {
         download(segment, SegmentDescriptor.FILE, folder);
-        SegmentFiles copy =
-            SegmentFiles.open(
-                parent, SegmentBuilder.ID, segment.descriptor(), SchemaHistory.of(schema));
+        SegmentFiles copy = SegmentFiles.in(local, segment.descriptor(), spec.schemas());
         copy.names().stream().filter(wanted).forEach(name -> download(segment, name, folder));
         return reading.apply(new Copy(parent, folder, copy, schema));
       } catch (DamagedFileException e) {

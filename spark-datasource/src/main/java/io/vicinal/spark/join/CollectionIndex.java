@@ -3,6 +3,7 @@ package io.vicinal.spark.join;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Projection;
 import io.vicinal.api.ScanRequest;
+import io.vicinal.api.VectorField;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.ScanEndpoint;
@@ -20,6 +21,9 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 record CollectionIndex(VicinalScan scan) implements TargetIndex {
   /** A second of a node counts as so many of an executor: others wait for its answers, too. */
   private static final double NODE_WEIGHT = 2;
+
+  /** About how long the nodes take to publish a version. */
+  private static final double LEASE_SECONDS = 1;
 
   CollectionIndex {
     // The index stands in for the batch read, which Spark then never asks for.
@@ -54,6 +58,28 @@ record CollectionIndex(VicinalScan scan) implements TargetIndex {
   @Override
   public double cost(double searchSeconds) {
     return NODE_WEIGHT * searchSeconds;
+  }
+
+  /**
+   * The segments of a shared collection in its store, if a hint asks for them, or if fetching them
+   * costs less than the nodes are spared.
+   *
+   * @param cost what the join costs on the nodes
+   */
+  Optional<TargetIndex> inStore(Optional<JoinStrategy> hint, double cost) {
+    if (scan.version().isEmpty()) {
+      return Optional.empty();
+    }
+    boolean isWanted =
+        hint.map(each -> each == JoinStrategy.SEGMENTS || each == JoinStrategy.PARTITIONED_SEGMENTS)
+            .orElseGet(() -> cost - cost / NODE_WEIGHT > LEASE_SECONDS + fetchSeconds());
+    return isWanted ? scan.inStore().flatMap(TargetIndex::of) : Optional.empty();
+  }
+
+  private double fetchSeconds() {
+    long components = schema().vectorFields().stream().mapToLong(VectorField::dimension).sum();
+    long records = scan.collection().open().statistics().records();
+    return DirectoryIndex.FETCH_BYTE * Float.BYTES * components * records;
   }
 
   @Override

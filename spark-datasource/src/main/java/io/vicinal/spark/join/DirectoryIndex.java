@@ -18,7 +18,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 /** The indexes of the segments of a directory, which executors fetch and search. */
 record DirectoryIndex(DirectoryScan scan) implements TargetIndex {
   /** Seconds that it takes to fetch, verify and open a byte of a segment, if all are needed. */
-  private static final double FETCH_BYTE = 5e-9;
+  static final double FETCH_BYTE = 5e-9;
 
   /**
    * Fetching the lists and candidates of a search takes about so many times as long as searching.

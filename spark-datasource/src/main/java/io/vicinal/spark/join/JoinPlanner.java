@@ -53,10 +53,23 @@ final class JoinPlanner {
     this.join = join;
     this.later = later;
 
-    this.access = IndexAccess.of(join);
-    this.costs = JoinCosts.of(join, access);
+    IndexAccess found = IndexAccess.of(join);
+    this.costs = JoinCosts.of(join, found);
+    this.access = found instanceof IndexAccess.Open open ? sparingNodes(open, join, costs) : found;
     this.tasks = NearestSettings.tasks(session, costs.largerSide());
     this.choice = Choice.of(join, access, costs, tasks);
+  }
+
+  /** Has the executors search a shared collection's segments, where that is worth it. */
+  private static IndexAccess sparingNodes(
+      IndexAccess.Open open, NearestJoin join, JoinCosts costs) {
+    if (!(open.index() instanceof CollectionIndex nodes)) {
+      return open;
+    }
+    return nodes
+        .inStore(join.hint(), costs.search(nodes, join.parts().spec().mode()))
+        .map(segments -> new IndexAccess.Open(segments, open.parts()))
+        .orElse(open);
   }
 
   SparkPlan plan() {

@@ -10,7 +10,9 @@ import io.vicinal.spark.columns.DistanceColumn;
 import io.vicinal.spark.connection.CollectionHandle;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.apache.spark.sql.connector.read.Batch;
 import org.apache.spark.sql.connector.read.InputPartition;
+import org.apache.spark.sql.connector.read.Scan;
 import org.apache.spark.sql.connector.read.Statistics;
 import org.apache.spark.sql.connector.read.SupportsReportStatistics;
 import org.apache.spark.sql.connector.read.streaming.MicroBatchStream;
@@ -25,13 +27,15 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * @param filter which records; all if empty
  * @param limit at most so many of each shard; all if empty
  * @param options of the table and the read
+ * @param version present if a read without a limit is to come from the collection's store
  */
 public record VicinalScan(
     CollectionHandle collection,
     StructType columns,
     Optional<Filter> filter,
     OptionalLong limit,
-    CaseInsensitiveStringMap options)
+    CaseInsensitiveStringMap options,
+    Optional<VersionReader> version)
     implements NodeScan, SupportsReportStatistics {
 
   /** The components of all vectors of as many records as its limit, which it has, allows. */
@@ -47,7 +51,21 @@ public record VicinalScan(
 
   @Override
   public String description() {
-    return source() + (limit.isPresent() ? ", limit of each shard: " + limit.getAsLong() : "");
+    if (limit.isPresent()) {
+      return source() + ", limit of each shard: " + limit.getAsLong();
+    }
+    return source() + (version.isPresent() ? ", from the shared store" : "");
+  }
+
+  /** The same read of the collection's store, if it can and may be read there. */
+  public Optional<Scan> inStore() {
+    return version.filter(any -> limit.isEmpty()).flatMap(reader -> reader.scan(this));
+  }
+
+  @Override
+  public Batch toBatch() {
+    Batch ofNodes = NodeScan.super.toBatch();
+    return inStore().map(Scan::toBatch).orElse(ofNodes);
   }
 
   /** The collection and the filter, for people who read a plan. */

@@ -30,6 +30,7 @@ public final class VicinalScanBuilder
         SupportsPushDownAggregates {
   private final CollectionHandle collection;
   private final CaseInsensitiveStringMap options;
+  private final Optional<VersionReader> version;
   private final ScanFilter filter;
   private StructType columns;
 
@@ -38,7 +39,11 @@ public final class VicinalScanBuilder
   private Optional<List<AggregateDocument>> aggregates = Optional.empty();
 
   public VicinalScanBuilder(
-      CollectionHandle collection, StructType columns, CaseInsensitiveStringMap options) {
+      CollectionHandle collection,
+      StructType columns,
+      CaseInsensitiveStringMap options,
+      Optional<VersionReader> version) {
+    this.version = version;
     this.collection = collection;
     this.options = options;
     this.filter = new ScanFilter(collection.schema(), options);
@@ -101,7 +106,7 @@ public final class VicinalScanBuilder
   }
 
   private VicinalScan records(OptionalLong most) {
-    return new VicinalScan(collection, columns, filter.filter(), most, options);
+    return new VicinalScan(collection, columns, filter.filter(), most, options, version);
   }
 
   private static Optional<NodeScan> first(VicinalScan records, List<SortOrder> order) {

@@ -70,7 +70,7 @@ record RowChanges(
 
   @Override
   public ScanBuilder newScanBuilder(CaseInsensitiveStringMap options) {
-    return table.newScanBuilder(options);
+    return table.newScanBuilderOfNodes(options);
   }
 
   @Override

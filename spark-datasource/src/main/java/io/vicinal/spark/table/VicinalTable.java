@@ -21,6 +21,7 @@ import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.connection.Connections;
 import io.vicinal.spark.connection.PositionOptions;
 import io.vicinal.spark.connection.TableOption;
+import io.vicinal.spark.directory.LeasedVersion;
 import io.vicinal.spark.interop.ColumnTable;
 import io.vicinal.spark.interop.Spark41;
 import io.vicinal.spark.read.PredicateTranslation;
@@ -207,7 +208,14 @@ public sealed class VicinalTable
   @Override
   public ScanBuilder newScanBuilder(CaseInsensitiveStringMap options) {
     CaseInsensitiveStringMap all = merged(options);
-    return new VicinalScanBuilder(readAt(PositionOptions.in(all)), shown(), all);
+    CollectionHandle read = readAt(PositionOptions.in(all));
+    return new VicinalScanBuilder(read, shown(), all, LeasedVersion.of(read, all));
+  }
+
+  /** A read that never comes from the collection's store, which would need a version first. */
+  ScanBuilder newScanBuilderOfNodes(CaseInsensitiveStringMap options) {
+    CaseInsensitiveStringMap all = merged(options);
+    return new VicinalScanBuilder(readAt(PositionOptions.in(all)), shown(), all, Optional.empty());
   }
 
   /**

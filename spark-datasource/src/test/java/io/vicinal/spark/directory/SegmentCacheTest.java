@@ -12,6 +12,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.bulk.SegmentBuilder;
 import io.vicinal.core.engine.collection.SegmentReader;
 import io.vicinal.core.io.FileChecksum;
@@ -116,6 +117,7 @@ final class SegmentCacheTest {
             descriptor,
             SchemaHistory.of(SCHEMA),
             allocator),
-        new RoaringBitmap());
+        new RoaringBitmap(),
+        SchemaVersion.first(SCHEMA));
   }
 }

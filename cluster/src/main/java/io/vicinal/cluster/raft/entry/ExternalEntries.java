@@ -3,6 +3,7 @@ package io.vicinal.cluster.raft.entry;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.cluster.peer.Feature;
+import io.vicinal.core.catalog.AttachmentEntry;
 import io.vicinal.core.catalog.ExternalEntry;
 import io.vicinal.core.catalog.FederationEntry;
 import io.vicinal.core.catalog.SpecJson;
@@ -19,8 +20,14 @@ public final class ExternalEntries {
     Feature feature =
         external instanceof FederationEntry federation
             ? feature(federation.spec())
-            : Feature.ATTACHMENTS;
+            : feature((AttachmentEntry) external);
     return JsonPart.entry(feature, EntryType.CREATE_EXTERNAL, json);
+  }
+
+  private static Feature feature(AttachmentEntry attached) {
+    return AttachmentEntry.sharedCollection(attached.location()).isPresent()
+        ? Feature.SHARED_SEGMENTS
+        : Feature.ATTACHMENTS;
   }
 
   private static Feature feature(CollectionSpec spec) {

@@ -1,9 +1,9 @@
 package io.vicinal.core.engine.collection;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.schema.SchemaVersion;
+import io.vicinal.core.catalog.AttachmentEntry;
 import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.directory.VersionId;
@@ -238,15 +238,26 @@ public final class DirectoryFollower implements AutoCloseable {
 
   /** The collection exists, whatever has become of its directory. */
   private VicinalException noManifest() {
-    return new VicinalException(
-        ErrorCode.INVALID_ARGUMENT, "" + VersionId.noneIn(location).getMessage());
+    String message =
+        AttachmentEntry.sharedCollection(location).isPresent()
+            ? ("%s has no version; expected the name of a shared collection at this node's"
+                    + " shared.location, which has published its first version")
+                .formatted(location)
+            : "" + VersionId.noneIn(location).getMessage();
+    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 
   private DirectoryVersion open(
       StorageDirectory root, VersionId versionId, Optional<DirectoryVersion> before) {
     DirectoryManifest manifest = DirectoryVersion.manifest(root, versionId);
-    CollectionSchema schema = manifest.spec().schema();
-    Optional<DirectoryVersion> alike = before.filter(version -> version.hasColumnsOf(schema));
+    if (manifest.origin().isPresent() && AttachmentEntry.sharedCollection(location).isEmpty()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          ("%s has the versions of a shared collection; set shared.location to their store, and"
+                  + " attach the location shared:%s")
+              .formatted(location, manifest.spec().name()));
+    }
+    Optional<DirectoryVersion> alike = before.filter(version -> version.isAlike(manifest));
     if (!memory.tryRetain()) {
       throw CloseReason.CLOSED.error("the database");
     }

@@ -1,15 +1,12 @@
 package io.vicinal.core.engine.collection;
 
 import io.vicinal.api.internal.schema.SchemaHistory;
-import io.vicinal.core.bulk.SegmentBuilder;
-import io.vicinal.core.directory.DeletionVector;
 import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.directory.VersionId;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.io.FileChecksum;
-import io.vicinal.core.io.ReadableFile;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.segment.SealedSegment;
@@ -17,7 +14,6 @@ import io.vicinal.core.segment.Segment;
 import io.vicinal.core.segment.SegmentFiles;
 import io.vicinal.core.transaction.TransactionState;
 import io.vicinal.core.vector.SharedWork;
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,12 +22,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.IntConsumer;
-import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Opens the segments of the versions of one index directory. In their files all have the same
- * number, so each gets one of its own here: caches and explanations go by it. Thread safe.
+ * Opens the segments of the versions of one index directory. Their files may have the same number,
+ * so each gets one of its own here: caches and explanations go by it. Thread safe.
  */
 final class DirectorySegments {
   private final BiFunction<SegmentFiles, FileChecksum, SealedSegment> opener;
@@ -58,7 +53,7 @@ final class DirectorySegments {
       Runnable freed) {
     Map<ShippedSegment, SealedSegment> kept = new HashMap<>();
     open.forEach((shipped, view) -> kept.put(shipped.whole(), (SealedSegment) view.segment()));
-    SchemaHistory schemas = SchemaHistory.of(manifest.spec().schema());
+    SchemaHistory schemas = manifest.schemas();
     SegmentView[] views = new SegmentView[manifest.segments().size()];
     long first = numbers.getAndAdd(views.length) + 1;
     Queue<Segment> opened = new ConcurrentLinkedQueue<>();
@@ -69,11 +64,11 @@ final class DirectorySegments {
           if (segment == null) {
             segment =
                 opener.apply(
-                    files(root, shipped, schemas).numbered(first + i), shipped.descriptor());
+                    shipped.files(root, schemas).numbered(first + i), shipped.descriptor());
             opened.add(segment);
           }
           SegmentView same = open.get(shipped);
-          RoaringBitmap deleted = same == null ? deleted(root, shipped.deletes()) : same.deleted();
+          RoaringBitmap deleted = same == null ? shipped.deleted(root) : same.deleted();
           views[i] = new SegmentView(segment, segment.rows(), deleted);
         };
     try {
@@ -87,34 +82,6 @@ final class DirectorySegments {
     } finally {
       // The view uses their rows, if there is one.
       opened.forEach(Segment::release);
-    }
-  }
-
-  private static SegmentFiles files(
-      StorageDirectory root, ShippedSegment segment, SchemaHistory schemas) {
-    return SegmentFiles.in(folder(root, segment), SegmentBuilder.ID, segment.descriptor(), schemas);
-  }
-
-  static StorageDirectory folder(StorageDirectory root, ShippedSegment segment) {
-    String[] path = segment.folder().split("/", 2);
-    return root.subdirectory(path[0]).subdirectory(path[1]);
-  }
-
-  private static RoaringBitmap deleted(StorageDirectory root, @Nullable DeletionVector deletes) {
-    if (deletes == null) {
-      return new RoaringBitmap();
-    }
-    String[] path = deletes.file().split("/", 2);
-    return read(root.subdirectory(path[0]), path[1], deletes::decode);
-  }
-
-  /** Decodes a whole file. */
-  static <T> T read(
-      StorageDirectory folder, String name, BiFunction<ByteBuffer, String, T> decoder) {
-    try (ReadableFile file = folder.open(name)) {
-      ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.length()));
-      file.read(0, bytes);
-      return decoder.apply(bytes.rewind(), file.location());
     }
   }
 }

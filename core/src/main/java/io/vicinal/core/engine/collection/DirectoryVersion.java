@@ -5,6 +5,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IndexType;
 import io.vicinal.core.bulk.SegmentLayout;
 import io.vicinal.core.directory.DirectoryManifest;
+import io.vicinal.core.directory.DirectoryPaths;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.directory.VersionId;
 import io.vicinal.core.engine.memory.DatabaseMemory;
@@ -54,7 +55,11 @@ public final class DirectoryVersion implements AutoCloseable {
    *     ErrorCode#DAMAGED_FILE} naming a file that is damaged or missing
    */
   public static DirectoryVersion openMapped(StorageDirectory root) {
-    VersionId versionId = latest(root).orElseThrow(() -> VersionId.noneIn(root.location()));
+    return openMapped(root, latest(root).orElseThrow(() -> VersionId.noneIn(root.location())));
+  }
+
+  /** The same for any version that is still kept. */
+  public static DirectoryVersion openMapped(StorageDirectory root, VersionId versionId) {
     DirectoryManifest manifest = manifest(root, versionId);
     BufferAllocator allocator = DatabaseMemory.newAllocator();
     DirectorySegments segments =
@@ -101,7 +106,7 @@ public final class DirectoryVersion implements AutoCloseable {
   private static boolean needsCells(StorageDirectory root, DirectoryManifest manifest) {
     return addsCells(manifest, IndexType.IVF)
         || manifest.segments().stream()
-            .map(segment -> DirectorySegments.folder(root, segment))
+            .map(segment -> DirectoryPaths.folder(root, segment.folder()))
             .anyMatch(folder -> SegmentCopies.hasInvertedFile(folder, IndexRevision.CELLS));
   }
 
@@ -117,7 +122,7 @@ public final class DirectoryVersion implements AutoCloseable {
   }
 
   static DirectoryManifest manifest(StorageDirectory root, VersionId versionId) {
-    return DirectorySegments.read(root, versionId.manifest(), DirectoryManifest::decode);
+    return DirectoryPaths.read(root, versionId.manifest(), DirectoryManifest::decode);
   }
 
   /** Which version it is. */
@@ -133,6 +138,12 @@ public final class DirectoryVersion implements AutoCloseable {
   /** Whether it has the key and the columns of a schema, whatever the comments and properties. */
   public boolean hasColumnsOf(CollectionSchema other) {
     return schema().key().equals(other.key()) && schema().columns().equals(other.columns());
+  }
+
+  /** Whether its open segments can serve another version. */
+  boolean isAlike(DirectoryManifest other) {
+    return hasColumnsOf(other.spec().schema())
+        && view.schema().ids().equals(other.schemas().current().ids());
   }
 
   /** How many records there are. */

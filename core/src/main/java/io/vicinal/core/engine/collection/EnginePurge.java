@@ -141,13 +141,17 @@ public final class EnginePurge {
         .toList();
   }
 
+  /** Whether no present segment has a value that the last purge removes. */
+  public boolean isClean() {
+    PurgeState last = state.purge();
+    return !last.isPending() || isRewritten(last.entry());
+  }
+
   /** Whether a present segment is known to have none of the values that the last purge removes. */
   boolean isClean(long segment) {
-    PurgeState last = state.purge();
     Unclean known = unclean;
-    return !last.isPending()
-        || isRewritten(last.entry())
-        || (known != null && known.entry() == last.entry() && !known.segments().contains(segment));
+    return isClean()
+        || (known != null && known.entry() == lastEntry() && !known.segments().contains(segment));
   }
 
   /** The folders of the store that this replica has yet to give up for the purge of an entry. */

@@ -152,7 +152,7 @@ public final class LocalCopies {
           files -> {
             Optional<Excerpt> known = SegmentReference.find(files).map(SegmentReference::excerpt);
             known
-                .or(() -> evictable.map(parts -> Excerpt.write(files, uuid, parts)))
+                .or(() -> evictable.map(parts -> Excerpt.write(files, files, uuid, parts)))
                 .ifPresent(
                     excerpt ->
                         new SegmentReference(uuid, folder, descriptor, excerpt).write(files));

@@ -6,6 +6,7 @@ import io.vicinal.api.internal.rules.SharingRules;
 import io.vicinal.core.engine.Lifetime;
 import io.vicinal.core.engine.merge.Compactor;
 import io.vicinal.core.engine.snapshot.Checkpoints;
+import io.vicinal.core.engine.view.CheckpointState;
 import io.vicinal.core.engine.view.Delegation;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
@@ -13,6 +14,8 @@ import io.vicinal.core.engine.write.EngineState;
 import io.vicinal.core.io.DiskLevels;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.log.LogPosition;
+import io.vicinal.core.manifest.Manifest;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.SegmentAssembly;
 import io.vicinal.core.segment.SegmentDescriptor;
@@ -191,6 +194,24 @@ public final class SegmentExchange {
                             saved.position().sequenceNumber(),
                             maintenance.purge().isClean(each.id())))
                 .toList());
+  }
+
+  /** Returns when the checkpoint that is being written, if any, has ended. */
+  public void awaitCheckpoint() {
+    LogPosition unused = checkpoints.withSaved(CheckpointState::position);
+  }
+
+  /**
+   * Seals the fresh rows, and links all records into an empty directory, for a version.
+   *
+   * @param onCapture is shown the state before the sealing, from when on writes may continue
+   * @return the manifest in that directory
+   */
+  public Manifest cut(StorageDirectory target, Consumer<CheckpointState> onCapture) {
+    state.damage().requireNone();
+    Manifest copied = checkpoints.copyRecords(target, onCapture);
+    maintenance.compactLater();
+    return copied;
   }
 
   /** Deletes the segments that only older manifests name, whose references keep objects. */

@@ -72,11 +72,15 @@ public final class SegmentReader implements AutoCloseable {
     throw new IllegalStateException("segments of no collection have no snapshot " + wanted.name());
   }
 
-  /** A reader that takes over the caller's use of a segment, and the bitmap of its deleted rows. */
-  public static SegmentReader of(SealedSegment segment, RoaringBitmap deleted) {
+  /**
+   * A reader that takes over the caller's use of a segment, and the bitmap of its deleted rows.
+   *
+   * @param schema the version in which it shows the segment
+   */
+  public static SegmentReader of(
+      SealedSegment segment, RoaringBitmap deleted, SchemaVersion schema) {
     try {
-      return new SegmentReader(
-          List.of(new SegmentView(segment, segment.rows(), deleted)), segment.schema());
+      return new SegmentReader(List.of(new SegmentView(segment, segment.rows(), deleted)), schema);
     } finally {
       segment.release();
     }
@@ -124,12 +128,13 @@ public final class SegmentReader implements AutoCloseable {
   public static BatchScan scan(
       SegmentFiles files,
       RoaringBitmap deleted,
-      CollectionSchema schema,
+      SchemaVersion version,
       ScanRequest request,
       BufferAllocator allocator) {
+    CollectionSchema schema = version.schema();
     Optional<RowFilter> filter = CollectionReader.bind(request.filter(), schema);
     Schema columns = ArrowSchemas.records(schema, request.projection());
-    Rows rows = files.rows(allocator);
+    Rows rows = files.rows(version, allocator);
     try {
       return new ViewScan(
           rows::release,

@@ -42,6 +42,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongToIntFunction;
 import java.util.function.UnaryOperator;
@@ -226,10 +227,15 @@ public final class Checkpoints {
   }
 
   /** Seals the growing segment and publishes a manifest of the present position. */
-  public synchronized void checkpoint() {
+  public void checkpoint() {
+    checkpoint(captured -> {});
+  }
+
+  private synchronized void checkpoint(Consumer<CheckpointState> onCapture) {
     forgetExpired();
     CheckpointState captured = state.freeze();
     try {
+      onCapture.accept(captured);
       write(captured);
     } finally {
       SegmentView.overlays(captured.segments()).forEach(VectorOverlay::release);
@@ -311,6 +317,17 @@ public final class Checkpoints {
   public synchronized void copyTo(StorageDirectory target) {
     checkpoint();
     new StateCopier(directory, manifests).copyNewest(target);
+  }
+
+  /**
+   * Has an empty directory hold the present records; see {@link StateCopier#copyRecords}.
+   *
+   * @param onCapture is shown the state as soon as later entries cannot change what is copied
+   */
+  public synchronized Manifest copyRecords(
+      StorageDirectory target, Consumer<CheckpointState> onCapture) {
+    checkpoint(onCapture);
+    return new StateCopier(directory, manifests).copyRecords(target);
   }
 
   /** Has empty directories hold a part each of the present state and of all snapshots. */

@@ -51,6 +51,7 @@ import picocli.CommandLine.Parameters;
       CollectionsCommand.Create.class,
       FederateCommand.class,
       AttachCommand.class,
+      PromoteCommand.class,
       AlterCommand.class,
       CollectionsCommand.Rename.class,
       ChangeModelCommand.class,

@@ -22,8 +22,10 @@ import io.vicinal.protocol.collection.ModelChangeReport;
 import io.vicinal.protocol.collection.ModelChangeRequest;
 import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.collection.SchemaKey;
+import io.vicinal.protocol.collection.VersionLease;
 import io.vicinal.protocol.transaction.CommitDocument;
 import io.vicinal.server.flight.scan.BatchSource;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -186,6 +188,11 @@ public interface BatchCollection {
    */
   default PurgeDocument purge() {
     throw withoutShards("has no files to purge");
+  }
+
+  /** Has a shared collection publish its present records, for a reader of the store. */
+  default VersionLease leaseVersion(Duration keep) {
+    throw withoutShards("has no versions of its own");
   }
 
   /** Answers with the estimate of a backfill, or waits for its result. */

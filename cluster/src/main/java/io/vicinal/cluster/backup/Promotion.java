@@ -1,0 +1,72 @@
+package io.vicinal.cluster.backup;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.collection.CollectionLayout;
+import io.vicinal.cluster.collection.CollectionLifecycle;
+import io.vicinal.cluster.metadata.ExternalCollections;
+import io.vicinal.cluster.peer.Feature;
+import io.vicinal.cluster.shared.SharedVersions;
+import io.vicinal.cluster.shared.VersionTakeover;
+import io.vicinal.core.catalog.AttachmentEntry;
+import io.vicinal.core.directory.DirectoryManifest;
+import java.time.Instant;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes a writable collection of the latest version that a lost cluster has left in the store. The
+ * collection keeps its name, so that its versions continue those of the lost cluster. Thread safe.
+ */
+public record Promotion(
+    CollectionLifecycle lifecycle, BackupRestore restore, SharedVersions versions) {
+  private static final Logger logger = LoggerFactory.getLogger(Promotion.class);
+
+  /** The version that has become the collection. */
+  public record Result(long version, Instant createdAt, long records) {}
+
+  /** Takes the store over, and replaces the standby of that name if there is one. */
+  public Result promote(String name) {
+    VersionTakeover takeover = versions.takeover(name);
+    lifecycle.catchUp();
+    requireStandbyOrNothing(name);
+    // Before the claim, so that a wrong name or key takes the store from nobody.
+    lifecycle.requireRoom(takeover.latest().manifest().spec().shards());
+    lifecycle.peers().features().require(Feature.SHARED_SEGMENTS, "a promotion");
+    VersionTakeover.Version version = takeover.claim();
+    DirectoryManifest manifest = version.manifest();
+    CollectionLayout unused =
+        restore.createFrom(
+            manifest.spec(),
+            manifest.schemas(),
+            shards -> {
+              takeover.download(version, shards);
+              new ExternalCollections(lifecycle.metadata())
+                  .drop(name, () -> requireStandbyOrNothing(name));
+            });
+    Result result =
+        new Result(
+            version.folder().id().number(),
+            manifest.origin().orElseThrow().createdAt(),
+            manifest.rows());
+    logger.info(
+        "collection '{}' continues version {} of {}", name, result.version(), result.createdAt());
+    return result;
+  }
+
+  private void requireStandbyOrNothing(String name) {
+    lifecycle.aliases().requireNone(name);
+    boolean isOther =
+        new ExternalCollections(lifecycle.metadata())
+            .find(name)
+            .filter(each -> !(each instanceof AttachmentEntry entry && entry.isStandby()))
+            .isPresent();
+    if (isOther || lifecycle.entry(name).isPresent()) {
+      throw new VicinalException(
+          ErrorCode.COLLECTION_EXISTS,
+          ("Cannot promote '%s': this cluster has a collection of that name, which is not attached"
+                  + " from shared:%s; rename or drop that collection")
+              .formatted(name, name));
+    }
+  }
+}
