@@ -65,8 +65,9 @@ final class SharedStore {
       throw new VicinalException(
           ErrorCode.DIRECTORY_IN_USE,
           objects.location()
-              + " belongs to another cluster; set shared.location to another prefix. If that cluster is"
-              + " gone for good, promote one of its collections, or delete its owner.json");
+              + " belongs to another cluster; set shared.location to another prefix. If that"
+              + " cluster is gone for good, promote one of its collections, or delete its"
+              + " owner.json");
     }
   }
 

@@ -8,17 +8,27 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.index.IndexRevision;
+import io.vicinal.core.io.FileChecksum;
+import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.manifest.ChecksummedJson;
+import io.vicinal.core.manifest.Manifest;
+import io.vicinal.core.manifest.Manifest.ManifestSegment;
+import io.vicinal.core.shared.JobFolder;
+import io.vicinal.core.transaction.TransactionState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -48,11 +58,63 @@ final class DirectoryManifestTest {
           2,
           Map.of("source", "lake.db.docs", "source-commit-id", "7"));
 
+  private static final ShippedSegment UPLOADED =
+      ShippedSegment.of(
+              new JobFolder(new UUID(0, 1), new UUID(0, 2)).path(),
+              10,
+              2000,
+              new FileChecksum(300, 7))
+          .with(new DeletionVector("version-5-c/deletes-0-3", 3, 22, 0xbeef4567));
+
+  private static final DirectoryManifest SHARED = shared(UPLOADED);
+
+  private static DirectoryManifest shared(ShippedSegment segment) {
+    SchemaHistory first = SchemaHistory.of(MANIFEST.spec().schema());
+    SchemaHistory schemas =
+        first.with(first.current().after(List.of(new SchemaChange.Rename(List.of("v"), "w"))));
+    return DirectoryManifest.of(
+        MANIFEST.spec().withSchema(schemas.current().schema()),
+        List.of(segment),
+        new VersionOrigin(
+            schemas,
+            new UUID(0, 3),
+            Set.of(new UUID(0, 4)),
+            17,
+            Instant.ofEpochMilli(1000),
+            Instant.ofEpochMilli(2000)));
+  }
+
+  @Test
+  void writesAndReadsTheGoldenShardOfAVersion() throws IOException {
+    ManifestSegment entry = new ManifestSegment(3, 10, new FileChecksum(301, 8), Optional.empty());
+    ShardVersion shard =
+        new ShardVersion(
+            new Manifest(2, LogPosition.START, TransactionState.NONE, 1, 4, List.of(entry)),
+            List.of(UPLOADED),
+            17);
+    Path file = Path.of("src/test/resources/golden/shared/v1/shard.json");
+    ByteBuffer golden = ByteBuffer.wrap(Files.readAllBytes(file));
+
+    assertThat(shard.encode()).isEqualTo(golden);
+    assertThat(ShardVersion.decode(golden, "golden")).isEqualTo(shard);
+  }
+
+  @Test
+  void onlyTheVersionOfASharedCollectionNamesTheFoldersOfItsStoreAndItNamesNoOthers() {
+    assertThatThrownBy(() -> DirectoryManifest.decode(manifest(UPLOADED.folder()).encode(), "own"))
+        .hasMessageContaining("a folder in the folder of a job");
+    ByteBuffer shared = shared(MANIFEST.segments().get(0)).encode();
+    assertThatThrownBy(() -> DirectoryManifest.decode(shared, "shared"))
+        .hasMessageContaining("a folder in the folder of a job, found segments-a/b");
+    assertThatThrownBy(() -> VersionFolder.directory("../keys"))
+        .hasMessageContaining("'../keys' is not the name of a collection");
+  }
+
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3})
+  @ValueSource(ints = {1, 2, 3, 4})
   void writesAndReadsTheGoldenFile(int version) throws IOException {
     Path file = Path.of("src/test/resources/golden/directory/v" + version, "manifest.json");
-    DirectoryManifest manifest = List.of(MANIFEST, APPENDED, SYNCED).get(version - 1);
+    DirectoryManifest manifest = List.of(MANIFEST, APPENDED, SYNCED, SHARED).get(version - 1);
 
     ByteBuffer golden = ByteBuffer.wrap(Files.readAllBytes(file));
 

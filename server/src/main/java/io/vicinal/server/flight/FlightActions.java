@@ -287,11 +287,7 @@ final class FlightActions {
       case Actions.DESCRIBE_COLLECTION -> describe(batches(body));
       case Actions.COLLECTION_DEFINITION -> define(batches(body));
       case Actions.COLLECTION_UUID -> new CollectionUuid(batches(body).uuid().orElse(null));
-      case Actions.AWAIT_LATEST -> {
-        CollectionReference reference = reference(body);
-        database.collection(reference.collection()).awaitLatest();
-        yield reference;
-      }
+      case Actions.AWAIT_LATEST -> awaitLatest(reference(body));
       case Actions.LAST_COMMITTED ->
           lastCommitted(Json.readRequest(body, WriterReference.class, "body"));
       case Actions.CLAIM_WRITER -> claim(Json.readRequest(body, WriterReference.class, "body"));
@@ -543,6 +539,11 @@ final class FlightActions {
 
   private PurgeDocument purge(String name) {
     return PurgeDocument.target(database, name, () -> batches.collection(name)).purge();
+  }
+
+  private CollectionReference awaitLatest(CollectionReference reference) {
+    database.collection(reference.collection()).awaitLatest();
+    return reference;
   }
 
   private VersionLease lease(byte[] body) {

@@ -253,7 +253,8 @@ public final class NodeMetrics {
     GaugeWithCallback.builder()
         .name("vicinal_shared_version_lag_seconds")
         .help(
-            "The longest time for which writes may have missed the versions that this node publishes.")
+            "The longest time for which writes may have missed the versions that this node"
+                + " publishes.")
         .callback(gauge -> gauge.call(shared.get().versionLag().toMillis() / 1000.0))
         .register(registry);
   }

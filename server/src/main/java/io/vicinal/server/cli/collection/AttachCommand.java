@@ -29,8 +29,8 @@ final class AttachCommand implements Runnable {
       paramLabel = "LOCATION",
       description =
           "The directory, as s3://BUCKET/PATH or file:/PATH. It must be under one of the prefixes"
-              + " in the node's option lake.locations. The location shared:COLLECTION makes a standby of"
-              + " another cluster's shared collection.")
+              + " in the node's option lake.locations. The location shared:COLLECTION makes a"
+              + " standby of another cluster's shared collection.")
   @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private String location;
 
