@@ -1,15 +1,18 @@
 package io.vicinal.cluster.shared;
 
 import static io.vicinal.cluster.TestCluster.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.VectorCollection;
+import io.vicinal.cluster.Points;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.TestCluster;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.replica.LocalShard;
+import io.vicinal.core.directory.VersionFolder;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.remote.SegmentStore;
 import io.vicinal.core.shared.JobFolder;
@@ -19,6 +22,7 @@ import io.vicinal.testkit.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -41,12 +45,14 @@ public final class SharedModel implements AutoCloseable {
           .withGrowingLimits(60, 1L << 20);
 
   private final SegmentStore store;
+  private final Path pages;
   private final TestCluster cluster;
   private final ModelRun run;
 
   /** Starts the nodes in an empty folder. */
   public SharedModel(Path folder, Seed seed) throws IOException {
     this.store = SegmentStore.of(Files.createDirectory(folder.resolve("bucket")));
+    this.pages = folder.resolve("pages");
     this.cluster =
         new TestCluster(
             folder,
@@ -98,7 +104,10 @@ public final class SharedModel implements AutoCloseable {
       settle(collection);
     }
 
-    /** Waits until every replica has all its rows in the segments of the leader. */
+    /**
+     * Waits until every replica has all its rows in the segments of the leader, and checks a
+     * version.
+     */
     @Override
     public void settle(String collection) {
       for (String node : NODES) {
@@ -112,6 +121,11 @@ public final class SharedModel implements AutoCloseable {
                   NODES.stream()
                       .map(node -> replica(node, collection))
                       .allMatch(SharingFixture::followsLedger));
+      VersionFolder version =
+          database().admin().shared().versions().publish(collection, Duration.ZERO);
+      assertThat(SharingFixture.records(database(), version, pages))
+          .as("the records of a version")
+          .isEqualTo(Points.all(database().collection(collection)));
     }
 
     private LocalShard replica(String node, String collection) {
@@ -134,7 +148,9 @@ public final class SharedModel implements AutoCloseable {
 
     /** An upload may arrive after the sweep that follows the drop. */
     private boolean isStoreEmpty() {
-      return database().admin().shared().purgeOtherShards() && store.list(JobFolder.ALL).isEmpty();
+      return database().admin().shared().purgeOtherShards()
+          && store.list(JobFolder.ALL).isEmpty()
+          && store.list(VersionFolder.ALL).isEmpty();
     }
   }
 }

@@ -39,7 +39,9 @@ public final class RunningCommand implements AutoCloseable {
     if (Stream.of(more).noneMatch(each -> each.startsWith("--collection="))) {
       arguments.add("--collection=" + books.name());
     }
-    arguments.add("--uri=" + books.platform().uri());
+    if (Stream.of(more).noneMatch(each -> each.startsWith("--uri="))) {
+      arguments.add("--uri=" + books.platform().uri());
+    }
     arguments.add("--bootstrap-server=" + books.platform().bootstrapServers());
     // A member hears of a rebalance by its heartbeat, and leaves when its fetch is answered.
     if (!List.of(more).contains(CONSUMER_PROTOCOL)) {

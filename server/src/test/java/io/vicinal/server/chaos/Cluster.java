@@ -104,7 +104,11 @@ final class Cluster implements AutoCloseable {
     if (plan.has(Fault.Kind.KEY_ROTATION)) {
       process.set("encryption.key", "file:" + process.keyFile());
     }
-    store.ifPresent(shared -> process.set("shared.location", shared.location()));
+    if (store.isPresent()) {
+      process.set("shared.location", store.get().location());
+      process.set("shared.version-interval", "3s");
+      process.set("shared.version-retention", "5s");
+    }
     if (plan.hosting() == Hosting.HOSTS) {
       process.scrubEvery(Duration.ofSeconds(plan.slowdown()));
     }

@@ -3,6 +3,9 @@ package io.vicinal.server.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.vicinal.api.ReadLevel;
+import io.vicinal.api.ReadOptions;
+import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.SharingRules;
@@ -66,7 +69,8 @@ final class StoreAudit {
 
   /**
    * Requires that the store has no other objects but those of snapshots, and that every replica has
-   * only segments of the store. No client may write. Returns the result for people.
+   * only segments of the store. The latest versions must have the present records. No client may
+   * write. Returns the result for people.
    */
   String requireSettled(List<Member> members) {
     awaitSuccess(
@@ -80,8 +84,25 @@ final class StoreAudit {
           assertThat(stored).isNotEmpty().isEqualTo(live);
           shards.forEach(StoreAudit::requireAdopted);
         });
+    sharedEntries(files(members.get(0)))
+        .forEach(entry -> requireVersion(entry.spec().name(), members.get(0)));
     return "%d shared segments seen complete, and only the %d live or pinned ones left in the store"
         .formatted(published.size(), store.objects().size());
+  }
+
+  private static void requireVersion(String collection, Member member) {
+    try (VectorDatabase database = member.connectPatiently()) {
+      VectorCollection standby =
+          database
+              .attachCollection("standby", "shared:" + collection)
+              .reading(ReadOptions.of(ReadLevel.LINEARIZABLE));
+      awaitSuccess(
+          "the latest version of " + collection + " has its records",
+          () ->
+              assertThat(Remains.records(standby, member))
+                  .isEqualTo(Remains.records(database.collection(collection), member)));
+      database.dropCollection("standby");
+    }
   }
 
   private static void requireAdopted(String shard, List<Replica> replicas) {
