@@ -81,6 +81,19 @@ class Store:
         )
         return credentials
 
+    def hadoop_options(self) -> dict[str, str]:
+        """These pass by the proxy."""
+        provider = "org.apache.hadoop.fs.s3a.SimpleAWSCredentialsProvider"
+        return {
+            "fs.s3a.endpoint": f"http://127.0.0.1:{self._port}",
+            "fs.s3a.endpoint.region": REGION,
+            "fs.s3a.cross.region.access.enabled": "false",
+            "fs.s3a.path.style.access": "true",
+            "fs.s3a.aws.credentials.provider": provider,
+            "fs.s3a.access.key": KEY,
+            "fs.s3a.secret.key": SECRET,
+        }
+
     def lance_options(self) -> dict[str, str]:
         return {
             "aws_access_key_id": KEY,

@@ -12,6 +12,7 @@ from cluster import processes
 
 PROG = "bin/bench shared"
 WORK = kernels.WORK / "shared"
+TRIALS = ("serving", "eviction", "copies", "spark")
 
 
 def parser() -> commandline.Parser:
@@ -28,6 +29,7 @@ def parser() -> commandline.Parser:
     add("--serving", action="store_true", help="time small writes and searches instead")
     add("--eviction", action="store_true", help="change and search ten times the caches instead")
     add("--copies", action="store_true", help="time clones and new replicas at two sizes instead")
+    add("--spark", action="store_true", help="have Spark scan and join the store instead")
     return made
 
 
@@ -35,12 +37,15 @@ def measure(settings: argparse.Namespace) -> tuple[str, list[str]]:
     """The first words of the page, and its table."""
     from scale import data, store
 
-    from shared_segments import copies, eviction, load, serving
+    from shared_segments import copies, eviction, load, serving, spark
 
     with store.running(WORK / "store") as s3:
         s3.create_bucket()
         if settings.serving:
             lines = serving.compare(s3, WORK / "nodes")
+        elif settings.spark:
+            environment.install("pyspark")
+            lines = spark.compare(settings.rows, s3, WORK / "nodes")
         else:
             trial = eviction if settings.eviction else copies if settings.copies else load
             lines = trial.compare(settings.rows, s3, WORK / "nodes")
@@ -56,7 +61,7 @@ def main() -> None:
     os.environ["VICINAL_JAVA_OPTS"] = f"{processes.JAVA_OPTIONS} -Xmx2g"
     words, lines = measure(settings)
     command = commandline.command(parser(), settings, options.PLACES)
-    trials = [each for each in ("serving", "eviction", "copies") if getattr(settings, each)]
+    trials = [each for each in TRIALS if getattr(settings, each)]
     name = "-".join(["shared", *trials])
     page.write(settings.out, name, words, lines, command)
 

@@ -59,6 +59,12 @@ def load(nodes: list[processes.Node], name: str, batches: int) -> None:
     settle(nodes, name)
 
 
+def upsert(node: processes.Node, name: str, number: int) -> None:
+    """Writes a batch again, with the vectors that it has."""
+    with engines.stream(node, name, batch(0).schema) as write:
+        write(batch(number))
+
+
 def settle(nodes: list[processes.Node], name: str) -> None:
     flush(nodes, name)
     engines.await_idle(nodes, REST_SECONDS)

@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -221,16 +222,18 @@ public final class BackupRestore {
   /**
    * Creates a collection whose shards begin on this node.
    *
-   * @param writing fills the directories of the shards, which it is given by their numbers
+   * @param writing is given the collection's UUID, and fills the directory for each shard's number
    */
   CollectionLayout createFrom(
-      CollectionSpec spec, SchemaHistory schemas, Consumer<IntFunction<StorageDirectory>> writing) {
+      CollectionSpec spec,
+      SchemaHistory schemas,
+      BiConsumer<UUID, IntFunction<StorageDirectory>> writing) {
     return createWith(
         spec,
         schemas,
         () -> replaced(spec.name(), Existing.KEPT),
         files -> placeHere(files, spec.shards()),
-        files -> writing.accept(shard -> preparedFiles.shard(files, shard)));
+        files -> writing.accept(files, shard -> preparedFiles.shard(files, shard)));
   }
 
   /** Refuses a backup of a cluster while some node is of a release that has none. */

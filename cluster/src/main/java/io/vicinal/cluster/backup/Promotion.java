@@ -39,15 +39,15 @@ public record Promotion(
         restore.createFrom(
             manifest.spec(),
             manifest.schemas(),
-            shards -> {
-              takeover.download(version, shards);
+            (uuid, shards) -> {
+              takeover.download(version, uuid, shards);
               new ExternalCollections(lifecycle.metadata())
                   .drop(name, () -> requireStandbyOrNothing(name));
             });
     Result result =
         new Result(
             version.folder().id().number(),
-            manifest.origin().orElseThrow().createdAt(),
+            manifest.origin().orElseThrow().times().createdAt(),
             manifest.rows());
     logger.info(
         "collection '{}' continues version {} of {}", name, result.version(), result.createdAt());

@@ -1,5 +1,6 @@
 package io.vicinal.cluster.shared;
 
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.directory.DeletionVector;
@@ -21,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.roaringbitmap.RoaringBitmap;
@@ -36,6 +38,7 @@ final class ShardExport {
   private final VersionFolder version;
   private final int number;
   private final StorageDirectory files;
+  private final Set<JobFolder> complete;
   private final List<JobFolder> held = new ArrayList<>();
   private final List<UUID> ownJobs = new ArrayList<>();
 
@@ -47,13 +50,16 @@ final class ShardExport {
    *
    * @param number that of the shard
    * @param files the shard's captured records
+   * @param complete the folders that are known to have all their objects, which this run updates
    */
   ShardExport(
       LedgerLog ledger,
       NodeSharing access,
       VersionFolder version,
       int number,
-      StorageDirectory files) {
+      StorageDirectory files,
+      Set<JobFolder> complete) {
+    this.complete = complete;
     this.ledger = ledger;
     this.store = access.store();
     this.holds = access.holds();
@@ -78,6 +84,7 @@ final class ShardExport {
       manifest.tombstones().ifPresent(named -> exportTombstones(named));
       ShardVersion part = new ShardVersion(manifest, segments, purge);
       store.put(version.key(version.shard(number)), part.encode());
+      complete.retainAll(held);
       return part;
     } catch (VicinalException e) {
       reportUseless(e);
@@ -94,6 +101,7 @@ final class ShardExport {
     Offer offer = new Offer(segment.directory(), segment.descriptor(), entry.descriptor(), 0, true);
     awaitUpload.accept(uuid);
     Upload upload = live(uuid).or(() -> referenced(offer)).orElseGet(() -> upload(offer, check));
+    requireComplete(upload.folder(), offer);
     ShippedSegment whole =
         ShippedSegment.of(
             upload.folder().path(),
@@ -106,6 +114,19 @@ final class ShardExport {
         .map(named -> DeletesFile.read(files, named, uuid, entry.rows()))
         .map(deleted -> shipped.with(exportDeletes(entry, deleted)))
         .orElse(shipped);
+  }
+
+  /** A disk that was restored from an older copy may refer to objects that are gone. */
+  private void requireComplete(JobFolder folder, Offer offer) {
+    if (!complete.contains(folder) && store.objects(folder) < offer.names().size()) {
+      throw new VicinalException(
+          ErrorCode.DAMAGED_FILE,
+          ledger.shard().name()
+              + " has lost objects of "
+              + folder.path()
+              + ", so the former version stays");
+    }
+    complete.add(folder);
   }
 
   /** A segment that is live after the hold has begun cannot have been missed by a census. */

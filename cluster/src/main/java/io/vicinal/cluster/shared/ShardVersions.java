@@ -6,6 +6,7 @@ import io.vicinal.cluster.peer.PeerJson;
 import io.vicinal.cluster.peer.VersionStep;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.replica.ShardLocation;
+import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.directory.ShardVersion;
 import io.vicinal.core.directory.VersionId;
 import io.vicinal.core.engine.TimeSource;
@@ -37,6 +38,9 @@ final class ShardVersions {
   private volatile boolean isRunning;
   private volatile boolean isFailing;
   private volatile long attemptedAt;
+
+  /** The collection's name at the last publication of this leadership; empty before the first. */
+  private volatile String publishedAs = "";
 
   /** When the last successful publication began, or else the leadership. */
   private volatile long currentAt = NOT_LEADING;
@@ -78,15 +82,25 @@ final class ShardVersions {
     return published;
   }
 
-  /** Starts a publication if one is due. A new leader goes on after a tenth of the interval. */
+  /**
+   * Starts a publication if one is due. After an election, a rename or a failure, that is within a
+   * tenth of the interval.
+   */
   void advance(Duration interval, Executor background) {
     long now = clock.nanoTime();
-    if (number != 0 || !shard.isLeader() || !VersionPublisher.hasVersions(collection.entry())) {
+    CatalogEntry entry = collection.entry();
+    if (number != 0 || !shard.isLeader() || !VersionPublisher.hasVersions(entry)) {
       currentAt = NOT_LEADING;
-    } else if (currentAt == NOT_LEADING) {
+      publishedAs = "";
+      return;
+    }
+    if (currentAt == NOT_LEADING) {
       currentAt = now;
-      attemptedAt = now - interval.toNanos() / 10 * 9;
-    } else if (!isRunning && now - attemptedAt >= interval.toNanos() && shard.isReady()) {
+      attemptedAt = now;
+    }
+    boolean isCurrent = entry.spec().name().equals(publishedAs) && !isFailing;
+    long pause = isCurrent ? interval.toNanos() : interval.toNanos() / 10;
+    if (!isRunning && now - attemptedAt >= pause && shard.isReady()) {
       isRunning = true;
       attemptedAt = now;
       background.execute(this::publishInBackground);
@@ -97,6 +111,7 @@ final class ShardVersions {
     String name = collection.entry().spec().name();
     try {
       VersionId unused = publish(Duration.ZERO);
+      publishedAs = name;
       if (isFailing) {
         logger.info("collection '{}' has a current version in the store again", name);
       }

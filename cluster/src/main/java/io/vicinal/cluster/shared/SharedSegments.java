@@ -193,7 +193,7 @@ public final class SharedSegments implements AutoCloseable {
       return true;
     }
     long known = departures.get();
-    List<Leftovers> left = new ArrayList<>(List.of(parts.get().former().sweep(true)));
+    List<Leftovers> left = new ArrayList<>(List.of(parts.get().former().sweep()));
     replicas.values().forEach(replica -> left.add(replica.sweepLeftovers()));
     left.forEach(Leftovers::requireNoObstacle);
     if (left.stream().anyMatch(Leftovers::delayPurge)) {

@@ -71,15 +71,29 @@ final class SharedStore {
     }
   }
 
+  /** As {@link #requireOwned}, but it does not take a store that has lost its owner. */
+  void requireStillOwned() {
+    if (!isOwn() && !isAnother()) {
+      throw new VicinalException(
+          ErrorCode.DIRECTORY_IN_USE,
+          objects.location() + " has no owner.json, so nothing is deleted until the next upload");
+    }
+    requireOwned();
+  }
+
   /** Takes the store over from whichever cluster owns it. */
   void claim() {
-    if (isAnother()) {
+    if (!isOwn()) {
       new StoreOwner(objects, cluster.get()).claim();
     }
   }
 
-  /** Whether the store belongs to another cluster, as it does for a standby. */
-  boolean isAnother() {
+  /** Whether the store names this cluster as its owner. A standby never takes it by itself. */
+  boolean isOwn() {
+    return new StoreOwner(objects, cluster.get()).isOwn();
+  }
+
+  private boolean isAnother() {
     return new StoreOwner(objects, cluster.get()).isAnother();
   }
 
@@ -136,7 +150,9 @@ final class SharedStore {
     String location = objects.location(key);
     return objects
         .get(key)
-        .map(bytes -> decrypted(ObjectInput.of(objects.reader(), key, bytes), storeKeys.latest()))
+        .map(
+            bytes ->
+                decrypted(ObjectInput.of(objects.reader(), key, bytes), storeKeys.forReading()))
         .map(content -> decoder.apply(DirectoryPaths.content(content), location));
   }
 

@@ -14,6 +14,7 @@ import io.vicinal.cluster.peer.VersionStep;
 import io.vicinal.cluster.raft.Applied;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.replica.StateOffers;
+import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.directory.VersionFolder;
 import io.vicinal.core.directory.VersionId;
 import io.vicinal.core.engine.FutureValue;
@@ -34,6 +35,8 @@ import java.util.function.Function;
 public final class SharedVersions {
   /** Publications at their intervals mostly wait for the leaders of the shards. */
   private static final int BACKGROUND_THREADS = 4;
+
+  private static final int ATTEMPTS = 2;
 
   private final OpenCollections collections;
   private final CollectionLifecycle lifecycle;
@@ -141,21 +144,34 @@ public final class SharedVersions {
     layout.requireNoPendingSplit();
     String name = layout.spec().name();
     collections.find(name).ifPresent(this::serve);
-    Applied answer =
-        FutureValue.of(
-            layout.shards().get(0).snapshots().stepVersion(VersionStep.publish(name, keep)));
-    return new VersionFolder(name, PeerJson.decode(answer.result(), VersionId.class));
+    for (int attempt = 1; ; attempt++) {
+      try {
+        Applied answer =
+            FutureValue.of(
+                layout.shards().get(0).snapshots().stepVersion(VersionStep.publish(name, keep)));
+        return new VersionFolder(name, PeerJson.decode(answer.result(), VersionId.class));
+      } catch (VicinalException e) {
+        // A shard has changed its leader during the attempt.
+        if (e.code() != ErrorCode.CONDITION_FAILED || attempt == ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
   }
 
   /**
    * Replaces the versions of a collection whose shards have been purged. Returns false if it has no
-   * versions.
+   * versions, under any name.
    */
   public boolean replaceAfterPurge(CollectionLayout layout) {
-    if (parts.isEmpty()
-        || !isAgreed()
-        || !SharingRules.isShared(layout.spec().schema())
-        || parts.get().store().list(layout.spec().name()).all().isEmpty()) {
+    CatalogEntry entry = lifecycle.latest(layout.spec().name());
+    if (parts.isEmpty() || !isAgreed() || !VersionPublisher.hasVersions(entry)) {
+      return false;
+    }
+    VersionStore store = parts.get().store();
+    if (store.listAll().stream()
+        .noneMatch(
+            each -> each.collection().equals(entry.spec().name()) || store.endsWith(entry, each))) {
       return false;
     }
     VersionFolder unused = publish(layout, Duration.ZERO);

@@ -1,5 +1,7 @@
 package io.vicinal.cluster.shared;
 
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
 import io.vicinal.core.encryption.EncryptedRanges;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.encryption.KeyEncryptionKey;
@@ -38,6 +40,22 @@ final class StoreKeys {
         isEncrypted() ? ObjectKeys.read(objects, encryption) : Optional.empty();
     known = read;
     return read;
+  }
+
+  /**
+   * Reads the keys for an object that another cluster may have written.
+   *
+   * @throws VicinalException if only one of the node and the store is encrypted
+   */
+  Optional<ObjectKeys> forReading() {
+    Optional<ObjectKeys> keys = ObjectKeys.read(objects, encryption);
+    if (keys.isEmpty() && isEncrypted()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_CONFIGURATION,
+          objects.location()
+              + " is not encrypted, but this node has an encryption.key; use a node without one");
+    }
+    return keys;
   }
 
   /** A rotation on this node comes before or after the first key, and so cannot miss it. */

@@ -1,11 +1,14 @@
 package io.vicinal.cluster.shared;
 
 import io.vicinal.core.directory.VersionFolder;
+import io.vicinal.core.directory.VersionId;
 import io.vicinal.core.encryption.EncryptedRanges;
+import io.vicinal.core.encryption.ObjectKeys;
 import io.vicinal.core.remote.RemoteFiles;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -52,6 +55,10 @@ final class VersionFiles implements RemoteFiles {
     ObjectRanges object = listed.get(key(path));
     if (object == null) {
       throw missing(path);
+    }
+    if (position == 0 && VersionId.ofManifest(path).isPresent()) {
+      // The wrong key, or none, would else pass for damage.
+      Optional<ObjectKeys> unused = keys.forReading();
     }
     object.read(key(path), position, into);
   }

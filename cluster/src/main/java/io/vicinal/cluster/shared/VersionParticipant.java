@@ -12,10 +12,13 @@ import io.vicinal.core.engine.collection.SegmentExchange;
 import io.vicinal.core.engine.view.CheckpointState;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.manifest.Manifest;
+import io.vicinal.core.shared.JobFolder;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -40,6 +43,9 @@ final class VersionParticipant {
   private final EnginePurge purge;
   private final Tools tools;
   private final Supplier<Optional<String>> uploadFailure;
+
+  /** The folders of the last export, which had all their objects. */
+  private final Set<JobFolder> complete = ConcurrentHashMap.newKeySet();
 
   /** The last cut, which replaces any before it. */
   private final AtomicReference<@Nullable Cut> last = new AtomicReference<>();
@@ -80,7 +86,7 @@ final class VersionParticipant {
   /** Refuses before any write is held, if a cut would be of no use. */
   CompletableFuture<Void> prepare() {
     if (!purge.isClean()) {
-      throw new VicinalException(ErrorCode.UNAVAILABLE, shard.name() + " is being purged");
+      throw abandoned("is being purged");
     }
     requireUploads();
     return CompletableFuture.runAsync(ledger.exchange()::awaitCheckpoint, tools.threads());
@@ -157,7 +163,7 @@ final class VersionParticipant {
       throw abandoned("has given up a version that was not continued");
     }
     Runnable check = () -> requireWanted(cut, purged.get());
-    return new ShardExport(ledger, tools.access(), cut.version(), number, files)
+    return new ShardExport(ledger, tools.access(), cut.version(), number, files, complete)
         .run(manifest, purged.get(), check, segment -> awaitUpload(segment, check));
   }
 

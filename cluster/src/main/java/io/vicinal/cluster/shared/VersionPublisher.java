@@ -27,7 +27,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * greater number never has older records. Thread safe, with one publication at a time.
  */
 final class VersionPublisher {
-  /** The longest that writes wait, if a checkpoint begins just before a cut or this node dies. */
+  /** The longest that writes are held, if a checkpoint begins just before a cut or a node dies. */
   private static final long LEASE_MILLIS = 2000;
 
   private static final int ATTEMPTS = 3;
@@ -70,6 +73,14 @@ final class VersionPublisher {
       Duration retention,
       TimeSource clock) {}
 
+  /**
+   * What is known of a version before its cut.
+   *
+   * @param term that of the first shard's log before the listing
+   */
+  private record Attempt(
+      VersionFolder version, UUID layout, long term, Instant beganAt, HeldShards shards) {}
+
   private record Published(VersionFolder version, List<Position> positions, VersionOrigin origin) {}
 
   /**
@@ -92,6 +103,7 @@ final class VersionPublisher {
   synchronized VersionId publish(Duration keep) {
     tools.metadata().awaitLatest();
     for (int tries = 0; tries < ATTEMPTS; tries++) {
+      long term = first.shard().log().term();
       CatalogEntry entry = requireShared(collection.entry().uuid());
       VersionStore.Listing listing = tools.versions().list(entry.spec().name());
       HeldShards shards = new HeldShards(List.of(collection.layout().shards()), LEASE_MILLIS);
@@ -103,12 +115,12 @@ final class VersionPublisher {
         expire(listing);
         return version.get().id();
       }
-      requireContinued(listing);
-      VersionFolder next = listing.next();
-      if (cut(shards, next)) {
-        last = finish(entry.uuid(), shards, next, keep);
-        expire(tools.versions().list(next.collection()));
-        return next.id();
+      requireSuccessor(listing, entry, entries(shards));
+      Attempt attempt = new Attempt(listing.next(), entry.uuid(), term, now(), shards);
+      if (cut(shards, attempt.version())) {
+        last = finish(attempt, keep);
+        expire(tools.versions().list(listing.collection()));
+        return attempt.version().id();
       }
     }
     throw new VicinalException(
@@ -141,7 +153,8 @@ final class VersionPublisher {
         .filter(known -> known.positions().equals(positions(shards)))
         .filter(
             known -> known.origin().schemas().current().isIdenticalTo(entry.schemas().current()))
-        .filter(known -> keep.isZero() || known.origin().keepUntil().isAfter(now().plus(keep)))
+        .filter(
+            known -> keep.isZero() || known.origin().times().keepUntil().isAfter(now().plus(keep)))
         .map(Published::version)
         .filter(version -> listing.latest().equals(Optional.of(version)));
   }
@@ -154,26 +167,62 @@ final class VersionPublisher {
     return tools.clock().instant();
   }
 
-  private void requireContinued(VersionStore.Listing listing) {
+  private static long entries(HeldShards shards) {
+    return positions(shards).stream().mapToLong(Position::entry).sum();
+  }
+
+  /** Refuses to replace a version that may have the last copy of some records. */
+  private void requireSuccessor(VersionStore.Listing listing, CatalogEntry entry, long entries) {
     tools.store().requireOwned();
-    if (tools.versions().awaitsPromotion(listing)) {
-      throw new VicinalException(
-          ErrorCode.DIRECTORY_IN_USE,
-          ("the store has a version of another cluster's collection '%s', which may be its last"
-                  + " copy; rename this collection, or delete the objects below %s/")
-              .formatted(listing.collection(), VersionFolder.directory(listing.collection())));
+    if (tools.versions().awaitsPromotion(listing, tools.metadata().entries())) {
+      throw lastCopy(listing, "is of another cluster's collection; rename this collection");
     }
+    Optional<VersionOrigin> later =
+        listing
+            .latest()
+            .flatMap(tools.versions()::origin)
+            .filter(each -> each.state().layout().equals(entry.uuid()))
+            .filter(each -> each.state().entries() > entries)
+            // A recovered cluster has new logs.
+            .filter(each -> !tools.store().isOfFormerOwner(each));
+    if (later.isPresent()) {
+      throw lastCopy(
+          listing, "has writes that these disks lack; stop this cluster and promote that version");
+    }
+  }
+
+  private static VicinalException lastCopy(VersionStore.Listing listing, String remedy) {
+    return new VicinalException(
+        ErrorCode.DIRECTORY_IN_USE,
+        "the store's latest version of '%s' may be its last copy, since it %s, or delete %s/"
+            .formatted(
+                listing.collection(), remedy, VersionFolder.directory(listing.collection())));
   }
 
   /** Returns whether all shards were captured at one instant. */
   private static boolean cut(HeldShards shards, VersionFolder version) {
     List<ByteBuffer> unused = ask(shards, Action.PREPARE, version);
+    AtomicBoolean isOver = new AtomicBoolean();
+    releaseUntil(isOver, shards);
     try {
       return shards.hold()
           && ask(shards, Action.CUT, version).stream().allMatch(ByteBuffer::hasRemaining);
     } finally {
+      isOver.set(true);
       shards.of(0).forEach(shards::release);
     }
+  }
+
+  /** The holds of a standalone node have no lease, and those of a cluster may be renewed. */
+  private static void releaseUntil(AtomicBoolean isOver, HeldShards shards) {
+    CompletableFuture.delayedExecutor(LEASE_MILLIS, TimeUnit.MILLISECONDS)
+        .execute(
+            () -> {
+              if (!isOver.get()) {
+                shards.of(0).forEach(shards::release);
+                releaseUntil(isOver, shards);
+              }
+            });
   }
 
   /** Returns the answers in the order of the shards. */
@@ -191,27 +240,31 @@ final class VersionPublisher {
     return shards.of(0).stream().map(answers::get).toList();
   }
 
-  private Published finish(UUID layout, HeldShards shards, VersionFolder version, Duration keep) {
-    Instant cutAt = now();
+  private Published finish(Attempt attempt, Duration keep) {
+    HeldShards shards = attempt.shards();
+    VersionFolder version = attempt.version();
     List<ShardVersion> parts =
         ask(shards, Action.EXPORT, version).stream()
             .map(bytes -> ShardVersion.decode(bytes, "the answer of a shard's leader"))
             .toList();
     SharedLedger unused = first.confirmed();
+    if (first.shard().log().term() != attempt.term()) {
+      throw new VicinalException(ErrorCode.CONDITION_FAILED, "the first shard has changed leaders");
+    }
     // This catalog is later than the cut, so it has the schema of every segment.
     tools.metadata().awaitLatest();
-    CatalogEntry entry = requireShared(layout);
+    CatalogEntry entry = requireShared(attempt.layout());
     if (!entry.spec().name().equals(version.collection())) {
       throw new VicinalException(ErrorCode.CONDITION_FAILED, "the collection was renamed");
     }
+    long purges = parts.stream().mapToLong(ShardVersion::purge).sum();
     VersionOrigin origin =
         new VersionOrigin(
             entry.schemas(),
-            layout,
             tools.store().cluster(),
-            parts.stream().mapToLong(ShardVersion::purge).sum(),
-            cutAt,
-            now().plus(keep).plus(keep.dividedBy(LEASE_PARTS)));
+            new VersionOrigin.State(entry.firstUuid(), entry.uuid(), entries(shards), purges),
+            new VersionOrigin.Times(
+                attempt.beganAt(), now(), now().plus(keep).plus(keep.dividedBy(LEASE_PARTS))));
     List<ShippedSegment> segments =
         parts.stream().flatMap(part -> part.segments().stream()).toList();
     tools.store().requireOwned();

@@ -1,35 +1,40 @@
 package io.vicinal.cluster.shared;
 
-import io.vicinal.api.internal.size.LruCache;
+import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.ShardVersion;
 import io.vicinal.core.directory.VersionFolder;
 import io.vicinal.core.directory.VersionId;
 import io.vicinal.core.directory.VersionOrigin;
+import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.shared.JobFolder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lists, reads and deletes the versions of shared collections. See docs/format/shared.md. Thread
  * safe.
  */
 final class VersionStore {
-  private static final int CACHED_DOCUMENTS = 4096;
+  private static final Logger logger = LoggerFactory.getLogger(VersionStore.class);
 
   private final SharedStore store;
 
-  // No document is ever replaced, so what was read of a key stays true.
-  private final LruCache<String, VersionOrigin> origins = new LruCache<>(CACHED_DOCUMENTS);
-  private final LruCache<String, List<JobFolder>> pins = new LruCache<>(CACHED_DOCUMENTS);
+  // No document is ever replaced, so what was read stays true until its version is deleted.
+  private final Map<VersionFolder, VersionOrigin> origins = new ConcurrentHashMap<>();
+  private final Map<String, List<JobFolder>> pins = new ConcurrentHashMap<>();
 
   /** The versions and the drafts of one collection, as one listing has found them. */
   record Listing(String collection, StoredObjects<VersionFolder> objects) {
@@ -55,10 +60,6 @@ final class VersionStore {
       Optional<VersionId> last = VersionId.greatest(all().stream().map(VersionFolder::id).toList());
       return new VersionFolder(collection, new VersionId(VersionId.after(last), UUID.randomUUID()));
     }
-
-    boolean isPromoted(VersionFolder version) {
-      return objects.keys(version).contains(version.key(version.promotion()));
-    }
   }
 
   VersionStore(SharedStore store) {
@@ -66,12 +67,18 @@ final class VersionStore {
   }
 
   Listing list(String collection) {
-    return new Listing(collection, store.listVersions(VersionFolder.directory(collection) + "/"));
+    Listing listing =
+        new Listing(collection, store.listVersions(VersionFolder.directory(collection) + "/"));
+    origins
+        .keySet()
+        .removeIf(each -> each.collection().equals(collection) && !listing.isPublished(each));
+    return listing;
   }
 
-  /** One listing for each collection that has a version or a draft. */
+  /** One listing for each name that has a version or a draft. */
   List<Listing> listAll() {
     StoredObjects<VersionFolder> objects = store.listVersions(VersionFolder.ALL);
+    origins.keySet().retainAll(Set.copyOf(objects.folders()));
     return objects.folders().stream()
         .map(VersionFolder::collection)
         .distinct()
@@ -86,22 +93,40 @@ final class VersionStore {
 
   /** Says who has published a version, unless it has been deleted. */
   Optional<VersionOrigin> origin(VersionFolder version) {
-    return cached(
-        origins, version.manifest(), () -> manifest(version).flatMap(DirectoryManifest::origin));
+    return cached(origins, version, () -> manifest(version).flatMap(DirectoryManifest::origin));
   }
 
-  private <T> Optional<T> cached(
-      LruCache<String, T> cache, String key, Supplier<Optional<T>> read) {
-    return find(cache, key).or(() -> read.get().map(value -> keep(cache, key, value)));
+  /** As {@link #origin}, but empty also for a draft, and for a damaged version below the latest. */
+  private Optional<VersionOrigin> usable(Listing listing, VersionFolder version) {
+    try {
+      return listing.isPublished(version) ? origin(version) : Optional.empty();
+    } catch (DamagedFileException e) {
+      if (listing.latest().equals(Optional.of(version))) {
+        throw e;
+      }
+      logger.warn("A former version is damaged, and will be deleted: {}", e.getMessage());
+      return Optional.empty();
+    }
   }
 
-  private synchronized <T> Optional<T> find(LruCache<String, T> cache, String key) {
-    return Optional.ofNullable(cache.get(key));
+  private static <K, T> Optional<T> cached(Map<K, T> cache, K key, Supplier<Optional<T>> read) {
+    Optional<T> found = Optional.ofNullable(cache.get(key)).or(read);
+    found.ifPresent(value -> cache.put(key, value));
+    return found;
   }
 
-  private synchronized <T> T keep(LruCache<String, T> cache, String key, T value) {
-    cache.put(key, value);
-    return value;
+  /** Whether a collection has published a version, or was promoted from it. */
+  boolean isOf(CatalogEntry collection, Listing listing, VersionFolder version) {
+    UUID uuid = collection.firstUuid();
+    return listing.objects().keys(version).contains(version.promotion(uuid))
+        || usable(listing, version)
+            .filter(each -> each.state().collection().equals(uuid))
+            .isPresent();
+  }
+
+  /** Whether the latest version under a name is that of a collection. */
+  boolean endsWith(CatalogEntry collection, Listing listing) {
+    return listing.latest().filter(latest -> isOf(collection, listing, latest)).isPresent();
   }
 
   /**
@@ -112,16 +137,20 @@ final class VersionStore {
     return purge -> {
       FolderUse use = nodes.take(purge).and(new FolderUse(pinned(), Set.of(), Set.of()));
       // Last, because a promoted standby claims the store before it chooses its version.
-      store.requireOwned();
+      store.requireStillOwned();
       return use;
     };
   }
 
   private Set<JobFolder> pinned() {
     StoredObjects<VersionFolder> objects = store.listVersions(VersionFolder.ALL);
-    return objects.folders().stream()
-        .flatMap(version -> objects.keys(version).stream())
-        .filter(VersionFolder::isShard)
+    Set<String> shards =
+        objects.folders().stream()
+            .flatMap(version -> objects.keys(version).stream())
+            .filter(VersionFolder::isShard)
+            .collect(Collectors.toSet());
+    pins.keySet().retainAll(shards);
+    return shards.stream()
         .flatMap(key -> foldersOf(key).stream())
         .flatMap(List::stream)
         .collect(Collectors.toSet());
@@ -146,17 +175,16 @@ final class VersionStore {
     }
     List<VersionFolder> all = listing.all();
     List<VersionFolder> expired = new ArrayList<>();
-    Instant replacedAt = present.get().createdAt();
+    Instant replacedAt = present.get().times().publishedAt();
     for (int i = all.indexOf(latest.orElseThrow()) - 1; i >= 0; i--) {
-      Optional<VersionOrigin> older =
-          Optional.of(all.get(i)).filter(listing::isPublished).flatMap(this::origin);
-      boolean isReadable = now.isBefore(replacedAt.plus(retention));
+      Optional<VersionOrigin> older = usable(listing, all.get(i));
+      boolean isRetained = now.isBefore(replacedAt.plus(retention));
       if (older.isEmpty()
-          || present.get().isPurgedSince(older.get())
-          || (!isReadable && !now.isBefore(older.get().keepUntil()))) {
+          || present.get().state().isPurgedSince(older.get().state())
+          || (!isRetained && !now.isBefore(older.get().times().keepUntil()))) {
         expired.add(0, all.get(i));
       }
-      replacedAt = older.map(VersionOrigin::createdAt).orElse(replacedAt);
+      replacedAt = older.map(each -> each.times().publishedAt()).orElse(replacedAt);
     }
     delete(listing, expired);
   }
@@ -164,18 +192,17 @@ final class VersionStore {
   /** Deletes versions in their order, each with its manifest first. */
   void delete(Listing listing, List<VersionFolder> versions) {
     if (!versions.isEmpty()) {
-      store.requireOwned();
+      store.requireStillOwned();
       versions.forEach(listing.objects()::delete);
     }
   }
 
-  /** Whether the latest version is of a former owner of the store, and nothing continues it. */
-  boolean awaitsPromotion(Listing listing) {
-    return isOfFormerOwner(listing) && !listing.isPromoted(listing.latest().orElseThrow());
-  }
-
-  /** Whether the latest version is of a former owner of the store. */
-  boolean isOfFormerOwner(Listing listing) {
-    return listing.latest().flatMap(this::origin).filter(store::isOfFormerOwner).isPresent();
+  /**
+   * Whether the latest version is of a former owner of the store, and no collection of a catalog
+   * continues it after a promotion or a recovery. The store must have an owner.
+   */
+  boolean awaitsPromotion(Listing listing, List<CatalogEntry> catalog) {
+    return catalog.stream().noneMatch(entry -> endsWith(entry, listing))
+        && listing.latest().flatMap(this::origin).filter(store::isOfFormerOwner).isPresent();
   }
 }

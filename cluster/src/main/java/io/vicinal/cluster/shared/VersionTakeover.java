@@ -11,6 +11,7 @@ import io.vicinal.core.io.DiskLevels;
 import io.vicinal.core.io.StorageDirectory;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.IntFunction;
 import org.apache.arrow.memory.BufferAllocator;
 
@@ -64,11 +65,13 @@ public final class VersionTakeover {
   }
 
   /**
-   * Downloads what each shard always keeps on a disk, and allows later versions of the name.
+   * Downloads what each shard always keeps on a disk, and lets the new collection publish later
+   * versions.
    *
+   * @param promoted the UUID of the new collection
    * @param shards gives the empty directory for a shard's number
    */
-  public void download(Version version, IntFunction<StorageDirectory> shards) {
+  public void download(Version version, UUID promoted, IntFunction<StorageDirectory> shards) {
     VersionFolder folder = version.folder();
     StorageDirectory root = pages.directory(store.versionFiles(collection));
     try (BufferAllocator allocator = DatabaseMemory.newAllocator()) {
@@ -81,6 +84,6 @@ public final class VersionTakeover {
     } finally {
       pages.forgetDirectories();
     }
-    store.put(folder.key(folder.promotion()), ByteBuffer.allocate(0));
+    store.put(folder.promotion(promoted), ByteBuffer.allocate(0));
   }
 }

@@ -32,6 +32,7 @@ import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.backup.Compression;
 import io.vicinal.core.backup.Progress;
+import io.vicinal.core.directory.VersionFolder;
 import io.vicinal.core.encryption.TestKeys;
 import io.vicinal.core.engine.collection.LocalCopies;
 import io.vicinal.core.engine.collection.SegmentExchange;
@@ -252,6 +253,8 @@ class EvictionIT extends SharingCluster {
     load();
     patch(0, 10, "patched");
     assertRecords();
+    VersionFolder former =
+        cluster().node("a").admin().shared().versions().publish(NAME, Duration.ofHours(1));
     cluster().close();
 
     try (ClusterRecovery recovery =
@@ -273,6 +276,9 @@ class EvictionIT extends SharingCluster {
       await().atMost(PATIENCE).until(() -> exchange.ledger().uuids().equals(exchange.sealed()));
       node.admin().purges().purge(NAME, new Progress());
       assertThat(Points.all(node.collection(NAME))).isEqualTo(model);
+      assertThat(store.get(former.manifest())).isEmpty();
+      VersionFolder latest = node.admin().shared().versions().publish(NAME, Duration.ZERO);
+      assertThat(SharingFixture.records(node, latest, folder.resolve("pages"))).isEqualTo(model);
     }
   }
 

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.Condition;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.IdType;
 import io.vicinal.api.IndexType;
@@ -239,6 +240,78 @@ class VersionsIT extends SharingCluster {
     other.admin().purges().purge("more", new Progress());
     other.admin().promote(NAME);
     assertThat(Points.all(other.collection(NAME))).isEqualTo(model);
+  }
+
+  @Test
+  @Tag("slow") // The second test has a simple rename.
+  void afterASwapOfNamesEachCollectionKeepsAVersionAndAPurgeFindsTheFormerOnes() {
+    create(1);
+    ShardedDatabase node = cluster().node("a");
+    node.createCollection(new CollectionSpec("next", shared(SCHEMA), 1));
+    VersionFolder next = versions("a").publish("next", Duration.ZERO);
+    write(0, 10, "secret");
+    versions("a").publish(NAME, Duration.ofHours(1));
+    node.renameCollection(NAME, "old");
+    node.renameCollection("next", NAME);
+    node.collection("old").upsert(records(0, 10, "public"));
+
+    node.admin().purges().purge("old", new Progress());
+    assertThat(keys(VersionFolder.ALL)).contains(next.manifest());
+    publish();
+    node.admin().purges().purge("old", new Progress());
+
+    assertThat(filesWith("secret", bucket)).isEmpty();
+    assertThat(keys(VersionFolder.ALL)).doesNotContain(next.manifest());
+  }
+
+  @Test
+  @Tag("slow") // It waits for two clusters.
+  void aStandbyTakesNoStoreWithoutAnOwnerOrWithAnotherEncryption() throws IOException {
+    create(1);
+    write(0, 10, "first");
+    publish();
+    write(10, 20, "unpublished");
+    shard(leader()).flush();
+    awaitShared();
+    cluster().close();
+    store.delete("owner.json");
+    Set<String> keys = keys("");
+    encryption = TestKeys.under(1);
+    ShardedDatabase other = startOther();
+
+    assertThat(other.admin().shared().purgeOtherShards()).isTrue();
+    assertThatThrownBy(() -> other.admin().promote(NAME)).hasMessageContaining("is not encrypted");
+    assertThatThrownBy(() -> latest(other)).hasMessageContaining("is not encrypted");
+    assertThat(keys("")).isEqualTo(keys);
+  }
+
+  @Test
+  @Tag("slow") // It waits for two clusters.
+  void aPromotedCollectionKnowsTheVersionsOfDeletedRecords() throws IOException {
+    start();
+    CollectionSchema versioned =
+        new CollectionSchema(
+                IdType.INT64, SCHEMA.vectorFields(), List.of(new Attribute("n", ScalarType.INT64)))
+            .withVersionField("n");
+    SchemaChange remembers =
+        new SchemaChange.SetProperty("tombstone-retention", Optional.of("P7D"));
+    cluster()
+        .node("a")
+        .createCollection(
+            new CollectionSpec(
+                NAME, shared(SchemaChange.applyAll(versioned, List.of(remembers))), 1));
+    VectorRecord old =
+        VectorRecord.of(RecordId.of(1), "v", vector(1)).withAttributes(Map.of("n", 1L));
+    notes("a").upsert(List.of(old));
+    notes("a").write(List.of(new Mutation.Delete(old.id(), Condition.NONE, OptionalLong.of(2))));
+    publish();
+    cluster().close();
+    ShardedDatabase other = startOther();
+    other.admin().promote(NAME);
+
+    other.collection(NAME).upsert(List.of(old));
+
+    assertThat(Points.all(other.collection(NAME))).isEmpty();
   }
 
   private static CollectionSchema shared(CollectionSchema schema) {

@@ -25,6 +25,11 @@ public record StoreOwner(ObjectStore store, Set<UUID> cluster) {
     return isAnother(read());
   }
 
+  /** Whether the store belongs to this cluster, which a store without an owner does not. */
+  public boolean isOwn() {
+    return !Collections.disjoint(read(), cluster);
+  }
+
   private boolean isAnother(Set<UUID> owner) {
     return !owner.isEmpty() && Collections.disjoint(owner, cluster);
   }

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 final class ShippedSegmentJson {
   private static final String BY_RANGE = "searchedByRange";
 
-  /** Nothing that leads out of the directory. */
+  /** A path in the directory itself, which cannot lead out of it. */
   private static final Predicate<String> OWN_PATH =
       Pattern.compile("[\\w-]+/[\\w-]+").asMatchPredicate();
 

@@ -92,9 +92,9 @@ public record VersionFolder(String collection, VersionId id) {
     return path("deletes-" + shard + "-" + segment);
   }
 
-  /** The path of the empty object which says that another cluster continues this version. */
-  public String promotion() {
-    return path("promoted");
+  /** The key of the empty object which says that a promotion has made a collection of it. */
+  public String promotion(UUID promoted) {
+    return key(path("promoted-" + promoted));
   }
 
   private String path(String file) {

@@ -14,45 +14,62 @@ import java.util.stream.Collectors;
  * Describes the shared collection that has published a version, as docs/format/shared.md has it.
  *
  * @param schemas those in which the segments name their columns
- * @param layout the UUID of the collection's shards
  * @param cluster the identities of the data directories of the publishing cluster
- * @param purges the sum of the entries of the shards' last purges, which each purge raises
- * @param createdAt when the shards had the version's records
- * @param keepUntil the end of a reader's lease, before which only a purge or a drop deletes it
  */
-public record VersionOrigin(
-    SchemaHistory schemas,
-    UUID layout,
-    Set<UUID> cluster,
-    long purges,
-    Instant createdAt,
-    Instant keepUntil) {
+public record VersionOrigin(SchemaHistory schemas, Set<UUID> cluster, State state, Times times) {
   /** Copies the set. */
   public VersionOrigin {
     cluster = Set.copyOf(cluster);
   }
 
-  /** Whether this version follows a purge that an earlier version may predate. */
-  public boolean isPurgedSince(VersionOrigin earlier) {
-    return purges > 0 && (purges != earlier.purges || !layout.equals(earlier.layout));
+  /**
+   * Which records a version has.
+   *
+   * @param collection the UUID that the collection was created with
+   * @param layout the UUID of its shards, which a split replaces
+   * @param entries the sum of the positions in the shards' logs
+   * @param purges the sum of the entries of the shards' last purges, which each purge raises
+   */
+  public record State(UUID collection, UUID layout, long entries, long purges) {
+    /** Whether it follows a purge that an earlier state may predate. */
+    public boolean isPurgedSince(State earlier) {
+      return purges > 0 && (purges != earlier.purges || !layout.equals(earlier.layout));
+    }
   }
 
+  /**
+   * The times of a version, by the clock of the node that has published it.
+   *
+   * @param createdAt a moment before which the version lacks no acknowledged write
+   * @param publishedAt when its uploads had ended
+   * @param keepUntil the end of a reader's lease, before which only a purge or a drop deletes it
+   */
+  public record Times(Instant createdAt, Instant publishedAt, Instant keepUntil) {}
+
   void write(ObjectNode json) {
-    json.put("layout", layout.toString());
     ArrayNode nodes = json.putArray("nodes");
     new TreeSet<>(cluster).forEach(each -> nodes.addObject().put("directory", each.toString()));
-    json.put("purges", purges);
-    json.put("createdAt", createdAt.toEpochMilli());
-    json.put("keepUntil", keepUntil.toEpochMilli());
+    json.put("collection", state.collection().toString());
+    json.put("layout", state.layout().toString());
+    json.put("entries", state.entries());
+    json.put("purges", state.purges());
+    json.put("createdAt", times.createdAt().toEpochMilli());
+    json.put("publishedAt", times.publishedAt().toEpochMilli());
+    json.put("keepUntil", times.keepUntil().toEpochMilli());
   }
 
   static VersionOrigin read(StoredJson json, SchemaHistory schemas) {
     return new VersionOrigin(
         schemas,
-        json.uuid("layout"),
         json.list("nodes").stream().map(node -> node.uuid("directory")).collect(Collectors.toSet()),
-        json.number("purges"),
-        Instant.ofEpochMilli(json.number("createdAt")),
-        Instant.ofEpochMilli(json.number("keepUntil")));
+        new State(
+            json.uuid("collection"),
+            json.uuid("layout"),
+            json.number("entries"),
+            json.number("purges")),
+        new Times(
+            Instant.ofEpochMilli(json.number("createdAt")),
+            Instant.ofEpochMilli(json.number("publishedAt")),
+            Instant.ofEpochMilli(json.number("keepUntil"))));
   }
 }

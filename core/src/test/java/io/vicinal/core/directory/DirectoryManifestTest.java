@@ -77,11 +77,12 @@ final class DirectoryManifestTest {
         List.of(segment),
         new VersionOrigin(
             schemas,
-            new UUID(0, 3),
             Set.of(new UUID(0, 4)),
-            17,
-            Instant.ofEpochMilli(1000),
-            Instant.ofEpochMilli(2000)));
+            new VersionOrigin.State(new UUID(0, 3), new UUID(0, 5), 90, 17),
+            new VersionOrigin.Times(
+                Instant.ofEpochMilli(1000),
+                Instant.ofEpochMilli(1500),
+                Instant.ofEpochMilli(2000))));
   }
 
   @Test

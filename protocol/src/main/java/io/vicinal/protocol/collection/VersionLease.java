@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record VersionLease(@Nullable String manifest) {
   /** The longest lease, in hours. */
-  public static final int MOST_HOURS = 168;
+  public static final int MOST_HOURS = 24;
 
   /**
    * Asks for a version with every write that was acknowledged before.

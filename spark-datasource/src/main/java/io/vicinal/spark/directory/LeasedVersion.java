@@ -72,7 +72,12 @@ public final class LeasedVersion implements VersionReader {
     if (!SharingRules.isShared(remote.schema())) {
       return throughNodes("it is no longer shared");
     }
-    String manifest = remote.leaseVersion(keepHours).manifest();
+    String manifest;
+    try {
+      manifest = remote.leaseVersion(keepHours).manifest();
+    } catch (VicinalException e) {
+      return throughNodes("they cannot publish a version now: " + e.getMessage());
+    }
     if (manifest == null) {
       return throughNodes("its store is encrypted");
     }

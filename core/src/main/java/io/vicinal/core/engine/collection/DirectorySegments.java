@@ -14,10 +14,10 @@ import io.vicinal.core.segment.Segment;
 import io.vicinal.core.segment.SegmentFiles;
 import io.vicinal.core.transaction.TransactionState;
 import io.vicinal.core.vector.SharedWork;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
@@ -51,7 +51,7 @@ final class DirectorySegments {
       DirectoryManifest manifest,
       Map<ShippedSegment, SegmentView> open,
       Runnable freed) {
-    Map<ShippedSegment, SealedSegment> kept = new HashMap<>();
+    Map<ShippedSegment, SealedSegment> kept = new ConcurrentHashMap<>();
     open.forEach((shipped, view) -> kept.put(shipped.whole(), (SealedSegment) view.segment()));
     SchemaHistory schemas = manifest.schemas();
     SegmentView[] views = new SegmentView[manifest.segments().size()];
@@ -60,7 +60,8 @@ final class DirectorySegments {
     IntConsumer openOne =
         i -> {
           ShippedSegment shipped = manifest.segments().get(i);
-          SealedSegment segment = kept.get(shipped.whole());
+          // After a split, a version has one segment several times, each under its own number.
+          SealedSegment segment = kept.remove(shipped.whole());
           if (segment == null) {
             segment =
                 opener.apply(
