@@ -222,16 +222,21 @@ public final class BackupRestore {
   /**
    * Creates a collection whose shards begin on this node.
    *
+   * @param requireFreeName runs before the catalog changes, and throws if the name is taken
    * @param writing is given the collection's UUID, and fills the directory for each shard's number
    */
   CollectionLayout createFrom(
       CollectionSpec spec,
       SchemaHistory schemas,
+      Runnable requireFreeName,
       BiConsumer<UUID, IntFunction<StorageDirectory>> writing) {
     return createWith(
         spec,
         schemas,
-        () -> replaced(spec.name(), Existing.KEPT),
+        () -> {
+          requireFreeName.run();
+          return Optional.empty();
+        },
         files -> placeHere(files, spec.shards()),
         files -> writing.accept(files, shard -> preparedFiles.shard(files, shard)));
   }

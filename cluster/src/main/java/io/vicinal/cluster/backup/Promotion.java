@@ -9,8 +9,10 @@ import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.shared.SharedVersions;
 import io.vicinal.cluster.shared.VersionTakeover;
 import io.vicinal.core.catalog.AttachmentEntry;
+import io.vicinal.core.catalog.ExternalEntry;
 import io.vicinal.core.directory.DirectoryManifest;
 import java.time.Instant;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +41,7 @@ public record Promotion(
         restore.createFrom(
             manifest.spec(),
             manifest.schemas(),
+            () -> requireStandbyOrNothing(name),
             (uuid, shards) -> {
               takeover.download(version, uuid, shards);
               new ExternalCollections(lifecycle.metadata())
@@ -56,17 +59,26 @@ public record Promotion(
 
   private void requireStandbyOrNothing(String name) {
     lifecycle.aliases().requireNone(name);
-    boolean isOther =
-        new ExternalCollections(lifecycle.metadata())
-            .find(name)
-            .filter(each -> !(each instanceof AttachmentEntry entry && entry.isStandby()))
-            .isPresent();
-    if (isOther || lifecycle.entry(name).isPresent()) {
-      throw new VicinalException(
-          ErrorCode.COLLECTION_EXISTS,
-          ("Cannot promote '%s': this cluster has a collection of that name, which is not attached"
-                  + " from shared:%s; rename or drop that collection")
-              .formatted(name, name));
+    if (lifecycle.entry(name).isPresent()) {
+      throw taken(
+          name,
+          "has a writable collection of that name. If an earlier promotion has made it, nothing is"
+              + " left to do. Otherwise rename that collection first");
     }
+    Optional<ExternalEntry> external = new ExternalCollections(lifecycle.metadata()).find(name);
+    if (external
+        .filter(each -> !(each instanceof AttachmentEntry entry && entry.isStandby()))
+        .isPresent()) {
+      throw taken(
+          name,
+          ("has a federation of that name, or an attachment from elsewhere than shared:%s. Promote"
+                  + " a standby by the name in its location")
+              .formatted(name));
+    }
+  }
+
+  private static VicinalException taken(String name, String why) {
+    return new VicinalException(
+        ErrorCode.COLLECTION_EXISTS, "Cannot promote '%s': this cluster %s".formatted(name, why));
   }
 }

@@ -65,9 +65,10 @@ final class SharedStore {
       throw new VicinalException(
           ErrorCode.DIRECTORY_IN_USE,
           objects.location()
-              + " belongs to another cluster; set shared.location to another prefix. If that"
-              + " cluster is gone for good, promote one of its collections, or delete its"
-              + " owner.json");
+              + " belongs to another cluster. If that cluster was promoted in place of this one,"
+              + " stop this one. A standby has no shared collections until it is promoted. Any"
+              + " other cluster needs a shared.location of its own; delete the owner.json there"
+              + " only if its owner is gone for good");
     }
   }
 

@@ -235,7 +235,8 @@ class VersionsIT extends SharingCluster {
 
     assertThatThrownBy(() -> other.admin().shared().versions().publish(NAME, Duration.ZERO))
         .hasMessageContaining("may be its last copy");
-    assertThatThrownBy(() -> other.admin().promote(NAME)).hasMessageContaining("rename or drop");
+    assertThatThrownBy(() -> other.admin().promote(NAME))
+        .hasMessageContaining("nothing is left to do");
     other.dropCollectionPermanently(NAME);
     other.admin().purges().purge("more", new Progress());
     other.admin().promote(NAME);
