@@ -12,6 +12,8 @@ from shared_segments import collection
 NAME = "blends"
 # The nodes, and whether they share, of each way. The first is the one to which ratios refer.
 WAYS = {"one node": (1, False), "three replicas": (3, False), "three, shared": (3, True)}
+# Former versions keep the segments from before the merge, for which the trial has to wait.
+SHORT_RETENTION = "--set=shared.version-retention=10s"
 
 
 def _load(nodes: list[processes.Node], rows: int) -> list[tuple[float, float]]:
@@ -32,16 +34,25 @@ def _bytes(folder: pathlib.Path) -> int:
     return sum(file.stat().st_size for file in folder.rglob("*") if file.is_file())
 
 
+def _bytes_at_rest(bucket: pathlib.Path, segments: int) -> int:
+    processes.wait(
+        "the store to lose the former segments",
+        lambda: len(list(bucket.glob("shared/segments/*/*"))) <= segments,
+        pause=1,
+    )
+    return _bytes(bucket)
+
+
 def compare(rows: int, s3: store.Store, folder: pathlib.Path) -> list[str]:
     lines, alone = [], 0.0
     for way, (count, is_shared) in WAYS.items():
         say(way)
-        flags = s3.sharing_options() if is_shared else []
+        flags = [*s3.sharing_options(), SHORT_RETENTION] if is_shared else []
         with processes.cluster(count, folder, options=flags) as nodes:
             collection.create(nodes, NAME, is_shared=is_shared)
             cpu, compilers = zip(*sorted(_load(nodes, rows), reverse=True), strict=True)
             segments = [collection.client(node, NAME).segments() for node in nodes]
-            stored = _bytes(s3.folder / "objects" / store.BUCKET)
+            stored = _bytes_at_rest(s3.folder / "objects" / store.BUCKET, max(segments))
             replica = min(node.shard_bytes() for node in nodes)
             uploaded = sum(node.metric(collection.UPLOADED) for node in nodes)
         alone = alone or sum(cpu)

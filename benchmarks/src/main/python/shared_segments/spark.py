@@ -16,7 +16,7 @@ from shared_segments import collection
 
 NAME = "blends"
 ROUNDS = 3
-QUERY_BATCHES = 10
+QUERY_BATCHES = 2
 # For the Hadoop in the pinned PySpark.
 S3A = (
     "org.apache.hadoop:hadoop-aws:3.5.0",

@@ -66,13 +66,15 @@ public final class DirectoryScan implements Scan, Batch, SupportsReportStatistic
   /**
    * What tasks need to search some of the {@link #segments}. It knows nothing of {@link #filter}.
    *
+   * @param isSearchedMuch whether tasks are to fill their cache of ranges before they search
    * @throws io.vicinal.api.VicinalException if the option for the size of the cache is illegal
    */
-  public SegmentShipment shipment(List<ShippedSegment> chosen) {
+  public SegmentShipment shipment(List<ShippedSegment> chosen, boolean isSearchedMuch) {
     return new SegmentShipment(
         directory.source(),
         chosen,
-        TableOption.SEGMENT_CACHE.findPositive(options, Integer.MAX_VALUE).orElse(null));
+        TableOption.SEGMENT_CACHE.findPositive(options, Integer.MAX_VALUE).orElse(null),
+        isSearchedMuch);
   }
 
   @Override

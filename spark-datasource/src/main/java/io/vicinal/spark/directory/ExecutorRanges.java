@@ -24,9 +24,14 @@ final class ExecutorRanges {
 
   static synchronized RangeCache cache() {
     if (cache == null) {
-      cache = open(bytes(SparkEnv.get().conf().get(MEGABYTES, USUAL_MEGABYTES)));
+      cache = open(capacity());
     }
     return cache;
+  }
+
+  /** The size of the cache in bytes. */
+  static long capacity() {
+    return bytes(SparkEnv.get().conf().get(MEGABYTES, USUAL_MEGABYTES));
   }
 
   private static long bytes(String megabytes) {

@@ -9,6 +9,7 @@ import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +31,15 @@ public final class SegmentShipment implements Serializable {
   private final ShippedSegment[] segments;
   private final @Nullable Integer cacheMegabytes;
 
+  /** Whether the searches will need so many ranges that one pass over the files is faster. */
+  private final boolean isSearchedMuch;
+
   SegmentShipment(
-      SegmentSource source, List<ShippedSegment> segments, @Nullable Integer cacheMegabytes) {
+      SegmentSource source,
+      List<ShippedSegment> segments,
+      @Nullable Integer cacheMegabytes,
+      boolean isSearchedMuch) {
+    this.isSearchedMuch = isSearchedMuch;
     this.source = source;
     this.segments = segments.toArray(ShippedSegment[]::new);
     this.cacheMegabytes = cacheMegabytes;
@@ -49,7 +57,10 @@ public final class SegmentShipment implements Serializable {
     try {
       // All first, lest one that is here make room for one that is not.
       for (ShippedSegment segment : segments) {
-        String key = source.files().location(segment.folder()) + " " + segment + " " + schema.id();
+        String key =
+            source.files().location(segment.folder())
+                + " "
+                + List.of(segment, schema.id(), isSearchedMuch);
         leases.add(CACHE.lease(key, cacheBytes()));
       }
       List<SegmentReader> readers = new ArrayList<>();
@@ -78,6 +89,11 @@ public final class SegmentShipment implements Serializable {
     if (!files.isSearchedByRange()) {
       heap.accept(segment.bytes());
       return SegmentReader.of(fetch(segment), deleted, schema);
+    }
+    if (isSearchedMuch
+        && Stream.of(segments).mapToLong(ShippedSegment::bytes).sum() < ExecutorRanges.capacity()) {
+      // Reading a file whole leaves its pages in the cache.
+      files.descriptor().filesWithBlockChecksums().forEach(files::verify);
     }
     SealedSegment ranged = SealedSegment.openMapped(files, segment.descriptor(), MAPPINGS);
     // Cached blocks are not counted: they have a limit of their own.

@@ -9,11 +9,13 @@ import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.ScanEndpoint;
 import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.connection.PositionOptions;
+import io.vicinal.spark.directory.DirectoryScan;
 import io.vicinal.spark.neighbors.index.NodeIndex;
 import io.vicinal.spark.read.VicinalScan;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.apache.spark.sql.connector.read.Scan;
 import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
@@ -73,7 +75,9 @@ record CollectionIndex(VicinalScan scan) implements TargetIndex {
     boolean isWanted =
         hint.map(each -> each == JoinStrategy.SEGMENTS || each == JoinStrategy.PARTITIONED_SEGMENTS)
             .orElseGet(() -> cost - cost / NODE_WEIGHT > LEASE_SECONDS + fetchSeconds());
-    return isWanted ? scan.inStore().flatMap(TargetIndex::of) : Optional.empty();
+    Optional<Scan> version = isWanted ? scan.inStore() : Optional.empty();
+    return version.map(
+        each -> new DirectoryIndex((DirectoryScan) each, false).searchedFor(cost / NODE_WEIGHT));
   }
 
   private double fetchSeconds() {

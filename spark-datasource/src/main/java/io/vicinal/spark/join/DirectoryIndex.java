@@ -15,8 +15,12 @@ import java.util.stream.Stream;
 import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
-/** The indexes of the segments of a directory, which executors fetch and search. */
-record DirectoryIndex(DirectoryScan scan) implements TargetIndex {
+/**
+ * The indexes of the segments of a directory, which executors fetch and search.
+ *
+ * @param isSearchedMuch whether executors fetch all ranges at once, as far as their cache has room
+ */
+record DirectoryIndex(DirectoryScan scan, boolean isSearchedMuch) implements TargetIndex {
   /** Seconds that it takes to fetch, verify and open a byte of a segment, if all are needed. */
   static final double FETCH_BYTE = 5e-9;
 
@@ -64,11 +68,17 @@ record DirectoryIndex(DirectoryScan scan) implements TargetIndex {
         + Math.min(ranged * FETCH_BYTE, FETCH_RANGES * searchSeconds);
   }
 
+  /** The same for searches of so many seconds, whose ranges may cost more than whole files. */
+  DirectoryIndex searchedFor(double searchSeconds) {
+    return new DirectoryIndex(scan, bytes() * FETCH_BYTE < FETCH_RANGES * searchSeconds);
+  }
+
   /** By partition there is a part for each task; queries are divided where segments are too few. */
   @Override
   public Placement place(JoinStrategy strategy, int tasks) {
     int parts = strategy.isPartitioned() ? Math.max(1, Math.min(tasks, graphs())) : 1;
-    List<SegmentShipment> shipments = divided(parts).stream().map(scan::shipment).toList();
+    List<SegmentShipment> shipments =
+        divided(parts).stream().map(part -> scan.shipment(part, isSearchedMuch)).toList();
     return new Placement(
         new SegmentIndex(scan.path(), shipments), Optional.of((tasks + parts - 1) / parts));
   }

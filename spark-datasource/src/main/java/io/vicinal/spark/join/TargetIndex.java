@@ -18,7 +18,7 @@ sealed interface TargetIndex permits CollectionIndex, DirectoryIndex {
   /** The index of what a scan reads, if it has one. */
   static Optional<TargetIndex> of(Scan scan) {
     if (scan instanceof DirectoryScan directory) {
-      return Optional.of(new DirectoryIndex(directory));
+      return Optional.of(new DirectoryIndex(directory, false));
     }
     return scan instanceof VicinalScan collection && collection.limit().isEmpty()
         ? Optional.of(new CollectionIndex(collection))
