@@ -5,23 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.vicinal.api.Attribute;
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
-import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
-import io.vicinal.api.IdType;
-import io.vicinal.api.IndexType;
-import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.RecordPatch;
 import io.vicinal.api.RestoreOptions;
-import io.vicinal.api.ScalarType;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
-import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.Points;
@@ -36,7 +28,6 @@ import io.vicinal.core.directory.VersionFolder;
 import io.vicinal.core.encryption.TestKeys;
 import io.vicinal.core.engine.collection.LocalCopies;
 import io.vicinal.core.engine.collection.SegmentExchange;
-import io.vicinal.core.remote.RangeCache;
 import io.vicinal.core.shared.JobFolder;
 import io.vicinal.core.shared.SharedLedger;
 import java.io.IOException;
@@ -50,7 +41,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
@@ -63,33 +53,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes share a collection whose files do not fit into their caches. */
-class EvictionIT extends SharingCluster {
-  private static final int DIMENSION = 128;
+class EvictionIT extends EvictingCluster {
   private static final int ROWS = 3000;
-  private static final CollectionSchema SCHEMA =
-      new CollectionSchema(
-          IdType.INT64,
-          List.of(VectorField.of("v", DIMENSION, Metric.EUCLIDEAN).with(IndexType.IVF)),
-          List.of(new Attribute("note", ScalarType.STRING)));
 
   EvictionIT(@TempDir Path folder) throws IOException {
     super(folder);
-    cacheBytes = OptionalLong.of(RangeCache.LEAST_BYTES);
-  }
-
-  @Override
-  CollectionSchema schema() {
-    return SCHEMA;
-  }
-
-  @Override
-  DenseVector vector(long id) {
-    SplittableRandom random = new SplittableRandom(id);
-    float[] components = new float[DIMENSION];
-    for (int i = 0; i < DIMENSION; i++) {
-      components[i] = random.nextFloat();
-    }
-    return DenseVector.of(components);
   }
 
   @Test

@@ -9,16 +9,12 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.Condition;
-import io.vicinal.api.DenseVector;
 import io.vicinal.api.IdType;
-import io.vicinal.api.IndexType;
-import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.TransactionId;
-import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.cluster.Points;
 import io.vicinal.cluster.ShardedCollection;
@@ -29,7 +25,6 @@ import io.vicinal.core.directory.ShardVersion;
 import io.vicinal.core.directory.VersionFolder;
 import io.vicinal.core.encryption.TestKeys;
 import io.vicinal.core.io.ObjectStore;
-import io.vicinal.core.remote.RangeCache;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +36,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -50,33 +44,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster publishes versions, and another cluster continues them. */
-class VersionsIT extends SharingCluster {
-  private static final int DIMENSION = 128;
+class VersionsIT extends EvictingCluster {
   private static final int ROWS = 2400;
-  private static final CollectionSchema SCHEMA =
-      new CollectionSchema(
-          IdType.INT64,
-          List.of(VectorField.of("v", DIMENSION, Metric.EUCLIDEAN).with(IndexType.IVF)),
-          List.of(new Attribute("note", ScalarType.STRING)));
 
   VersionsIT(@TempDir Path folder) throws IOException {
     super(folder);
-    cacheBytes = OptionalLong.of(RangeCache.LEAST_BYTES);
-  }
-
-  @Override
-  CollectionSchema schema() {
-    return SCHEMA;
-  }
-
-  @Override
-  DenseVector vector(long id) {
-    SplittableRandom random = new SplittableRandom(id);
-    float[] components = new float[DIMENSION];
-    for (int i = 0; i < DIMENSION; i++) {
-      components[i] = random.nextFloat();
-    }
-    return DenseVector.of(components);
   }
 
   @Test
@@ -144,6 +116,7 @@ class VersionsIT extends SharingCluster {
   }
 
   @Test
+  @Tag("slow") // It waits for three intervals, of at least a second each.
   void versionsAtAnIntervalHaveEachCommitWholeWithItsWritersPosition() throws IOException {
     times = new SharedLocation.VersionTimes(Duration.ofMillis(1), Duration.ofHours(1));
     create(3);
