@@ -85,13 +85,14 @@ class StandbyTest {
     try (Node first = start("first");
         RemoteDatabase database = RemoteDatabase.connect(first.flightUri())) {
       var collection = database.createCollection(new CollectionSpec(books.name(), shared, 2));
-      try (var unused = RunningCommand.on(books, "--uri=" + first.flightUri())) {
+      try (var reader = RunningCommand.on(books, "--uri=" + first.flightUri())) {
         publish(0, 60, "published");
         eventually().until(() -> titles(collection).equals(topic));
         collection.leaseVersion(1);
         Map<String, String> published = new HashMap<>(topic);
         publish(30, 90, "lost");
         eventually().until(() -> titles(collection).equals(topic));
+        assertThat(reader.hasEnded()).as(reader.err()).isFalse();
         return published;
       }
     }
