@@ -164,10 +164,10 @@ public final class SharedVersions {
    * versions, under any name.
    */
   public boolean replaceAfterPurge(CollectionLayout layout) {
-    CatalogEntry entry = lifecycle.latest(layout.spec().name());
-    if (parts.isEmpty() || !isAgreed() || !VersionPublisher.hasVersions(entry)) {
+    if (parts.isEmpty() || !isAgreed() || !SharingRules.isShared(layout.spec().schema())) {
       return false;
     }
+    CatalogEntry entry = lifecycle.latest(layout.spec().name());
     VersionStore store = parts.get().store();
     if (store.listAll().stream()
         .noneMatch(

@@ -38,6 +38,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,12 +76,13 @@ class VersionsIT extends EvictingCluster {
     assertThat(Points.all(promoted)).isEqualTo(published);
     promoted.commit(new TransactionId("writer", 3), upserts(0, 10, "lost"));
     VersionFolder unused = other.admin().shared().versions().publish(NAME, Duration.ZERO);
-    Set<String> keys = keys("");
+    List<String> requests = new CopyOnWriteArrayList<>();
+    ways.values().forEach(way -> way.before((verb, key) -> requests.add(verb + " " + key)));
     assertThatThrownBy(this::publish).hasMessageContaining("belongs to another cluster");
     assertThatThrownBy(this::purge).hasMessageContaining("belongs to another cluster");
     cluster().node("a").dropCollectionPermanently(NAME);
     assertThat(latest(other)).isEqualTo(model);
-    assertThat(keys("")).isEqualTo(keys);
+    assertThat(requests).isNotEmpty().allMatch(each -> each.matches("(get|list) .*"));
     assertThat(filesWith("second", bucket)).isEmpty();
   }
 
