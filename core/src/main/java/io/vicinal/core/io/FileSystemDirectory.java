@@ -360,7 +360,7 @@ public final class FileSystemDirectory implements StorageDirectory {
     if (Files.isDirectory(directory)) {
       return;
     }
-    if (Files.exists(directory)) {
+    if (Files.isRegularFile(directory)) {
       throw new FileSystemException(directory.toString(), null, "a file; expected a directory");
     }
     Path parent = directory.getParent();

@@ -14,6 +14,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -33,6 +35,22 @@ class FileSystemDirectoryTest extends StorageDirectoryContract {
   @Override
   protected StorageDirectory directory() {
     return directory;
+  }
+
+  @Test
+  void threadsThatCreateTheSameDirectoriesAllSucceed(@TempDir Path home) {
+    StorageDirectory root = FileSystemDirectory.open(home);
+
+    IntStream.range(0, 4)
+        .mapToObj(
+            thread ->
+                CompletableFuture.runAsync(
+                    () -> IntStream.range(0, 200).forEach(each -> root.subdirectory("d" + each)),
+                    task -> new Thread(task).start()))
+        .toList()
+        .forEach(CompletableFuture::join);
+
+    assertThat(root.subdirectories()).hasSize(200);
   }
 
   @Test
