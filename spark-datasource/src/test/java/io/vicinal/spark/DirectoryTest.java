@@ -495,7 +495,7 @@ final class DirectoryTest {
     Path segment = directory.resolve(scan.segments().get(0).folder());
 
     flipBit(segment.resolve("v.hnsw"));
-    assertThatThrownBy(() -> scan.shipment(scan.segments(), false).open())
+    assertThatThrownBy(() -> scan.shipment(scan.segments()).open())
         .hasMessageContainingAll("damaged file file:" + segment.resolve("v.hnsw"), REMEDY);
     assertThatThrownBy(() -> IndexDirectory.open(directory))
         .hasMessageContaining("damaged file " + segment.resolve("v.hnsw"));
@@ -516,7 +516,7 @@ final class DirectoryTest {
   void shippedSegmentsAreSearchedAsOneCollectionAndFetchedOnce() throws IOException {
     writer(points(100)).option("shards", 2).save(directory.toString());
     DirectoryScan scan = scan(read().where("id <> 41"));
-    SegmentShipment shipment = scan.shipment(scan.segments(), false);
+    SegmentShipment shipment = scan.shipment(scan.segments());
     List<DenseVector> queries = List.of(DenseVector.of(40.9f, 1), DenseVector.of(-5, 1));
     SearchRequest request =
         SearchRequest.nearest("v", queries.get(0), 3).where(scan.filter().orElseThrow());
@@ -528,7 +528,7 @@ final class DirectoryTest {
 
     List<SearchRequest> requests = queries.stream().map(request::withQuery).toList();
     try (SegmentSet segments = shipment.open();
-        SegmentSet none = scan.shipment(List.of(), false).open()) {
+        SegmentSet none = scan.shipment(List.of()).open()) {
       assertThat(segments.searchAll(requests).stream().map(DirectoryTest::ids))
           .containsExactly(ids(40, 42, 39), ids(0, 1, 2));
       assertThat(none.searchAll(requests).stream().map(DirectoryTest::ids))
@@ -756,7 +756,7 @@ final class DirectoryTest {
   private static float nearest(Dataset<Row> rows) {
     DirectoryScan scan = scan(rows);
     DenseVector query = DenseVector.of(0, 1);
-    try (SegmentSet segments = scan.shipment(scan.segments(), false).open()) {
+    try (SegmentSet segments = scan.shipment(scan.segments()).open()) {
       return segments
           .searchAll(List.of(SearchRequest.nearest("v", query, 1)))
           .get(0)

@@ -167,18 +167,9 @@ final class PeerRequestHandler implements PeerHandler {
 
   private CompletableFuture<ByteBuffer> dispatch(PeerRequest request) {
     return switch (request.kind()) {
-      case SUBMIT,
-          WRITE,
-          WRITE_ALL,
-          WRITE_CONDITIONALLY,
-          COMMIT,
-          STEP,
-          READ,
-          CUT,
-          SHARED_VERSION,
-          FREEZE,
-          FENCE ->
+      case SUBMIT, WRITE, WRITE_ALL, WRITE_CONDITIONALLY, COMMIT, STEP, READ, CUT, FREEZE, FENCE ->
           opened().lead(request).thenApply(Applied::encode);
+      case SHARED_VERSION -> opened().lead(request).thenApply(Applied::encode);
       case OFFER_STATE ->
           done(opened().offers().offer(opened().shard(request.group()), request.body()).encode());
       case OFFER_APPLIED_STATE -> done(offerApplied(request.group(), request.body()));

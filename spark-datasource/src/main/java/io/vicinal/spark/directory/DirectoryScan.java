@@ -66,10 +66,18 @@ public final class DirectoryScan implements Scan, Batch, SupportsReportStatistic
   /**
    * What tasks need to search some of the {@link #segments}. It knows nothing of {@link #filter}.
    *
-   * @param isSearchedMuch whether tasks are to fill their cache of ranges before they search
    * @throws io.vicinal.api.VicinalException if the option for the size of the cache is illegal
    */
-  public SegmentShipment shipment(List<ShippedSegment> chosen, boolean isSearchedMuch) {
+  public SegmentShipment shipment(List<ShippedSegment> chosen) {
+    return ship(chosen, false);
+  }
+
+  /** The same for tasks that fill their cache of ranges before they search. */
+  public SegmentShipment prefetchedShipment(List<ShippedSegment> chosen) {
+    return ship(chosen, true);
+  }
+
+  private SegmentShipment ship(List<ShippedSegment> chosen, boolean isSearchedMuch) {
     return new SegmentShipment(
         directory.source(),
         chosen,

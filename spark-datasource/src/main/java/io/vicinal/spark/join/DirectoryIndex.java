@@ -78,7 +78,9 @@ record DirectoryIndex(DirectoryScan scan, boolean isSearchedMuch) implements Tar
   public Placement place(JoinStrategy strategy, int tasks) {
     int parts = strategy.isPartitioned() ? Math.max(1, Math.min(tasks, graphs())) : 1;
     List<SegmentShipment> shipments =
-        divided(parts).stream().map(part -> scan.shipment(part, isSearchedMuch)).toList();
+        divided(parts).stream()
+            .map(isSearchedMuch ? scan::prefetchedShipment : scan::shipment)
+            .toList();
     return new Placement(
         new SegmentIndex(scan.path(), shipments), Optional.of((tasks + parts - 1) / parts));
   }
