@@ -2,7 +2,7 @@ package io.vicinal.spark.checkpoint;
 
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.model.EmbeddingCache;
-import io.vicinal.spark.directory.HadoopDirectory;
+import io.vicinal.spark.hadoop.HadoopDirectory;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -2,6 +2,7 @@ package io.vicinal.spark.directory;
 
 import io.vicinal.core.directory.VersionId;
 import io.vicinal.core.io.DamagedFileException;
+import io.vicinal.spark.hadoop.HadoopDirectory;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;

@@ -9,6 +9,7 @@ import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.directory.VersionId;
 import io.vicinal.spark.connection.TableOption;
+import io.vicinal.spark.hadoop.HadoopDirectory;
 import io.vicinal.spark.table.definition.ForeignOptions;
 import io.vicinal.spark.write.SegmentSizes;
 import io.vicinal.spark.write.WriteSettings;

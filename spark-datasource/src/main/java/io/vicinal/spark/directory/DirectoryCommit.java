@@ -10,6 +10,7 @@ import io.vicinal.core.directory.VersionId;
 import io.vicinal.core.index.IndexRevision;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.spark.connection.TableOption;
+import io.vicinal.spark.hadoop.HadoopDirectory;
 import io.vicinal.spark.write.job.SegmentJob;
 import java.time.Duration;
 import java.util.HashMap;

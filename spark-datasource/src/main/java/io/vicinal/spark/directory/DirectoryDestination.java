@@ -1,6 +1,7 @@
 package io.vicinal.spark.directory;
 
 import io.vicinal.core.directory.ShippedSegment;
+import io.vicinal.spark.hadoop.HadoopDirectory;
 import io.vicinal.spark.write.SegmentSizes;
 import io.vicinal.spark.write.job.SegmentJob;
 import java.util.function.Consumer;

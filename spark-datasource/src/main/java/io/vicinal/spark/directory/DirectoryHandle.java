@@ -8,6 +8,7 @@ import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.VersionId;
 import io.vicinal.spark.connection.PositionOptions;
 import io.vicinal.spark.connection.SerialSpec;
+import io.vicinal.spark.hadoop.HadoopDirectory;
 import io.vicinal.spark.table.definition.ForeignOptions;
 import java.util.HashMap;
 import java.util.List;

@@ -5,6 +5,7 @@ import io.vicinal.core.bulk.SegmentLayout;
 import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.spark.connection.SerialSpec;
+import io.vicinal.spark.hadoop.HadoopDirectory;
 import io.vicinal.spark.write.SegmentSizes;
 import java.util.Optional;
 import java.util.Set;

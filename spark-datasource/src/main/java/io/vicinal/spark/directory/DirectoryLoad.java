@@ -26,6 +26,7 @@ import io.vicinal.protocol.json.TypeNames;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.connection.CollectionHandle;
+import io.vicinal.spark.hadoop.HadoopDirectory;
 import io.vicinal.spark.table.definition.TableProperties;
 import io.vicinal.spark.write.Commit;
 import io.vicinal.spark.write.JobParts;

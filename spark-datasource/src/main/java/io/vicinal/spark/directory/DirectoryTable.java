@@ -6,6 +6,7 @@ import io.vicinal.spark.columns.DistanceColumn;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.connection.PositionOptions;
 import io.vicinal.spark.connection.TableOption;
+import io.vicinal.spark.hadoop.HadoopDirectory;
 import io.vicinal.spark.interop.ColumnTable;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.table.definition.ForeignOptions;

@@ -10,6 +10,7 @@ import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.columns.StoredTypes;
 import io.vicinal.spark.connection.TableOption;
+import io.vicinal.spark.hadoop.HadoopDirectory;
 import io.vicinal.spark.table.definition.Dimensions;
 import io.vicinal.spark.table.definition.ForeignOptions;
 import io.vicinal.spark.table.definition.TableProperties;

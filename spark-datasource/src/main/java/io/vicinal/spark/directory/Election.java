@@ -1,6 +1,7 @@
 package io.vicinal.spark.directory;
 
 import io.vicinal.core.directory.VersionId;
+import io.vicinal.spark.hadoop.SharedFiles;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;

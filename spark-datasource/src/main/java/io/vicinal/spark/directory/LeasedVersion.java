@@ -9,6 +9,7 @@ import io.vicinal.core.directory.VersionFolder;
 import io.vicinal.protocol.collection.VersionLease;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.connection.TableOption;
+import io.vicinal.spark.hadoop.HadoopDirectory;
 import io.vicinal.spark.read.VersionReader;
 import io.vicinal.spark.read.VicinalScan;
 import java.util.Objects;

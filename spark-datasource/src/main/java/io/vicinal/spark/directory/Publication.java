@@ -3,6 +3,7 @@ package io.vicinal.spark.directory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.directory.VersionId;
+import io.vicinal.spark.hadoop.SharedFiles;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;

@@ -10,6 +10,7 @@ import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.segment.SegmentFiles;
+import io.vicinal.spark.hadoop.HadoopDirectory;
 import io.vicinal.spark.write.job.SegmentJob;
 import java.nio.file.Path;
 

@@ -15,6 +15,8 @@ import io.vicinal.core.segment.SegmentCopies;
 import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.segment.SegmentFiles;
 import io.vicinal.spark.connection.SerialSpec;
+import io.vicinal.spark.hadoop.HadoopDirectory;
+import io.vicinal.spark.hadoop.HadoopRanges;
 import java.io.FileNotFoundException;
 import java.io.Serializable;
 import java.nio.file.Path;

@@ -5,6 +5,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.ShippedSegment;
+import io.vicinal.spark.hadoop.HadoopDirectory;
 import io.vicinal.spark.write.SegmentSizes;
 import io.vicinal.spark.write.job.IdList;
 import io.vicinal.spark.write.job.SegmentJob;

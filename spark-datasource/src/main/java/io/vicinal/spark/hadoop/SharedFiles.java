@@ -1,4 +1,4 @@
-package io.vicinal.spark.directory;
+package io.vicinal.spark.hadoop;
 
 import io.vicinal.core.directory.VersionId;
 import java.nio.ByteBuffer;
@@ -9,7 +9,7 @@ import java.util.Optional;
  * The little that concurrent jobs need of a file system to agree on a version. No operation is
  * conditional, and one that has failed may still take effect.
  */
-interface SharedFiles {
+public interface SharedFiles {
   /**
    * The names in a folder, or with {@code "."} in the directory; none if it does not exist. A file
    * that is created or deleted during the call may or may not be among them.

@@ -1,4 +1,4 @@
-package io.vicinal.spark.directory;
+package io.vicinal.spark.hadoop;
 
 import java.io.IOException;
 import java.util.Map;

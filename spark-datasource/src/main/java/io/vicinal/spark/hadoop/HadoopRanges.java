@@ -1,4 +1,4 @@
-package io.vicinal.spark.directory;
+package io.vicinal.spark.hadoop;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
@@ -26,7 +26,7 @@ import org.apache.hadoop.util.functional.FutureIO;
  * RangeCache} serve all tasks, so they read with the client and as the user of the task that made
  * this object. Thread safe.
  */
-final class HadoopRanges implements RemoteFiles {
+public final class HadoopRanges implements RemoteFiles {
   private final FileSystem files;
   private final Path root;
   private final UserGroupInformation user;
@@ -53,7 +53,7 @@ final class HadoopRanges implements RemoteFiles {
   }
 
   /** The error for a file that a manifest names, and that is not there. */
-  static DamagedFileException cleanedUp(String location) {
+  public static DamagedFileException cleanedUp(String location) {
     return new DamagedFileException(
         location,
         0,

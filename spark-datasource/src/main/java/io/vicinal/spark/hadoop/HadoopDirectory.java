@@ -1,4 +1,4 @@
-package io.vicinal.spark.directory;
+package io.vicinal.spark.hadoop;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
@@ -58,7 +58,7 @@ public record HadoopDirectory(Path root, Broadcast<SerializableConfiguration> co
    *
    * @param options of a read or a write, which Hadoop is given, too, as for Spark's own formats
    */
-  static HadoopDirectory at(String path, Map<String, String> options) {
+  public static HadoopDirectory at(String path, Map<String, String> options) {
     SparkSession session = SparkSession.active();
     Configuration configuration = session.sessionState().newHadoopConf();
     options.forEach(configuration::set);
@@ -70,7 +70,7 @@ public record HadoopDirectory(Path root, Broadcast<SerializableConfiguration> co
   }
 
   /** Where a file is, for messages. */
-  String location(String name) {
+  public String location(String name) {
     return resolve(name).toString();
   }
 
@@ -81,7 +81,7 @@ public record HadoopDirectory(Path root, Broadcast<SerializableConfiguration> co
   }
 
   /** Refuses a directory that holds the versions of a shared collection. */
-  void requireWritable() {
+  public void requireWritable() {
     if (list(".").stream().anyMatch(VersionFolder::isFolder)) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
@@ -107,7 +107,8 @@ public record HadoopDirectory(Path root, Broadcast<SerializableConfiguration> co
         });
   }
 
-  Instant modifiedAt(String name) {
+  /** When a file was last written. */
+  public Instant modifiedAt(String name) {
     return call(
         "find",
         name,
@@ -153,11 +154,12 @@ public record HadoopDirectory(Path root, Broadcast<SerializableConfiguration> co
   }
 
   /** The files below a folder, to be read by range as the present user. */
-  RemoteFiles ranges(String folder) {
+  public RemoteFiles ranges(String folder) {
     return call("open", folder, HadoopRanges::open);
   }
 
-  void download(String name, java.nio.file.Path target) {
+  /** Copies a file to the local disk. */
+  public void download(String name, java.nio.file.Path target) {
     call(
         "fetch",
         name,
@@ -168,7 +170,8 @@ public record HadoopDirectory(Path root, Broadcast<SerializableConfiguration> co
         });
   }
 
-  void upload(java.nio.file.Path source, String name) {
+  /** Creates a file as a durable copy of a local one. */
+  public void upload(java.nio.file.Path source, String name) {
     create(name, output -> Files.copy(source, output));
   }
 
