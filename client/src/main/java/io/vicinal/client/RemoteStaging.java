@@ -21,6 +21,8 @@ import io.vicinal.protocol.transaction.CommitDocument;
 import io.vicinal.protocol.transaction.OwnerReference;
 import io.vicinal.protocol.transaction.PartsReference;
 import io.vicinal.protocol.transaction.StageAcknowledgement;
+import io.vicinal.protocol.transaction.UploadRequest;
+import io.vicinal.protocol.transaction.UploadTicket;
 import io.vicinal.protocol.transaction.WriterReference;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,6 +36,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.arrow.flight.FlightDescriptor;
 import org.apache.arrow.vector.VarBinaryVector;
@@ -129,6 +133,59 @@ public final class RemoteStaging implements Staging {
             keepFor,
             call -> sendFiles(directory, call))
         .part();
+  }
+
+  /**
+   * Stages a segment that the caller uploads to the store of a shared collection. The parts must
+   * have an {@linkplain #ownedBy owner}.
+   *
+   * @param shard the number of the shard that owns all its records, of so many {@code shards}
+   * @param upload builds the segment and uploads it, as a ticket says
+   * @return empty, with a warning, if the nodes take no such upload and must get the segment
+   */
+  public Optional<StagedPart> stageUpload(
+      int shard, int shards, Duration keepFor, Consumer<UploadTicket> upload) {
+    Function<@Nullable UUID, byte[]> request =
+        part ->
+            Json.write(
+                new UploadRequest(
+                    collection,
+                    Objects.requireNonNull(owner, "the owner of an upload"),
+                    shard,
+                    shards,
+                    keepFor.toString(),
+                    part));
+    UploadTicket ticket;
+    try {
+      ticket = staged(Actions.BEGIN_UPLOAD, request.apply(null), UploadTicket.class);
+    } catch (VicinalException e) {
+      if (e.code() != ErrorCode.CONDITION_FAILED) {
+        throw e;
+      }
+      logger.warn("A segment goes through the nodes: {}", e.getMessage());
+      return Optional.empty();
+    }
+    try {
+      upload.accept(ticket);
+      byte[] body = request.apply(ticket.upload());
+      return Optional.of(staged(Actions.STAGE_UPLOAD, body, PartsReference.class).toParts().get(0));
+    } finally {
+      discardUpload(ticket);
+    }
+  }
+
+  /** Staging that fails gives no receipt, so it can be repeated. */
+  private <T> T staged(String type, byte[] body, Class<T> answer) {
+    return Json.readResponse(
+        connection.attempt(Effect.NONE, () -> connection.longAction(type, body)), answer);
+  }
+
+  private void discardUpload(UploadTicket ticket) {
+    try {
+      discard(List.of(new StagedPart(ticket.upload())));
+    } catch (VicinalException e) {
+      logger.warn("Upload {} stays staged until it expires: {}", ticket.upload(), e.getMessage());
+    }
   }
 
   private CompletableFuture<StageAcknowledgement> sendFiles(

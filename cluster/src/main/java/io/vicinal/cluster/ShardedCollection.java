@@ -52,6 +52,7 @@ import io.vicinal.cluster.search.ShardedReader;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.cluster.snapshot.ChangeFeed;
 import io.vicinal.cluster.transaction.ShardedStaging;
+import io.vicinal.cluster.transaction.StoreUploads;
 import io.vicinal.cluster.write.ShardedWriter;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.write.WriteGuard;
@@ -322,6 +323,11 @@ public final class ShardedCollection implements VectorCollection {
    */
   public ShardedStaging staging() {
     return writable().staging(schemaId);
+  }
+
+  /** Makes a call for a writer that uploads to the shared store, and again after a split. */
+  public <T> T withUploads(Function<StoreUploads, T> call) {
+    return writable().follow(layout -> call.apply(layout.uploads(schemaId)));
   }
 
   @Override

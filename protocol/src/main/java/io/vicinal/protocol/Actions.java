@@ -41,6 +41,8 @@ import io.vicinal.protocol.transaction.LastCommitDocument;
 import io.vicinal.protocol.transaction.OwnerReference;
 import io.vicinal.protocol.transaction.PartsReference;
 import io.vicinal.protocol.transaction.TransactionDocument;
+import io.vicinal.protocol.transaction.UploadRequest;
+import io.vicinal.protocol.transaction.UploadTicket;
 import io.vicinal.protocol.transaction.WriterReference;
 
 /**
@@ -134,6 +136,12 @@ public final class Actions {
 
   /** {@link CommitDocument} to {@link PutAcknowledgement}. */
   public static final String COMMIT_PARTS = "commit-parts";
+
+  /** {@link UploadRequest} to {@link UploadTicket}. */
+  public static final String BEGIN_UPLOAD = "begin-upload";
+
+  /** {@link UploadRequest} to a {@link PartsReference} with the part of the segment. */
+  public static final String STAGE_UPLOAD = "stage-upload";
 
   /** {@link OwnerReference} to {@link PartsReference}. */
   public static final String LIST_PARTS = "list-parts";

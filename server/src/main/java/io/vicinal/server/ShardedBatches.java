@@ -3,10 +3,12 @@ package io.vicinal.server;
 import io.vicinal.api.ChangeRange;
 import io.vicinal.api.ChangeSelection;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.PartOwner;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.ShardContents;
 import io.vicinal.api.SnapshotAddress;
+import io.vicinal.api.StagedPart;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
@@ -19,10 +21,13 @@ import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.backup.EmbeddingCheckpoint;
 import io.vicinal.cluster.job.Job;
 import io.vicinal.cluster.peer.Feature;
+import io.vicinal.cluster.shared.SharedUploads;
 import io.vicinal.cluster.shared.SharedVersions;
 import io.vicinal.cluster.transaction.ShardedStaging;
+import io.vicinal.cluster.transaction.StoreUploads;
 import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.catalog.ShardNodes;
+import io.vicinal.core.shared.JobFolder;
 import io.vicinal.protocol.DigestDocument;
 import io.vicinal.protocol.ShardList;
 import io.vicinal.protocol.ShardList.ShardDescription;
@@ -33,6 +38,9 @@ import io.vicinal.protocol.collection.ModelChangeRequest;
 import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.collection.VersionLease;
 import io.vicinal.protocol.json.Json;
+import io.vicinal.protocol.json.Required;
+import io.vicinal.protocol.transaction.UploadRequest;
+import io.vicinal.protocol.transaction.UploadTicket;
 import io.vicinal.server.backfill.Backfills;
 import io.vicinal.server.backup.ConfiguredStore;
 import io.vicinal.server.backup.PurgeJobs;
@@ -273,6 +281,28 @@ final class ShardedBatches implements BatchDatabase {
       SharedVersions versions = cluster.admin().shared().versions();
       return new VersionLease(
           versions.areEncrypted() ? null : versions.publish(sharded.name(), keep).manifest());
+    }
+
+    @Override
+    public UploadTicket beginUpload(UploadRequest request) {
+      SharedUploads store = cluster.admin().shared().uploads();
+      return sharded.withUploads(
+          uploads -> {
+            JobFolder folder = store.begin(uploads, named(request));
+            return new UploadTicket(folder.job(), folder.path(), uploads.schemaId());
+          });
+    }
+
+    @Override
+    public StagedPart stageUpload(UploadRequest request) {
+      StagedPart upload = new StagedPart(Required.present(request.upload(), "upload"));
+      SharedUploads store = cluster.admin().shared().uploads();
+      return sharded.withUploads(uploads -> store.stage(uploads, named(request), upload));
+    }
+
+    private static StoreUploads.Request named(UploadRequest request) {
+      return new StoreUploads.Request(
+          new PartOwner(request.owner()), request.shard(), request.shards(), request.duration());
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.vicinal.server.Node;
 import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.Setting;
 import io.vicinal.server.config.Settings;
+import io.vicinal.spark.write.StagingWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -31,6 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Executors read a shared collection from its store, and find what the nodes would send. */
 @ExtendWith(SparkFixture.Extension.class)
 final class SharedStoreTest {
+  private static final int MANY = StagingWriter.MOST_PLAIN_ROWS + 1000;
+
   private final SparkFixture spark;
   private final Path folder;
   private final Path store;
@@ -115,11 +119,28 @@ final class SharedStoreTest {
   }
 
   @Test
-  void anEncryptedStoreIsReadThroughTheNodes() throws IOException {
+  void tasksUploadTheirSegmentsAndTheNodeGetsNoRows() {
+    create("ivf", Map.of());
+    spark.sql("ALTER TABLE " + nodes + " RENAME COLUMN title TO name");
+
+    load("file:" + store);
+
+    assertThat(Set.copyOf(assertSameRows("SELECT * FROM %s")))
+        .isEqualTo(Set.copyOf(manyRows().collectAsList()));
+    assertThat(rowFiles(store)).isNotEmpty();
+    assertThat(rowFiles(folder.resolve("data"))).isEmpty();
+    assertThatThrownBy(() -> load("file:" + folder)).hasStackTraceContaining("has no owner.json");
+    assertThatThrownBy(() -> load("")).hasStackTraceContaining("'shared-location' is missing");
+    assertThat(folder.resolve("segments")).doesNotExist();
+  }
+
+  @Test
+  void anEncryptedStoreIsReadAndLoadedThroughTheNodes() throws IOException {
     Path key = Files.writeString(folder.resolve("key"), "ab".repeat(32));
     create("ivf", Map.of("encryption.key", "file:" + key));
-    insert(0, 10, "string(id), id");
-    assertThat(assertSameRows("SELECT * FROM %s")).hasSize(10);
+    load("file:" + store);
+
+    assertThat(assertSameRows("SELECT id, title FROM %s")).hasSize(MANY);
     assertThat(keys()).isEmpty();
   }
 
@@ -168,6 +189,26 @@ final class SharedStoreTest {
     spark.sql(
         "INSERT INTO %s SELECT id, %s, %s FROM range(%d, %d)"
             .formatted(nodes, vector("id"), attributes, from, to));
+  }
+
+  private Dataset<Row> manyRows() {
+    return spark.sql(
+        "SELECT id, %s, nullif(string(id %% 7), '0'), -id FROM range(0, %d, 1, 1)"
+            .formatted(vector("id"), MANY));
+  }
+
+  private void load(String location) {
+    manyRows()
+        .write()
+        .option("shared-uploads", "true")
+        .option("shared-location", location)
+        .insertInto(nodes);
+  }
+
+  private static List<ObjectStore.Entry> rowFiles(Path below) {
+    return SegmentStore.of(below).list("").stream()
+        .filter(file -> file.key().endsWith("rows.arrow"))
+        .toList();
   }
 
   private List<Row> assertSameRows(String query) {

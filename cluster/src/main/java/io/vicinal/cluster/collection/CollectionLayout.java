@@ -12,6 +12,7 @@ import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.cluster.snapshot.ShardedSnapshots;
 import io.vicinal.cluster.transaction.ExclusiveCommits;
 import io.vicinal.cluster.transaction.ShardedStaging;
+import io.vicinal.cluster.transaction.StoreUploads;
 import io.vicinal.cluster.transaction.TwoPhaseCommit;
 import io.vicinal.cluster.write.ShardedWriter;
 import io.vicinal.core.backup.Progress;
@@ -44,7 +45,8 @@ public final class CollectionLayout {
   /** What a writer knows of the collection. */
   private record Version(String name, int schemaId) {}
 
-  private record Writes(SchemaHistory schemas, ShardedWriter writer, ShardedStaging staging) {}
+  private record Writes(
+      SchemaHistory schemas, ShardedWriter writer, ShardedStaging staging, StoreUploads uploads) {}
 
   /**
    * A layout.
@@ -87,7 +89,15 @@ public final class CollectionLayout {
                   context.memory(),
                   epoch.map(next -> next.writer(known.schemaId())),
                   staging::commitAtOnce),
-              staging);
+              staging,
+              new StoreUploads(
+                  spec,
+                  uuid(),
+                  schemas,
+                  version.id(),
+                  commits,
+                  context.uploads(),
+                  context.memory()));
         };
     this.snapshots =
         new ShardedSnapshots(
@@ -150,6 +160,11 @@ public final class CollectionLayout {
   /** Transactions in two phases, which follow splits by themselves. */
   public ShardedStaging staging(int schemaId) {
     return writes(schemaId).staging();
+  }
+
+  /** Segments that their writers upload to the shared store. */
+  public StoreUploads uploads(int schemaId) {
+    return writes(schemaId).uploads();
   }
 
   /** Writers are made anew when the schemas change: new properties keep the version. */

@@ -43,7 +43,7 @@ interface Census {
     for (int i = 0; i < nodes.size(); i++) {
       Listing listing = listings.get(i);
       Set<JobFolder> held = nodes.get(i).heldSince(listing.mark());
-      all = all.and(listing.use()).and(new FolderUse(Set.of(), held, Set.of()));
+      all = all.and(listing.use()).and(FolderUse.ofHeld(held));
     }
     return all;
   }

@@ -113,7 +113,7 @@ final class FormerShards {
     }
     // This catalog is later than the listing, so it knows every shard that has written there.
     metadata.awaitLatest();
-    return Leftovers.ofDeleting(former(stored), stored, census, Optional.empty());
+    return Leftovers.ofDeleting(former(stored), stored, Long.MAX_VALUE, census, Optional.empty());
   }
 
   private List<JobFolder> former(StoredObjects<JobFolder> stored) {

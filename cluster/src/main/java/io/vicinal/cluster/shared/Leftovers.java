@@ -15,10 +15,15 @@ import java.util.Optional;
 record Leftovers(boolean exist, boolean delayPurge, Optional<VicinalException> obstacle) {
   static final Leftovers NONE = new Leftovers(false, false, Optional.empty());
 
-  /** Deletes those of some folders that no node needs. Their shards' ledgers must lack them. */
+  /**
+   * Deletes those of some folders that no node needs. Their shards' ledgers must lack them.
+   *
+   * @param lastUpload no later entry of their shards has staged one of the folders
+   */
   static Leftovers ofDeleting(
       List<JobFolder> garbage,
       StoredObjects<JobFolder> stored,
+      long lastUpload,
       Census census,
       Optional<Census.Purge> purge) {
     if (garbage.isEmpty()) {
@@ -26,7 +31,7 @@ record Leftovers(boolean exist, boolean delayPurge, Optional<VicinalException> o
     }
     FolderUse use;
     try {
-      use = census.take(purge);
+      use = census.take(purge).holdingUntil(lastUpload, garbage);
     } catch (VicinalException e) {
       return new Leftovers(true, true, Optional.of(e));
     }

@@ -28,10 +28,16 @@ record LocalCensus(
     FolderHolds.Mark mark = disk.holds().mark();
     // First, so that the listing has no reference that a finished purge has deleted.
     Optional<Set<JobFolder>> awaited = purge.map(this::awaitedBy).orElse(Optional.of(Set.of()));
+    Set<JobFolder> kept = new HashSet<>();
+    Set<FolderUse.Replica> progress = new HashSet<>();
+    for (LocalShard shard : replicas.get()) {
+      progress.add(new FolderUse.Replica(shard.group(), shard.appliedSequence()));
+      kept.addAll(foldersOfLog(shard));
+    }
     Set<JobFolder> references = disk.references();
-    Set<JobFolder> kept = new HashSet<>(references);
-    replicas.get().forEach(shard -> kept.addAll(foldersOfLedger(shard)));
-    return new Census.Listing(mark, new FolderUse(kept, Set.of(), awaited.orElse(references)));
+    kept.addAll(references);
+    return new Census.Listing(
+        mark, new FolderUse(kept, Set.of(), awaited.orElse(references), progress));
   }
 
   /** Empty while files of the shard lie outside an open replica, so that any folder may count. */
@@ -47,13 +53,16 @@ record LocalCensus(
             .orElse(Set.of()));
   }
 
-  private static Set<JobFolder> foldersOfLedger(LocalShard shard) {
+  private static Set<JobFolder> foldersOfLog(LocalShard shard) {
     SegmentExchange exchange = shard.engine().maintenance().exchange();
+    if (!exchange.isInUse()) {
+      return Set.of();
+    }
     // Its log may end with an entry that publishes a folder, and that is yet to be applied.
-    if (exchange.isInUse() && !shard.isReady()) {
+    if (!shard.isReady()) {
       throw new VicinalException(ErrorCode.UNAVAILABLE, shard.name() + " has not caught up");
     }
-    return exchange.ledger().folders(shard.group());
+    return shard.engine().transactions().folders(shard.group());
   }
 
   @Override

@@ -179,10 +179,11 @@ final class Publisher {
     }
     store.requireOwned();
     // This ledger is later than the listing, so it knows every job that has written there.
-    Set<JobFolder> needed = ledger.confirmed().folders(group);
+    SharedLedger confirmed = ledger.confirmed();
+    Set<JobFolder> needed = confirmed.folders(group);
     List<JobFolder> garbage =
         stored.folders().stream().filter(each -> !needed.contains(each)).toList();
-    return Leftovers.ofDeleting(garbage, stored, access.census(), purge);
+    return Leftovers.ofDeleting(garbage, stored, confirmed.changed(), access.census(), purge);
   }
 
   /** Returns the loss of a segment that this replica cannot upload again, if there is one. */

@@ -34,7 +34,8 @@ final class Referrer {
   /** What the last complete call has covered; null before the first. */
   private volatile @Nullable Covered covered;
 
-  private boolean hasFoundFolders;
+  /** The folders of this replica's references that {@link #requireFolders} has seen. */
+  private Set<JobFolder> found = Set.of();
 
   private record Covered(long manifest, List<SharedSegment> live) {}
 
@@ -127,26 +128,26 @@ final class Referrer {
   }
 
   /**
-   * A disk that was restored from an older copy has references that no census has seen. Such a
-   * replica must be copied anew before it publishes them. If the store lacks the live folders too,
-   * the fault is the store's.
+   * A disk that was restored from an older copy has references that no census has seen. So has a
+   * new replica that replays an upload from the log. Such a replica must be copied anew before it
+   * publishes them. If the store lacks the live folders too, the fault is the store's.
    */
   void requireFolders() {
-    if (hasFoundFolders) {
-      return;
-    }
     List<SharedSegment> live = ledger.applied().segments();
     Set<JobFolder> folders = live.stream().map(this::folder).collect(Collectors.toSet());
-    for (Copy copy : presentCopies()) {
+    List<Copy> present = presentCopies();
+    for (Copy copy : present) {
       JobFolder folder = copy.reference().folder();
-      if (!copy.evicted().isEmpty()
+      if (!found.contains(folder)
+          && !copy.evicted().isEmpty()
           && !folders.contains(folder)
           && live.stream().noneMatch(each -> each.uuid().equals(copy.reference().segment()))
           && store.objects(folder) == 0
-          && folders.stream().anyMatch(each -> store.objects(each) > 0)) {
+          && folders.stream().anyMatch(each -> store.objects(each) > 0)
+          && presentCopies().contains(copy)) {
         copies.reportLost(copy);
       }
     }
-    hasFoundFolders = true;
+    found = present.stream().map(each -> each.reference().folder()).collect(Collectors.toSet());
   }
 }

@@ -207,7 +207,7 @@ final class ShardSharing {
     exchange.deleteSuperseded();
     clean(offers, before);
     if (!before.isShared() && !leftovers.exist()) {
-      ledger.submit(new LedgerChange.End());
+      ledger.submit(new LedgerChange.End(sweptChange));
     }
     SharedLedger after = ledger.applied();
     if (isComplete && after.changed() == sweptChange) {

@@ -5,6 +5,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.collection.OpenCollections;
 import io.vicinal.cluster.node.DatabaseThreads;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.replica.StateOffers;
@@ -46,7 +47,10 @@ public final class SharedSegments implements AutoCloseable {
   /** Apart from the transfers, which may wait for the room that an eviction makes. */
   private final ThreadPoolExecutor evictions = pool(1, "evict");
 
-  /** How often shared replicas have left this node. The first time stands for its former runs. */
+  /**
+   * How often shared replicas have left this node, or it has read an upload for a replica that it
+   * may lack. The first time stands for its former runs.
+   */
   private final AtomicLong departures = new AtomicLong(1);
 
   /** The number of departures whose objects a purge has deleted. */
@@ -60,7 +64,8 @@ public final class SharedSegments implements AutoCloseable {
       BackedDisk.Store backing,
       VersionStore versions,
       FileCache cache,
-      FormerShards former) {}
+      FormerShards former,
+      SharedUploads uploads) {}
 
   /**
    * What the node has transferred since its start, and what it keeps.
@@ -133,7 +138,12 @@ public final class SharedSegments implements AutoCloseable {
         backing,
         stored,
         new FileCache(disk.directory(), backing.size(), store, collections.clock()),
-        new FormerShards(lifecycle.metadata(), store, stored, withVersions, collections.clock()));
+        new FormerShards(lifecycle.metadata(), store, stored, withVersions, collections.clock()),
+        new SharedUploads(
+            store,
+            backing,
+            () -> lifecycle.peers().features().require(Feature.SHARED_SEGMENTS, "an upload"),
+            departures::incrementAndGet));
   }
 
   static ThreadPoolExecutor pool(int threads, String name) {
@@ -157,6 +167,18 @@ public final class SharedSegments implements AutoCloseable {
   /** The versions of shared collections. */
   public SharedVersions versions() {
     return versions;
+  }
+
+  /** Stages the segments that writers upload themselves. It fails if the node has no store. */
+  public SharedUploads uploads() {
+    return parts
+        .orElseThrow(
+            () ->
+                new VicinalException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "Cannot take an upload: this node has no shared.location; set that option on"
+                        + " every node"))
+        .uploads();
   }
 
   /** Answers a round of another node's census. */

@@ -135,7 +135,7 @@ final class VersionStore {
    */
   Census pinning(Census nodes) {
     return purge -> {
-      FolderUse use = nodes.take(purge).and(new FolderUse(pinned(), Set.of(), Set.of()));
+      FolderUse use = nodes.take(purge).and(FolderUse.ofKept(pinned()));
       // Last, because a promoted standby claims the store before it chooses its version.
       store.requireStillOwned();
       return use;

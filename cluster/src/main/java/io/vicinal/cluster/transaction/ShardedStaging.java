@@ -228,7 +228,8 @@ public final class ShardedStaging implements Staging {
   }
 
   private StagedPart stageVerified(SegmentUpload.Verified segment, Duration keepFor) {
-    return commits.stageSegment(newIds.get(), segment, evictions(segment), schemaId, keepFor);
+    return commits.stageSegment(
+        newIds.get(), segment, evictions(segment), StagedBatchHeader.Role.PLAIN, schemaId, keepFor);
   }
 
   private Stream<Map<Integer, ByteBuffer>> evictions(SegmentUpload.Verified segment) {
@@ -336,7 +337,7 @@ public final class ShardedStaging implements Staging {
 
   @Override
   public List<StagedPart> partsOf(PartOwner owner) {
-    return follow(layout -> layout.commits.partsOf(owner));
+    return follow(layout -> layout.commits.partsOf(owner, 0));
   }
 
   private static List<UUID> ids(List<StagedPart> parts) {
@@ -347,7 +348,7 @@ public final class ShardedStaging implements Staging {
     return parts.stream().map(StagedPart::id).toList();
   }
 
-  private static void check(Duration keepFor) {
+  static void check(Duration keepFor) {
     if (keepFor.toSeconds() < 1 || keepFor.compareTo(MAX_KEEP) > 0) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
@@ -360,6 +361,12 @@ public final class ShardedStaging implements Staging {
   }
 
   private <T> T withMemory(Function<BufferAllocator, T> work) {
+    return withMemory(memory, spec, work);
+  }
+
+  /** Runs work with the allocator of a database, unless that is closed. */
+  static <T> T withMemory(
+      DatabaseMemory memory, CollectionSpec spec, Function<BufferAllocator, T> work) {
     if (!memory.tryRetain()) {
       throw CloseReason.CLOSED.error("collection '" + spec.name() + "'");
     }

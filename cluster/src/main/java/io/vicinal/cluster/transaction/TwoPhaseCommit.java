@@ -114,6 +114,7 @@ public final class TwoPhaseCommit {
       UUID id,
       SegmentUpload.Verified segment,
       Stream<Map<Integer, ByteBuffer>> evictions,
+      StagedBatchHeader.Role role,
       int schemaId,
       Duration keepFor) {
     long bytes = segment.directory().list().stream().mapToLong(segment.directory()::length).sum();
@@ -124,7 +125,7 @@ public final class TwoPhaseCommit {
             0,
             segment.heapBytes(),
             true,
-            StagedBatchHeader.Role.PLAIN,
+            role,
             schemaId);
     return stage(
         header,
@@ -148,6 +149,16 @@ public final class TwoPhaseCommit {
         segment.directory(),
         (file, piece) ->
             FutureValue.of(submit(shard, new Step.Stage(header, Optional.of(file), piece))));
+  }
+
+  /** Stages a part without pieces, which keeps a folder of a shard's objects for a writer. */
+  StagedPart stageUpload(UUID id, int shard, Duration keepFor) {
+    StagedBatchHeader header =
+        new StagedBatchHeader(id, keepFor, 0, 0, true, StagedBatchHeader.Role.UPLOAD, 0);
+    return stage(
+        header,
+        NOTHING,
+        () -> stageRound(header.continued(), shard == 0 ? Map.of() : Map.of(shard, NOTHING)));
   }
 
   /** The time of a part runs from its registration, so staging is added: at 1 MiB a second. */
@@ -242,11 +253,11 @@ public final class TwoPhaseCommit {
     return shards.get(0).writer().inAgreedFormat(batch, call);
   }
 
-  /** See {@link Staging#partsOf}. */
-  List<StagedPart> partsOf(PartOwner owner) {
-    ShardAccess first = shards.get(0);
-    first.latest().run();
-    return first.reader().partsOf(owner);
+  /** As {@link Staging#partsOf}, of the parts that one shard holds. The first shard has all. */
+  List<StagedPart> partsOf(PartOwner owner, int shard) {
+    ShardAccess holder = shards.get(shard);
+    holder.latest().run();
+    return holder.reader().partsOf(owner);
   }
 
   /** See {@link ShardedStaging#nextWriterEpoch}. */

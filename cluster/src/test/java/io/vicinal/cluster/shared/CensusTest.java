@@ -102,6 +102,17 @@ class CensusTest {
     assertThatThrownBy(() -> second.heldSince(mark)).hasMessageContaining("has restarted");
   }
 
+  @Test
+  void aReplicaThatLacksTheEntryOfAnUploadHoldsOnlyTheFoldersOfItsShard() {
+    JobFolder other = new JobFolder(new UUID(0, 9), FOLDER.job());
+    FolderUse use =
+        new FolderUse(
+            Set.of(), Set.of(), Set.of(), Set.of(new FolderUse.Replica(FOLDER.group(), 7)));
+
+    assertThat(use.holdingUntil(8, List.of(FOLDER, other)).held()).containsExactly(FOLDER);
+    assertThat(use.holdingUntil(7, List.of(FOLDER, other)).held()).isEmpty();
+  }
+
   private FolderUse take() {
     return Census.among(List.of(first, second), Optional.empty());
   }

@@ -44,7 +44,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.apache.arrow.memory.RootAllocator;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -398,11 +397,5 @@ class EvictionIT extends EvictingCluster {
 
   private long uploadedBytes() {
     return NODES.stream().mapToLong(node -> statistics(node).uploadedBytes()).sum();
-  }
-
-  private Set<JobFolder> storedFolders() {
-    return store.list(JobFolder.ALL).stream()
-        .map(each -> JobFolder.ofKey(each.key()).orElseThrow())
-        .collect(Collectors.toSet());
   }
 }

@@ -206,6 +206,12 @@ abstract class SharingCluster {
     }
   }
 
+  Set<JobFolder> storedFolders() {
+    return store.list(JobFolder.ALL).stream()
+        .map(each -> JobFolder.ofKey(each.key()).orElseThrow())
+        .collect(Collectors.toSet());
+  }
+
   String rowsObject() {
     return rowsObjects().findFirst().orElseThrow();
   }

@@ -7,6 +7,8 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.Staging;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaRef;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.write.RowGatherer;
 import io.vicinal.core.index.BuildOptions;
@@ -106,11 +108,17 @@ public final class SegmentBuilder implements AutoCloseable {
    *     ErrorCode#STORAGE_FAILURE}
    */
   public Path seal(Path parent, Executor executor, int threads) {
-    return seal(parent, IndexRevision.INITIAL, executor, threads);
+    return seal(parent, SegmentLayout.WHOLE, 0, IndexRevision.INITIAL, executor, threads);
   }
 
-  /** As above, for nodes that read a revision. */
-  Path seal(Path parent, IndexRevision revision, Executor executor, int threads) {
+  /** As above, in a layout. Only {@link SegmentLayout#RANGED} can name a later schema than 0. */
+  Path seal(
+      Path parent,
+      SegmentLayout layout,
+      int schemaId,
+      IndexRevision revision,
+      Executor executor,
+      int threads) {
     List<RowGroup> rowGroups = rows.finish();
     if (rowGroups.isEmpty()) {
       throw SegmentRecords.none();
@@ -118,11 +126,16 @@ public final class SegmentBuilder implements AutoCloseable {
     try {
       Path home = parent.resolve("shard-" + records.shard() + "-" + UUID.randomUUID());
       BuildOptions options = BuildOptions.onCaller(() -> {}).with(executor, threads);
-      return SegmentLayout.WHOLE.write(
-          home, spec.schema(), revision, rowGroups, options, allocator);
+      return layout.write(home, numbered(schemaId), revision, rowGroups, options, allocator);
     } finally {
       rowGroups.forEach(RowGroup::release);
     }
+  }
+
+  /** A segment stores only the number of its version, and none of the columns' ids. */
+  private SchemaVersion numbered(int schemaId) {
+    SchemaVersion first = SchemaVersion.first(spec.schema());
+    return new SchemaVersion(SchemaRef.of(schemaId), first.schema(), first.ids(), first.origin());
   }
 
   /** Writes the records, of which there are some, to a scratch file in place of a segment. */

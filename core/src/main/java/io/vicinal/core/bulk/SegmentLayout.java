@@ -58,14 +58,14 @@ public enum SegmentLayout {
   /** Writes a segment below a directory of its own, and returns the folder of its files. */
   Path write(
       Path home,
-      CollectionSchema schema,
+      SchemaVersion version,
       IndexRevision revision,
       Iterable<RowGroup> rowGroups,
       BuildOptions options,
       BufferAllocator allocator) {
     new SegmentWriter(
             FileSystemDirectory.open(home),
-            SchemaVersion.first(schema),
+            version,
             allocator,
             options,
             new SegmentVersions(() -> this == RANGED, () -> revision),
@@ -75,7 +75,8 @@ public enum SegmentLayout {
             rowGroups,
             row -> true,
             (column, build, output) -> IndexFormats.of(index(column)).write(column, build, output),
-            SegmentWriter.Texts.built(this == RANGED ? TextIndexes.Key.of(schema) : List.of()))
+            SegmentWriter.Texts.built(
+                this == RANGED ? TextIndexes.Key.of(version.schema()) : List.of()))
         .release();
     return home.resolve(SegmentDescriptor.directory(SegmentBuilder.ID));
   }

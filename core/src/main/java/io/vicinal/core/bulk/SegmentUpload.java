@@ -5,12 +5,14 @@ import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.io.DiskLevels;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.segment.SegmentAssembly;
 import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.segment.SegmentVersions;
+import io.vicinal.core.shared.SegmentReference;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import org.apache.arrow.memory.BufferAllocator;
 import org.roaringbitmap.RoaringBitmap;
 import org.slf4j.Logger;
@@ -105,6 +108,9 @@ public final class SegmentUpload implements AutoCloseable {
     bytes += content.remaining();
     descriptorBytes += file.equals(SegmentDescriptor.FILE) ? content.remaining() : 0;
     received.add(file);
+    SegmentVerification.require(
+        !SegmentReference.isOwnFile(file),
+        "a segment with the file '" + file + "', which only a node writes; leave that file out");
     requireAtMost(MAX_BYTES, bytes, "bytes");
     requireAtMost(MAX_DESCRIPTOR_BYTES, descriptorBytes, "bytes in " + SegmentDescriptor.FILE);
     requireAtMost(MAX_FILES, received.size(), "files");
@@ -127,15 +133,50 @@ public final class SegmentUpload implements AutoCloseable {
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} saying what is wrong
    */
   public Verified verify(CollectionSpec spec, int firstShards, BufferAllocator allocator) {
+    return refusing(
+        spec,
+        home ->
+            SegmentVerification.verify(
+                home,
+                ID,
+                assembly.finish(
+                    SegmentVersions.OLDEST, SchemaVersion.first(spec.schema()), allocator),
+                spec,
+                firstShards,
+                allocator));
+  }
+
+  /**
+   * In place of any {@link #append}, takes the files that stay on a disk from a segment in the
+   * store.
+   *
+   * @param spec in the schema that the segment must have
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} saying what is wrong
+   */
+  public Verified verify(
+      StoredSegment stored, CollectionSpec spec, SchemaHistory schemas, BufferAllocator allocator) {
+    if (!stored.files().exists(SegmentDescriptor.FILE)) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "Cannot find an uploaded segment in %s; upload it below the nodes' shared.location"
+              .formatted(stored.files().location()));
+    }
+    long length = stored.files().list().stream().mapToLong(stored.files()::length).sum();
+    requireAtMost(MAX_BYTES, length, "bytes");
+    requireAtMost(
+        MAX_DESCRIPTOR_BYTES,
+        stored.files().length(SegmentDescriptor.FILE),
+        "bytes in " + SegmentDescriptor.FILE);
+    StoredSegmentVerification verification =
+        new StoredSegmentVerification(stored, spec, schemas, allocator);
+    return refusing(
+        spec, home -> verification.verify(DiskLevels.guard(home, "stage a segment"), ID));
+  }
+
+  private Verified refusing(CollectionSpec spec, Function<StorageDirectory, Verified> check) {
     StorageDirectory home = parent.subdirectory(name);
     try {
-      return SegmentVerification.verify(
-          home,
-          ID,
-          assembly.finish(SegmentVersions.OLDEST, SchemaVersion.first(spec.schema()), allocator),
-          spec,
-          firstShards,
-          allocator);
+      return check.apply(home);
     } catch (VicinalException e) {
       throw e.category() == ErrorCategory.UNAVAILABLE ? e : refusal(spec, home, e);
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {

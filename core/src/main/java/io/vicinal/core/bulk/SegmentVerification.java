@@ -113,22 +113,10 @@ final class SegmentVerification {
   private static SegmentRecords records(
       SegmentFiles files, CollectionSpec spec, BufferAllocator allocator) {
     files.verify(SegmentFiles.ROWS);
-    files.requireBoundedRows(MOST_BATCHES);
-    Optional<VectorField> unrounded = SegmentSchema.unrounded(files.directory(), spec.schema());
-    if (unrounded.isPresent()) {
-      throw fault(
-          ("'%s' has float32 vectors, and the field's precision is float16; build the segment"
-                  + " for this collection with release 0.3 or later, or have Spark send rows with"
-                  + " write-mode 'direct'")
-              .formatted(unrounded.get().name()));
-    }
+    requireColumns(files, spec.schema());
     SegmentRecords records = new SegmentRecords(spec);
     Rows rows = files.rows(allocator);
     try {
-      // A replica of an earlier release would stop at the entry that brings it.
-      require(
-          !SegmentSchema.lacksColumns(files.directory(), spec.schema()),
-          SegmentFiles.ROWS + " lacks columns; expected all of " + spec.schema().fieldNames());
       for (RowGroup rowGroup : rows.rowGroups()) {
         try (RowGroup open = rowGroup.open()) {
           admit(open, spec, records, allocator);
@@ -141,6 +129,23 @@ final class SegmentVerification {
     } finally {
       rows.release();
     }
+  }
+
+  /** Reads only the footer of the rows. */
+  static void requireColumns(SegmentFiles files, CollectionSchema schema) {
+    files.requireBoundedRows(MOST_BATCHES);
+    Optional<VectorField> unrounded = SegmentSchema.unrounded(files.directory(), schema);
+    if (unrounded.isPresent()) {
+      throw fault(
+          ("'%s' has float32 vectors, and the field's precision is float16; build the segment"
+                  + " for this collection with release 0.3 or later, or have Spark send rows with"
+                  + " write-mode 'direct'")
+              .formatted(unrounded.get().name()));
+    }
+    // A replica of an earlier release would stop at the entry that brings it.
+    require(
+        !SegmentSchema.lacksColumns(files.directory(), schema),
+        SegmentFiles.ROWS + " lacks columns; expected all of " + schema.fieldNames());
   }
 
   private static void admit(
@@ -216,13 +221,13 @@ final class SegmentVerification {
     }
   }
 
-  private static void require(boolean legal, String fault) {
+  static void require(boolean legal, String fault) {
     if (!legal) {
       throw fault(fault);
     }
   }
 
-  private static VicinalException fault(String what) {
+  static VicinalException fault(String what) {
     return new VicinalException(ErrorCode.INVALID_ARGUMENT, what);
   }
 }

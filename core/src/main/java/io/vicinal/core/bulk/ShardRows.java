@@ -26,12 +26,14 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  */
 public final class ShardRows {
   private final CollectionSpec spec;
+  private final int shard;
   private final Map<CheckedBatch, BitSet> rows = new LinkedHashMap<>();
 
   private record Row(CheckedBatch batch, int index) {}
 
-  private ShardRows(CollectionSpec spec) {
+  private ShardRows(CollectionSpec spec, int shard) {
     this.spec = spec;
+    this.shard = shard;
   }
 
   /**
@@ -45,10 +47,15 @@ public final class ShardRows {
     for (Row row : survivors(spec.schema(), batches).values()) {
       long key = keys.in(row.batch().rows()).applyAsLong(row.index());
       shards
-          .computeIfAbsent(KeyShards.of(key, spec.shards()), shard -> new ShardRows(spec))
+          .computeIfAbsent(KeyShards.of(key, spec.shards()), shard -> new ShardRows(spec, shard))
           .add(row);
     }
     return List.copyOf(shards.values());
+  }
+
+  /** The number of their shard. */
+  public int shard() {
+    return shard;
   }
 
   /** How many there are. */
@@ -58,11 +65,26 @@ public final class ShardRows {
 
   /** Builds the segment; see {@link SegmentBuilder#seal}. */
   public Path seal(Path parent, IndexRevision revision, int threads, BufferAllocator allocator) {
+    return seal(parent, SegmentLayout.WHOLE, 0, revision, threads, allocator);
+  }
+
+  /** Builds the segment as a node of a shared collection would, in the schema of that number. */
+  public Path sealForStore(Path parent, int schemaId, int threads, BufferAllocator allocator) {
+    return seal(parent, SegmentLayout.RANGED, schemaId, IndexRevision.CELLS, threads, allocator);
+  }
+
+  private Path seal(
+      Path parent,
+      SegmentLayout layout,
+      int schemaId,
+      IndexRevision revision,
+      int threads,
+      BufferAllocator allocator) {
     // It starts threads as they are asked for: none if the caller is the only one.
     ExecutorService others = Executors.newCachedThreadPool();
     try (SegmentBuilder builder = new SegmentBuilder(spec, allocator)) {
       rows.forEach(builder::add);
-      return builder.seal(parent, revision, others, threads);
+      return builder.seal(parent, layout, schemaId, revision, others, threads);
     } finally {
       others.shutdown();
     }

@@ -1,6 +1,7 @@
 package io.vicinal.core.bulk;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.RowGroupLimits;
 import io.vicinal.core.engine.scan.LiveRows;
 import io.vicinal.core.engine.scan.RowSelection;
@@ -64,7 +65,8 @@ public record StreamedSegments(
     ExecutorService others = Executors.newCachedThreadPool();
     try {
       BuildOptions options = BuildOptions.onCaller(() -> {}).with(others, threads);
-      return layout.write(home, schema, revision, () -> rowGroups, options, allocator);
+      return layout.write(
+          home, SchemaVersion.first(schema), revision, () -> rowGroups, options, allocator);
     } finally {
       others.shutdown();
     }

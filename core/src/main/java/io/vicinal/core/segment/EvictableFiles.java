@@ -66,7 +66,8 @@ public final class EvictableFiles {
     return parts;
   }
 
-  private static boolean hasGraph(SegmentFiles segment) {
+  /** Whether a vector field has an index that is read whole, so that no file is evictable. */
+  public static boolean hasGraph(SegmentFiles segment) {
     return segment.schema().vectorFields().stream()
         .anyMatch(field -> !segment.format(field).staysOnDisk() && !segment.names(field).isEmpty());
   }

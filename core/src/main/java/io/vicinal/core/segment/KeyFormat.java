@@ -7,10 +7,7 @@ import io.vicinal.core.index.IndexInput;
 import io.vicinal.core.index.IndexOutput;
 import io.vicinal.core.index.VerifyOptions;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /** Stores the rows of a segment by primary key. See docs/format/keys.md. */
@@ -72,33 +69,10 @@ final class KeyFormat implements IndexFormat<KeyColumn, KeyIndex> {
   /** Every key must lead to a row with its id. One fault is enough to start from. */
   @Override
   public List<IndexFault> verify(KeyColumn column, IndexInput input, VerifyOptions options) {
-    return firstFault(column, open(column, input), options.mustFind()).stream()
+    return open(column, input)
+        .firstFault(column.rows().count(), column::key, options.mustFind())
+        .stream()
         .map(fault -> new IndexFault(input.name(EXTENSION), fault))
         .toList();
-  }
-
-  private static Optional<String> firstFault(
-      KeyColumn column, KeyIndex keys, IntPredicate mustFind) {
-    BitSet found = new BitSet();
-    for (int entry = 0; entry < keys.size(); entry++) {
-      int row = keys.row(entry);
-      if (row < 0 || row >= column.rows().count()) {
-        return Optional.of("a key leads to row " + row + " of " + column.rows().count());
-      }
-      if (entry > 0 && keys.key(entry - 1) > keys.key(entry)) {
-        return Optional.of("the key of row " + row + " is out of order");
-      }
-      if (column.key(row) != keys.key(entry)) {
-        return Optional.of("the key of row " + row + " is not that of its id");
-      }
-      if (found.get(row)) {
-        return Optional.of("row " + row + " has two keys");
-      }
-      found.set(row);
-    }
-    return IntStream.range(0, column.rows().count())
-        .filter(row -> !found.get(row) && mustFind.test(row))
-        .mapToObj(row -> "row " + row + " is live and has no key")
-        .findFirst();
   }
 }

@@ -13,10 +13,14 @@ import io.vicinal.core.io.RandomInput;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.key.Keys;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * Finds the rows of a sealed segment by key, in sorted {@link Keys} that each have a row. They are
@@ -223,5 +227,34 @@ public final class KeyIndex {
     if (!legal) {
       throw new DamagedFileException(input.location(), input.position(), expected, found);
     }
+  }
+
+  /**
+   * Compares the entries with the rows of a segment.
+   *
+   * @param mustFind the rows that must have an entry
+   */
+  public Optional<String> firstFault(int rows, IntToLongFunction keyOf, IntPredicate mustFind) {
+    BitSet found = new BitSet();
+    for (int entry = 0; entry < size(); entry++) {
+      int row = row(entry);
+      if (row < 0 || row >= rows) {
+        return Optional.of("a key leads to row " + row + " of " + rows);
+      }
+      if (entry > 0 && key(entry - 1) > key(entry)) {
+        return Optional.of("the key of row " + row + " is out of order");
+      }
+      if (keyOf.applyAsLong(row) != key(entry)) {
+        return Optional.of("the key of row " + row + " is not that of its id");
+      }
+      if (found.get(row)) {
+        return Optional.of("row " + row + " has two keys");
+      }
+      found.set(row);
+    }
+    return IntStream.range(0, rows)
+        .filter(row -> !found.get(row) && mustFind.test(row))
+        .mapToObj(row -> "row " + row + " is live and has no key")
+        .findFirst();
   }
 }

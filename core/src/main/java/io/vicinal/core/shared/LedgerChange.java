@@ -22,6 +22,10 @@ public sealed interface LedgerChange {
   /** Says that the store has no value that was deleted before the purge of an entry. */
   record Purged(long entry) implements LedgerChange {}
 
-  /** Forgets the ledger of a shard that is no longer shared, once its objects are deleted. */
-  record End() implements LedgerChange {}
+  /**
+   * Forgets the ledger of a shard that is no longer shared, once its objects are deleted.
+   *
+   * @param swept the {@link SharedLedger#changed} of the sweep that has left no object
+   */
+  record End(long swept) implements LedgerChange {}
 }

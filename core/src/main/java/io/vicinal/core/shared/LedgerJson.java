@@ -20,6 +20,7 @@ public final class LedgerJson {
   private static final String SOURCE = "source";
   private static final String GROUP = "group";
   private static final String PURGED = "purged";
+  private static final String SWEPT = "swept";
 
   private enum Action {
     BEGIN,
@@ -54,7 +55,7 @@ public final class LedgerJson {
     } else if (change instanceof LedgerChange.Purged purged) {
       json.put(ACTION, Action.PURGED.name()).put(PURGED, purged.entry());
     } else {
-      json.put(ACTION, Action.END.name());
+      json.put(ACTION, Action.END.name()).put(SWEPT, ((LedgerChange.End) change).swept());
     }
   }
 
@@ -95,7 +96,7 @@ public final class LedgerJson {
           new LedgerChange.Publish(readSegment(json.object(SEGMENT)), readRetired(json));
       case RETIRE -> new LedgerChange.Retire(readRetired(json));
       case PURGED -> new LedgerChange.Purged(json.number(PURGED));
-      case END -> new LedgerChange.End();
+      case END -> new LedgerChange.End(json.number(SWEPT));
     };
   }
 

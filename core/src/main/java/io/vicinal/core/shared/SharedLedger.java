@@ -85,7 +85,13 @@ public record SharedLedger(
     } else if (change instanceof LedgerChange.Purged done) {
       return new SharedLedger(segments, job, done.entry(), changed);
     }
-    return segments.isEmpty() && job.isEmpty() ? NONE : this;
+    boolean isSwept = ((LedgerChange.End) change).swept() == changed;
+    return isSwept && segments.isEmpty() && job.isEmpty() ? NONE : this;
+  }
+
+  /** The ledger after an entry that lets a writer upload, or that stages such an upload. */
+  public SharedLedger withUpload(LogPosition position) {
+    return new SharedLedger(segments, job, purged, position.sequenceNumber());
   }
 
   private SharedLedger publishing(LedgerChange.Publish publish, LogPosition position) {

@@ -1,6 +1,9 @@
 package io.vicinal.core.transaction;
 
+import io.vicinal.core.shared.JobFolder;
+import io.vicinal.core.shared.SegmentReference;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +26,17 @@ public record HeldBatch(StagedBatchHeader header, List<StagedChunk> pieces) {
   /** The pieces of a segment that have the bytes of its files. */
   public List<StagedChunk> filePieces() {
     return pieces.stream().filter(piece -> !ForeignRows.isNamedBy(piece.segmentFile())).toList();
+  }
+
+  /**
+   * The folders of the shared store that it keeps, in the shard with some log. A writer may name
+   * any of its parts as an upload, so the role does not matter.
+   */
+  Stream<JobFolder> folders(UUID group) {
+    return Stream.concat(
+        Stream.of(new JobFolder(group, header.id())),
+        pieces.stream()
+            .flatMap(piece -> piece.segmentFile().flatMap(SegmentReference::folderOf).stream()));
   }
 
   HeldBatch followedBy(HeldBatch more) {

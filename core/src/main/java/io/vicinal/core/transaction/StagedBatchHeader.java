@@ -26,8 +26,8 @@ public record StagedBatchHeader(
     Role role,
     int schemaId) {
   /**
-   * Only collections with a mutable partition key have other parts than plain ones. The names are a
-   * part of the format.
+   * Only collections with a mutable partition key have moving parts and locks, and only shared
+   * collections have uploads. The names are a part of the format.
    */
   public enum Role {
     /** Each shard applies its pieces without regard to the others. */
@@ -35,7 +35,13 @@ public record StagedBatchHeader(
     /** It has a patch of the partition key, and is committed only together with a {@link #LOCK}. */
     MOVING,
     /** It has no pieces. Until a decision names it, no other commit is decided. */
-    LOCK
+    LOCK,
+    /**
+     * It keeps a folder of the shared store. Without pieces, it keeps the folder that is named
+     * after it, into which a writer uploads. Otherwise it is a segment with a reference to that
+     * folder.
+     */
+    UPLOAD
   }
 
   /** Of a plain part in the first schema. */

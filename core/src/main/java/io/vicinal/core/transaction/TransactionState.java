@@ -4,16 +4,21 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.PartOwner;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
+import io.vicinal.core.log.LogPosition;
+import io.vicinal.core.shared.JobFolder;
+import io.vicinal.core.shared.LedgerChange;
 import io.vicinal.core.shared.SharedLedger;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -123,6 +128,23 @@ public record TransactionState(
   /** The pieces of all parts. */
   public List<StagedChunk> pieces() {
     return parts.values().stream().flatMap(part -> part.pieces().stream()).toList();
+  }
+
+  /** The folders of the shared store that the shard with some log needs for this state. */
+  public Set<JobFolder> folders(UUID group) {
+    Set<JobFolder> folders = new HashSet<>(ledger.folders(group));
+    parts.values().stream().flatMap(part -> part.folders(group)).forEach(folders::add);
+    return folders;
+  }
+
+  /** After a change of the ledger, which does not end while a writer may upload. */
+  public TransactionState sharing(LedgerChange change, LogPosition position) {
+    boolean hasUploads =
+        parts.values().stream()
+            .anyMatch(part -> part.header().role() == StagedBatchHeader.Role.UPLOAD);
+    return change instanceof LedgerChange.End && hasUploads
+        ? this
+        : with(ledger.after(change, position));
   }
 
   /** The parts of an owner that no decision names. */

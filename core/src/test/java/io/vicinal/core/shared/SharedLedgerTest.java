@@ -91,12 +91,14 @@ class SharedLedgerTest {
   @Test
   void endsOnlyWithoutSegments() {
     publish(FIRST);
-    apply(1, new LedgerChange.End());
+    apply(1, new LedgerChange.End(ledger.changed()));
     assertThat(ledger.segments()).containsExactly(FIRST);
 
     apply(1, new LedgerChange.Retire(List.of(FIRST.job())));
     assertThat(ledger.mayHaveObjects()).isTrue();
-    apply(1, new LedgerChange.End());
+    apply(1, new LedgerChange.End(ledger.changed() - 1));
+    assertThat(ledger.mayHaveObjects()).as("after an outdated sweep").isTrue();
+    apply(1, new LedgerChange.End(ledger.changed()));
 
     assertThat(ledger).isEqualTo(SharedLedger.NONE);
   }

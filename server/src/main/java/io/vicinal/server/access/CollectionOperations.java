@@ -92,6 +92,8 @@ final class CollectionOperations {
           .add("commit", batchWriter(), WRITES)
           .add("writeLeading", batchWriter(), GROUPED_WRITES)
           .add("staging", batchWriter(), UNMEASURED)
+          .add("beginUpload", batchWriter(), UNMEASURED)
+          .add("stageUpload", batchWriter(), UNMEASURED)
           .add("compact", batchWriter(), UNMEASURED)
           .add("backfill", role(Role.ADMIN), UNMEASURED)
           .add("fillVectors", batchWriter(), WRITES)

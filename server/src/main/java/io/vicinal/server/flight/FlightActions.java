@@ -64,6 +64,8 @@ import io.vicinal.protocol.transaction.LastCommitDocument;
 import io.vicinal.protocol.transaction.OwnerReference;
 import io.vicinal.protocol.transaction.PartsReference;
 import io.vicinal.protocol.transaction.TransactionDocument;
+import io.vicinal.protocol.transaction.UploadRequest;
+import io.vicinal.protocol.transaction.UploadTicket;
 import io.vicinal.protocol.transaction.WriterEpoch;
 import io.vicinal.protocol.transaction.WriterReference;
 import io.vicinal.protocol.transport.ProtocolVersion;
@@ -120,6 +122,8 @@ final class FlightActions {
           new ActionType(Actions.CLAIM_WRITER, "Takes the id of a writer over."),
           new ActionType(Actions.NEXT_WRITER_EPOCH, "Numbers a new stream of a named writer."),
           new ActionType(Actions.COMMIT_PARTS, "Commits staged batches atomically."),
+          new ActionType(Actions.BEGIN_UPLOAD, "Names a folder of the shared store for a segment."),
+          new ActionType(Actions.STAGE_UPLOAD, "Stages the segment in such a folder."),
           new ActionType(Actions.LIST_PARTS, "Shows the staged batches of an owner."),
           new ActionType(Actions.DISCARD_PARTS, "Discards staged batches."),
           new ActionType(Actions.SEARCH, "Finds the neighbours of one query."),
@@ -296,6 +300,8 @@ final class FlightActions {
       case Actions.RESOLVE_ADDRESS ->
           resolve(Json.readRequest(body, CollectionReference.class, "body"));
       case Actions.COMMIT_PARTS -> commit(Json.readRequest(body, CommitDocument.class, "body"));
+      case Actions.BEGIN_UPLOAD -> beginUpload(Json.readRequest(body, UploadRequest.class, "body"));
+      case Actions.STAGE_UPLOAD -> stageUpload(Json.readRequest(body, UploadRequest.class, "body"));
       case Actions.LIST_PARTS -> parts(Json.readRequest(body, OwnerReference.class, "body"));
       case Actions.DISCARD_PARTS -> discard(Json.readRequest(body, PartsReference.class, "body"));
       case Actions.FLUSH -> flush(reference(body));
@@ -508,6 +514,15 @@ final class FlightActions {
 
   private PutAcknowledgement commit(CommitDocument commit) {
     return PutAcknowledgement.of(0, batches.collection(commit.collection()).commitParts(commit));
+  }
+
+  private UploadTicket beginUpload(UploadRequest asked) {
+    return batches.collection(asked.collection()).beginUpload(asked);
+  }
+
+  private PartsReference stageUpload(UploadRequest asked) {
+    StagedPart segment = batches.collection(asked.collection()).stageUpload(asked);
+    return new PartsReference(asked.collection(), List.of(segment.id()));
   }
 
   private PartsReference parts(OwnerReference asked) {

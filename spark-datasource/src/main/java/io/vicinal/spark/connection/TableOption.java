@@ -1,5 +1,7 @@
 package io.vicinal.spark.connection;
 
+import java.net.URI;
+
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import java.util.Arrays;
@@ -81,6 +83,8 @@ public enum TableOption {
   SEGMENT_CACHE("segment-cache-megabytes", null),
   /** The nodes' store as a path of Hadoop, from which executors then read shared collections. */
   SHARED_LOCATION("shared-location", null),
+  /** Whether executors upload the segments of shared collections to that store themselves. */
+  SHARED_UPLOADS("shared-uploads", "false"),
   /** For how many hours the store keeps the version of a shared collection that a query reads. */
   SHARED_KEEP("shared-keep-hours", "6"),
   /** How many hours a directory keeps a version after the next was written; it remembers that. */

@@ -3,6 +3,7 @@ package io.vicinal.spark.hadoop;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.directory.VersionFolder;
+import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.remote.RemoteFiles;
 import io.vicinal.core.shared.JobFolder;
 import java.io.FileNotFoundException;
@@ -19,6 +20,8 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.ChecksumFileSystem;
 import org.apache.hadoop.fs.FSDataInputStream;
@@ -69,6 +72,11 @@ public record HadoopDirectory(Path root, Broadcast<SerializableConfiguration> co
             .broadcast(new SerializableConfiguration(configuration)));
   }
 
+  /** A folder of this directory, which need not exist. */
+  public HadoopDirectory below(String folder) {
+    return new HadoopDirectory(new Path(root, folder), configuration);
+  }
+
   /** Where a file is, for messages. */
   public String location(String name) {
     return resolve(name).toString();
@@ -103,6 +111,26 @@ public record HadoopDirectory(Path root, Broadcast<SerializableConfiguration> co
                 .toList();
           } catch (FileNotFoundException e) {
             return List.of();
+          }
+        });
+  }
+
+  /** Whether there is such a file or folder. */
+  public boolean exists(String name) {
+    return call("find", name, FileSystem::exists);
+  }
+
+  /** Reads a file from its beginning to its end. */
+  public FileChecksum checksum(String name) {
+    return call(
+        "read",
+        name,
+        (files, path) -> {
+          CRC32C crc = new CRC32C();
+          try (InputStream input = files.open(path)) {
+            long length =
+                input.transferTo(new CheckedOutputStream(OutputStream.nullOutputStream(), crc));
+            return new FileChecksum(length, (int) crc.getValue());
           }
         });
   }

@@ -18,8 +18,13 @@ import org.jspecify.annotations.Nullable;
  * @param isShuffled whether the rows for a collection go to the tasks of their shards
  * @param tasks how many there are at least after a shuffle; null for the {@link TaskSlots}
  * @param threads of a task; null for the processors that Spark has given it
+ * @param store to which tasks upload the segments of a shared collection; null if the nodes do
  */
-public record BulkSettings(boolean isShuffled, @Nullable Integer tasks, @Nullable Integer threads)
+public record BulkSettings(
+    boolean isShuffled,
+    @Nullable Integer tasks,
+    @Nullable Integer threads,
+    @Nullable StoreUploader store)
     implements Serializable {
   private static final long serialVersionUID = 1L;
 
@@ -29,7 +34,8 @@ public record BulkSettings(boolean isShuffled, @Nullable Integer tasks, @Nullabl
     return new BulkSettings(
         TableOption.DISTRIBUTION_MODE.choose(options, List.of("none", "hash")).equals("hash"),
         TableOption.WRITE_TASKS.findPositive(options, Staging.MAX_PARTS).orElse(null),
-        TableOption.WRITE_THREADS.findPositive(options, MAX_THREADS).orElse(null));
+        TableOption.WRITE_THREADS.findPositive(options, MAX_THREADS).orElse(null),
+        StoreUploader.of(options).orElse(null));
   }
 
   /** The tasks after a shuffle of some rows, of which each shard has equally many. */

@@ -10,7 +10,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteStaging;
-import io.vicinal.core.index.IndexRevision;
+import io.vicinal.core.bulk.ShardRows;
 import io.vicinal.spark.columns.KeyColumn;
 import io.vicinal.spark.write.metrics.BuildProgress;
 import io.vicinal.spark.write.metrics.IdSample;
@@ -205,15 +205,11 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
   }
 
   private void stageSegments() {
-    IndexRevision revision = IndexRevision.forUpload(collection.schema(), collection::usesIvfCells);
-    new ShardSegments(
-            collection.spec(), revision, settings.bulk(), progress, collection.allocator())
-        .build(
-            rows.batches(),
-            segment -> {
-              stage(upsertParts, () -> staging.stageSegment(segment, settings.keepFor()));
-              segments++;
-            });
+    ShardSegments builder = new ShardSegments(collection, staging, settings, progress);
+    for (ShardRows ofShard : ShardRows.of(collection.spec(), rows.batches())) {
+      stage(upsertParts, () -> builder.stage(ofShard));
+      segments++;
+    }
   }
 
   /** Spark asks before the commit, so that the last segments are not among them. */

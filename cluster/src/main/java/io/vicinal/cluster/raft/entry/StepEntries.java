@@ -87,6 +87,9 @@ public final class StepEntries {
   }
 
   private static Feature feature(Step.Stage stage) {
+    if (stage.header().role() == StagedBatchHeader.Role.UPLOAD) {
+      return Feature.SHARED_SEGMENTS;
+    }
     if (stagesCells(stage)) {
       return Feature.IVF_CELLS;
     }

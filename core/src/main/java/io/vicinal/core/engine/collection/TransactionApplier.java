@@ -78,8 +78,7 @@ final class TransactionApplier {
       state.beginPurge(position.sequenceNumber(), purge.time().orElse(0));
       transition = new Transition(state.transactions(), StepOutcome.DONE);
     } else if (step instanceof Step.Share share) {
-      TransactionState before = state.transactions();
-      TransactionState after = before.with(before.ledger().after(share.change(), position));
+      TransactionState after = state.transactions().sharing(share.change(), position);
       transition = new Transition(after, StepOutcome.DONE);
     } else {
       transition = ((Step.Request) step).against(state.transactions());
@@ -99,6 +98,9 @@ final class TransactionApplier {
             ? List.of(StagedChunk.write(directory, position.sequenceNumber(), stage))
             : List.of();
     TransactionState after = transactions.holding(new HeldBatch(stage.header(), pieces));
+    if (stage.header().role() == StagedBatchHeader.Role.UPLOAD) {
+      after = after.with(after.ledger().withUpload(position));
+    }
     // Whoever takes the lock has to finish the decisions before it.
     return stage.header().role() == StagedBatchHeader.Role.LOCK
         ? Transition.done(after)

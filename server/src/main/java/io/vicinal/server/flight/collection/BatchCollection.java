@@ -24,6 +24,8 @@ import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.protocol.collection.VersionLease;
 import io.vicinal.protocol.transaction.CommitDocument;
+import io.vicinal.protocol.transaction.UploadRequest;
+import io.vicinal.protocol.transaction.UploadTicket;
 import io.vicinal.server.flight.scan.BatchSource;
 import java.time.Duration;
 import java.util.List;
@@ -193,6 +195,16 @@ public interface BatchCollection {
   /** Has a shared collection publish its present records, for a reader of the store. */
   default VersionLease leaseVersion(Duration keep) {
     throw withoutShards("has no versions of its own");
+  }
+
+  /** Keeps a folder of a shared collection's store, into which a writer uploads a segment. */
+  default UploadTicket beginUpload(UploadRequest request) {
+    throw withoutShards("stages nothing");
+  }
+
+  /** Stages the segment that a writer has uploaded. */
+  default StagedPart stageUpload(UploadRequest request) {
+    throw withoutShards("stages nothing");
   }
 
   /** Answers with the estimate of a backfill, or waits for its result. */
