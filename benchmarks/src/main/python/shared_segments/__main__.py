@@ -12,7 +12,7 @@ from cluster import processes
 
 PROG = "bin/bench shared"
 WORK = kernels.WORK / "shared"
-TRIALS = ("serving", "eviction", "copies", "spark")
+TRIALS = ("serving", "eviction", "copies", "spark", "bulk")
 
 
 def parser() -> commandline.Parser:
@@ -30,6 +30,7 @@ def parser() -> commandline.Parser:
     add("--eviction", action="store_true", help="change and search ten times the caches instead")
     add("--copies", action="store_true", help="time clones and new replicas at two sizes instead")
     add("--spark", action="store_true", help="have Spark scan and join the store instead")
+    add("--bulk", action="store_true", help="have Spark load by reference instead")
     return made
 
 
@@ -37,15 +38,15 @@ def measure(settings: argparse.Namespace) -> tuple[str, list[str]]:
     """The first words of the page, and its table."""
     from scale import data, store
 
-    from shared_segments import copies, eviction, load, serving, spark
+    from shared_segments import bulk, copies, eviction, load, serving, spark
 
     with store.running(WORK / "store") as s3:
         s3.create_bucket()
         if settings.serving:
             lines = serving.compare(s3, WORK / "nodes")
-        elif settings.spark:
+        elif settings.spark or settings.bulk:
             environment.install("pyspark")
-            lines = spark.compare(settings.rows, s3, WORK / "nodes")
+            lines = (spark if settings.spark else bulk).compare(settings.rows, s3, WORK / "nodes")
         else:
             trial = eviction if settings.eviction else copies if settings.copies else load
             lines = trial.compare(settings.rows, s3, WORK / "nodes")

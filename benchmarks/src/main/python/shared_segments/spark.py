@@ -25,20 +25,24 @@ S3A = (
 )
 # The name of each way's catalog, and the hint of its join.
 WAYS = {"node": "KNN_PROBE", "store": "KNN_SEGMENTS"}
-SCAN = "SELECT count(*), bit_xor(xxhash64(id, v)) FROM {catalog}.{name}"
+SCAN = "SELECT count(*), bit_xor(xxhash64(id, v)) FROM {table}"
 JOIN = (
-    "SELECT /*+ {hint}(t) */ q.id, t.id FROM queries q JOIN {catalog}.{name} t"
+    "SELECT /*+ {hint}(t) */ q.id, t.id FROM queries q JOIN {table} t"
     f" APPROX NEAREST {data.K} BY SIMILARITY vector_cosine_similarity(q.v, t.v)"
 )
 
 
-def _settings(node: processes.Node, s3: store.Store) -> dict[str, str]:
+def session(node: processes.Node, s3: store.Store, folder: pathlib.Path) -> Any:
+    """A context with a Spark session, which has one catalog for each of the ways."""
     settings = {f"spark.hadoop.{key}": value for key, value in s3.hadoop_options().items()}
     settings["spark.sql.extensions"] = "io.vicinal.spark.VicinalSparkExtensions"
     for way in WAYS:
         settings[f"spark.sql.catalog.{way}"] = "io.vicinal.spark.VicinalCatalog"
         settings[f"spark.sql.catalog.{way}.uri"] = f"grpc://127.0.0.1:{node.flight}"
-    return settings | {"spark.sql.catalog.store.shared-location": f"s3a://{store.BUCKET}/shared"}
+    settings["spark.sql.catalog.store.shared-location"] = f"s3a://{store.BUCKET}/shared"
+    settings["spark.sql.catalog.store.shared-uploads"] = "true"
+    jars = ",".join([spark_session.jar(), *map(sync.library, S3A)])
+    return spark_session.session(jars, machine.processors(), folder, settings, "4g")
 
 
 def _run(spark: Any, node: processes.Node, query: str) -> tuple[float, float, set[Any]]:
@@ -56,7 +60,7 @@ def _line(what: str, template: str, spark: Any, node: processes.Node) -> list[st
             say(f"{what} from the {way}")
             # A fresh batch, so that no query finds its version published.
             collection.upsert(node, NAME, number)
-            runs[way].append(_run(spark, node, template.format(catalog=way, hint=hint, name=NAME)))
+            runs[way].append(_run(spark, node, template.format(table=f"{way}.{NAME}", hint=hint)))
     cpu = [statistics.median(run[0] for run in runs[way]) for way in WAYS]
     seconds = [statistics.median(run[1] for run in runs[way]) for way in WAYS]
     through, direct = (runs[way][-1][2] for way in WAYS)
@@ -66,7 +70,6 @@ def _line(what: str, template: str, spark: Any, node: processes.Node) -> list[st
 
 
 def compare(rows: int, s3: store.Store, folder: pathlib.Path) -> list[str]:
-    jars = ",".join([spark_session.jar(), *map(sync.library, S3A)])
     with processes.cluster(1, folder, options=s3.sharing_options()) as (node,):
         collection.create([node], NAME, is_shared=True)
         collection.load([node], NAME, -(-rows // data.BATCH))
@@ -74,8 +77,7 @@ def compare(rows: int, s3: store.Store, folder: pathlib.Path) -> list[str]:
         queries = folder / "queries.parquet"
         batches = (data.blend(collection.films(), number) for number in numbers)
         spark_session.write_batches(queries, batches, data.DIMENSION)
-        settings = _settings(node, s3)
-        with spark_session.session(jars, machine.processors(), folder, settings, "4g") as spark:
+        with session(node, s3, folder) as spark:
             spark.read.parquet(str(queries)).createOrReplaceTempView("queries")
             join = f"join of {QUERY_BATCHES * data.BATCH:,} queries"
             lines = [_line("scan", SCAN, spark, node), _line(join, JOIN, spark, node)]

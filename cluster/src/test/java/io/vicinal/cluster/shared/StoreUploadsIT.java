@@ -15,7 +15,6 @@ import io.vicinal.api.IdType;
 import io.vicinal.api.IndexType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
-import io.vicinal.api.Neighbor;
 import io.vicinal.api.PartOwner;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
@@ -27,6 +26,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.cluster.Points;
 import io.vicinal.cluster.transaction.StoreUploads;
 import io.vicinal.core.bulk.ShardRows;
 import io.vicinal.core.directory.DirectoryPaths;
@@ -94,7 +94,7 @@ class StoreUploadsIT extends EvictingCluster {
 
   @Test
   void aCollectionThatStopsSharingDuringAnUploadFetchesTheSegmentAndEmptiesTheStore() {
-    create();
+    createAlone(1);
     StagedPart segment = stageAndDiscard(upload(records(0, ROWS, "loaded")));
     setShared("false");
     purge();
@@ -102,14 +102,13 @@ class StoreUploadsIT extends EvictingCluster {
     commit(segment);
 
     awaitSkipping(Duration.ofMinutes(1), () -> storedFolders().isEmpty());
-    assertRecords();
+    assertThat(Points.all(notes("a"))).isEqualTo(model);
     assertThatThrownBy(() -> begin(REQUEST)).hasMessageContaining("it is not shared");
   }
 
   @Test
   void anUploadThatDoesNotFitIsRefusedAndStagesNothing() throws IOException {
-    start();
-    cluster().node("a").createCollection(new CollectionSpec(NAME, shared(schema(), "true"), 2));
+    createAlone(2);
     StoreUploads.Request second = new StoreUploads.Request(OWNER, 1, 2, REQUEST.keepFor());
     assertThatThrownBy(() -> begin(REQUEST)).hasMessageContaining("it has 2 shards, and not 1");
     JobFolder empty = begin(second);
@@ -136,7 +135,7 @@ class StoreUploadsIT extends EvictingCluster {
 
   @Test
   void anUploadThatIsDiscardedWhileItIsReadIsNotStaged() {
-    create();
+    createAlone(1);
     JobFolder uploaded = upload(records(0, ROWS, "late"));
     AtomicBoolean isFirst = new AtomicBoolean(true);
     way("a")
@@ -170,6 +169,13 @@ class StoreUploadsIT extends EvictingCluster {
     cluster().awaitCaughtUp("b");
 
     awaitShared();
+  }
+
+  private void createAlone(int shards) {
+    start(List.of("a"), 0);
+    cluster()
+        .node("a")
+        .createCollection(new CollectionSpec(NAME, shared(schema(), "true"), shards));
   }
 
   private void assertRefused(JobFolder upload, StoreUploads.Request request, String message) {
