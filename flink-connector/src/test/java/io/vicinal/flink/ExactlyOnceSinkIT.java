@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CommitSummary;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.TransactionId;
 import io.vicinal.testkit.NodeKeys;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -56,7 +58,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The exactly-once sink through failures and savepoints, in a MiniCluster. */
 final class ExactlyOnceSinkIT {
-  @RegisterExtension static final MiniClusterExtension CLUSTER = SmallCluster.create();
+  @RegisterExtension
+  static final MiniClusterExtension CLUSTER =
+      SmallCluster.create(
+          new Configuration().set(CheckpointingOptions.MAX_RETAINED_CHECKPOINTS, 10_000));
 
   private static final Duration LONGEST = Duration.ofMinutes(2);
   private static final int KEYS = 50;
@@ -162,6 +167,46 @@ final class ExactlyOnceSinkIT {
         job(sink("job").setApiKey(keys.create("second", "write")), 2, from(last), -1)
             .executeAsync();
     watch(reached, reached + 500);
+    stop(second);
+  }
+
+  @Test
+  void goesOnWithAPromotedStandbyFromTheCheckpointThatItsRefusalNames() throws Exception {
+    Path store = Files.createDirectory(directory.resolve("store"));
+    node.close();
+    node = TestNode.sharing(directory.resolve("first"), store);
+    SchemaChange sharing = new SchemaChange.SetProperty("vicinal.shared", Optional.of("true"));
+    node.create(
+        new CollectionSpec(
+            "points", SchemaChange.applyAll(KeyedChanges.SCHEMA, List.of(sharing)), 2));
+    Path checkpoints = directory.resolve("checkpoints");
+    Configuration keepingAll =
+        retainingIn(checkpoints)
+            .set(
+                CheckpointingOptions.EXTERNALIZED_CHECKPOINT_RETENTION,
+                ExternalizedCheckpointRetention.RETAIN_ON_CANCELLATION);
+    JobClient first = job(sink("job"), 2, keepingAll, -1).executeAsync();
+    watch(0, 100);
+    node.collection("points").leaseVersion(1);
+    long lost = watch(0, position() + 200);
+    first.cancel().get();
+    await().atMost(LONGEST).until(() -> first.getJobStatus().get().isGloballyTerminalState());
+    String latest = getLatestCompletedCheckpointPath(first.getJobID(), flink).orElseThrow();
+    node.close();
+
+    node = TestNode.sharing(directory.resolve("second"), store);
+    node.promote("points");
+    long promoted = position();
+    assertThat(promoted).isBetween(100L, lost - 1);
+    String checkpoint =
+        node.collection("points").lastCommit("flink/job").properties().get("flink.checkpoint");
+    assertThatThrownBy(() -> job(sink("job"), 2, from(latest), -1).execute())
+        .hasStackTraceContaining("restore the job from checkpoint " + checkpoint + ",");
+    Path named = checkpoints.resolve(first.getJobID() + "/chk-" + checkpoint);
+    assertThat(named).isNotEmptyDirectory();
+    JobClient second = job(sink("job"), 1, from(named.toUri().toString()), -1).executeAsync();
+
+    watch(promoted, lost + 200);
     stop(second);
   }
 

@@ -1,5 +1,6 @@
 package io.vicinal.flink;
 
+import org.apache.flink.configuration.Configuration;
 import org.apache.flink.runtime.testutils.MiniClusterResourceConfiguration;
 import org.apache.flink.test.junit5.MiniClusterExtension;
 
@@ -12,8 +13,14 @@ public final class SmallCluster {
 
   /** One task manager with two slots. */
   public static MiniClusterExtension create() {
+    return create(new Configuration());
+  }
+
+  /** The same with options that Flink takes only from its cluster, and not from a job. */
+  static MiniClusterExtension create(Configuration options) {
     return new MiniClusterExtension(
         new MiniClusterResourceConfiguration.Builder()
+            .setConfiguration(options)
             .setNumberTaskManagers(1)
             .setNumberSlotsPerTaskManager(2)
             .build());

@@ -12,6 +12,8 @@ import io.vicinal.server.config.LakeLocation;
 import io.vicinal.server.config.LogFormat;
 import io.vicinal.server.config.LogLevel;
 import io.vicinal.server.config.NodeConfiguration;
+import io.vicinal.server.config.Setting;
+import io.vicinal.server.config.Settings;
 import io.vicinal.testkit.NodeKeys;
 import io.vicinal.testkit.TestCertificate;
 import io.vicinal.testkit.TestPorts;
@@ -25,6 +27,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,11 +38,17 @@ import java.util.TreeMap;
 public final class TestNode implements AutoCloseable {
   private final Path directory;
   private final Optional<TestCertificate> identity;
+  private final Optional<Path> store;
   private Optional<String> key = Optional.empty();
   private Node node;
   private RemoteDatabase database;
 
   private TestNode(Path directory, Optional<TestCertificate> identity) {
+    this(directory, identity, Optional.empty());
+  }
+
+  private TestNode(Path directory, Optional<TestCertificate> identity, Optional<Path> store) {
+    this.store = store;
     this.directory = directory;
     this.identity = identity;
     this.node = serve(TestPorts.reserve());
@@ -48,6 +57,15 @@ public final class TestNode implements AutoCloseable {
 
   public static TestNode start(Path directory) {
     return new TestNode(directory, Optional.empty());
+  }
+
+  /** One with a store for shared collections, which publishes versions only on request. */
+  static TestNode sharing(Path directory, Path store) {
+    return new TestNode(directory, Optional.empty(), Optional.of(store));
+  }
+
+  void promote(String collection) throws IOException, InterruptedException {
+    call("POST", "/v1/collections/" + collection + "/promote", "");
   }
 
   /** One whose certificate, which its address names, is in the folder beside its data. */
@@ -185,6 +203,25 @@ public final class TestNode implements AutoCloseable {
   }
 
   private Node serve(int port) {
+    if (store.isPresent()) {
+      Map<String, String> options =
+          Map.of(
+              "data.directory",
+              "" + directory,
+              "rest.port",
+              "0",
+              "flight.port",
+              "" + port,
+              "search.warm-up",
+              "0s",
+              "shared.location",
+              "file:" + store.get(),
+              "shared.version-interval",
+              "24h");
+      List<Setting> settings = new ArrayList<>();
+      options.forEach((key, value) -> settings.add(new Setting(key, value, "the test")));
+      return Node.start(NodeConfiguration.of(Settings.of(settings)));
+    }
     return Node.start(
         new NodeConfiguration(
             directory,

@@ -1,7 +1,6 @@
 package io.vicinal.flink.transaction;
 
 import io.vicinal.api.CommitSummary;
-import io.vicinal.api.VectorCollection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -30,9 +29,8 @@ public record Link(long number, Optional<UUID> fingerprint) {
     return new Link(number, Optional.empty());
   }
 
-  /** The last link that a collection has of a writer. */
-  static Link last(VectorCollection collection, String writer) {
-    CommitSummary last = collection.lastCommit(writer);
+  /** The link of a writer's last commit. */
+  static Link of(CommitSummary last) {
     return new Link(
         last.number(), Optional.ofNullable(last.properties().get(PROPERTY)).map(UUID::fromString));
   }

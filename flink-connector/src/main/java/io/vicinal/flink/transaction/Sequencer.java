@@ -2,6 +2,7 @@ package io.vicinal.flink.transaction;
 
 import static java.util.Objects.requireNonNull;
 
+import io.vicinal.api.CommitSummary;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.VectorCollection;
@@ -152,19 +153,20 @@ public final class Sequencer extends AbstractStreamOperator<CommittableMessage<T
 
   /** What the next transaction follows. Also chooses the form of links for this attempt. */
   private Link resume(Iterable<ChainEnd> restored) throws InterruptedException {
-    Link committed;
+    CommitSummary lastCommit;
     try (RetryingClient calls = new RetryingClient(target, patience)) {
-      committed = calls.call(collection -> Link.last(collection, options.writer()));
+      lastCommit = calls.call(collection -> collection.lastCommit(options.writer()));
       form =
           calls.call(VectorCollection::keepsCommitProperties)
               ? Link.Form.PROPERTY
               : Link.Form.PACKED;
     }
+    Link committed = Link.of(lastCommit);
     for (ChainEnd end : restored) {
       if (end.writer().equals(options.writer())) {
         // It may be less: the committer is just repeating what the checkpoint holds.
         if (committed.number() >= end.link().number() && !committed.equals(end.link())) {
-          throw BrokenChain.of(target, end.writer(), committed, end.link());
+          throw BrokenChain.of(target, end.writer(), lastCommit, end.link());
         }
         return end.link();
       }

@@ -1,7 +1,9 @@
 package io.vicinal.flink.transaction;
 
 import io.vicinal.api.StagedPart;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Batches that are committed together.
@@ -15,6 +17,9 @@ import java.util.List;
 public record Transaction(
     String writer, Link previous, long checkpoint, List<StagedBatch> batches, Link.Form form) {
 
+  /** The property of a commit that names its checkpoint, for people who must restore a job. */
+  static final String CHECKPOINT_PROPERTY = "flink.checkpoint";
+
   /** Copies the list. */
   public Transaction {
     batches = List.copyOf(batches);
@@ -26,6 +31,15 @@ public record Transaction(
 
   long number() {
     return link().number();
+  }
+
+  /** Those of its commit; none for nodes that keep none. */
+  Map<String, String> properties() {
+    Map<String, String> properties = new HashMap<>(link().properties());
+    if (form == Link.Form.PROPERTY) {
+      properties.put(CHECKPOINT_PROPERTY, Long.toString(checkpoint));
+    }
+    return properties;
   }
 
   List<StagedPart> parts() {

@@ -1,6 +1,7 @@
 package io.vicinal.flink.transaction;
 
 import io.vicinal.api.CommitMode;
+import io.vicinal.api.CommitSummary;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Staging;
 import io.vicinal.api.VicinalException;
@@ -15,6 +16,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.flink.api.connector.sink2.Committer;
@@ -88,29 +90,32 @@ public final class TransactionCommitter implements Committer<Transaction> {
     if (!transaction.writer().equals(writer)) {
       return settleOfFormerId(transaction, collection);
     }
-    Link last = Link.last(collection, writer);
+    CommitSummary lastCommit = collection.lastCommit(writer);
+    Link last = Link.of(lastCommit);
     // The sequencer refuses a collection that is beyond all of a restored state. A job in batch
     // mode has no state: it gives its transactions to a new committer again.
     boolean ownIsLast = transaction.checkpoint() <= restoredCheckpoint || siblings.contains(last);
     if (last.number() > transaction.number() && ownIsLast) {
       return Outcome.COMMITTED_BEFORE;
     }
-    requireNext(transaction, last);
+    requireNext(transaction, lastCommit);
     WriterClaim own = claim;
     if (own == null) {
       own = collection.staging().claim(writer);
       // Whoever had the id could commit until now.
-      requireNext(transaction, Link.last(collection, writer));
+      requireNext(transaction, collection.lastCommit(writer));
       claim = own;
     }
-    return apply(transaction, transaction.link(), own, collection.staging())
+    return apply(
+            transaction, transaction.number(), transaction.properties(), own, collection.staging())
         .orElseThrow(() -> expired(transaction));
   }
 
   /** One that is the last already is sent again: that returns when every shard has it. */
-  private void requireNext(Transaction transaction, Link last) {
+  private void requireNext(Transaction transaction, CommitSummary lastCommit) {
+    Link last = Link.of(lastCommit);
     if (!last.equals(transaction.previous()) && !last.equals(transaction.link())) {
-      throw BrokenChain.of(target, writer, last, transaction.previous());
+      throw BrokenChain.of(target, writer, lastCommit, transaction.previous());
     }
   }
 
@@ -126,7 +131,7 @@ public final class TransactionCommitter implements Committer<Transaction> {
     }
     WriterClaim heir = collection.staging().claim(TransactionOptions.heirOf(writer));
     long number = collection.lastCommitted(heir.writer()) + 1;
-    Optional<Outcome> outcome = apply(transaction, Link.of(number), heir, collection.staging());
+    Optional<Outcome> outcome = apply(transaction, number, Map.of(), heir, collection.staging());
     if (outcome.isEmpty() && last.number() < transaction.number()) {
       LOG.error(
           "{} changes of checkpoint {} are no longer staged, and writer '{}' has no commit of"
@@ -141,7 +146,7 @@ public final class TransactionCommitter implements Committer<Transaction> {
   /** A new id is the remedy for a deleted writer, so a deleted former id counts as empty. */
   private static Link lastOfFormerId(String former, RemoteCollection collection) {
     try {
-      return Link.last(collection, former);
+      return Link.of(collection.lastCommit(former));
     } catch (VicinalException e) {
       if (e.code() != ErrorCode.CONDITION_FAILED) {
         throw e;
@@ -153,11 +158,14 @@ public final class TransactionCommitter implements Committer<Transaction> {
 
   /** Empty if a part is no longer staged. */
   private static Optional<Outcome> apply(
-      Transaction transaction, Link link, WriterClaim own, Staging staging) {
+      Transaction transaction,
+      long number,
+      Map<String, String> properties,
+      WriterClaim own,
+      Staging staging) {
     try {
       WriteResult result =
-          staging.commit(
-              own, link.number(), transaction.parts(), CommitMode.APPEND, link.properties());
+          staging.commit(own, number, transaction.parts(), CommitMode.APPEND, properties);
       return Optional.of(result.replayed() ? Outcome.COMMITTED_BEFORE : Outcome.COMMITTED);
     } catch (VicinalException e) {
       if (e.code() != ErrorCode.CONDITION_FAILED) {

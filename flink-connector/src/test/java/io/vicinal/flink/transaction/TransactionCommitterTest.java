@@ -220,7 +220,9 @@ final class TransactionCommitterTest {
 
     assertHolds(6);
     assertThat(points.lastCommitted(WRITER)).isEqualTo(packed.number() + 1);
-    assertThat(points.lastCommit(WRITER).properties()).containsOnlyKeys("flink.first-part");
+    assertThat(points.lastCommit(WRITER).properties())
+        .containsOnlyKeys("flink.first-part", "flink.checkpoint")
+        .containsEntry("flink.checkpoint", "2");
   }
 
   private void assertHolds(long changes) {
