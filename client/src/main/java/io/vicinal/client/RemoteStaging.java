@@ -143,7 +143,7 @@ public final class RemoteStaging implements Staging {
    * @param upload builds the segment and uploads it, as a ticket says
    * @return empty, with a warning, if the nodes take no such upload and must get the segment
    */
-  public Optional<StagedPart> stageUpload(
+  public Optional<StagedPart> stageByReference(
       int shard, int shards, Duration keepFor, Consumer<UploadTicket> upload) {
     Function<@Nullable UUID, byte[]> request =
         part ->

@@ -21,8 +21,8 @@ import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.backup.EmbeddingCheckpoint;
 import io.vicinal.cluster.job.Job;
 import io.vicinal.cluster.peer.Feature;
-import io.vicinal.cluster.shared.SharedUploads;
 import io.vicinal.cluster.shared.SharedVersions;
+import io.vicinal.cluster.shared.UploadGate;
 import io.vicinal.cluster.transaction.ShardedStaging;
 import io.vicinal.cluster.transaction.StoreUploads;
 import io.vicinal.core.catalog.ClusterNode;
@@ -285,10 +285,10 @@ final class ShardedBatches implements BatchDatabase {
 
     @Override
     public UploadTicket beginUpload(UploadRequest request) {
-      SharedUploads store = cluster.admin().shared().uploads();
+      UploadGate gate = cluster.admin().shared().uploads();
       return sharded.withUploads(
           uploads -> {
-            JobFolder folder = store.begin(uploads, named(request));
+            JobFolder folder = gate.begin(uploads, named(request));
             return new UploadTicket(folder.job(), folder.path(), uploads.schemaId());
           });
     }
@@ -296,8 +296,8 @@ final class ShardedBatches implements BatchDatabase {
     @Override
     public StagedPart stageUpload(UploadRequest request) {
       StagedPart upload = new StagedPart(Required.present(request.upload(), "upload"));
-      SharedUploads store = cluster.admin().shared().uploads();
-      return sharded.withUploads(uploads -> store.stage(uploads, named(request), upload));
+      UploadGate gate = cluster.admin().shared().uploads();
+      return sharded.withUploads(uploads -> gate.stage(uploads, named(request), upload));
     }
 
     private static StoreUploads.Request named(UploadRequest request) {

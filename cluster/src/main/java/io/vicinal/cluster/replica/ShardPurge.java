@@ -4,7 +4,6 @@ import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.engine.collection.CollectionEngine;
 import io.vicinal.core.engine.collection.EnginePurge;
 import io.vicinal.core.transaction.Step;
-import io.vicinal.core.transaction.StepOutcome;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -18,45 +17,23 @@ import org.slf4j.LoggerFactory;
  * Thread safe.
  *
  * <p>The engine rewrites its files in the background. Meanwhile the log loses every entry before
- * the purge's. A log is trimmed by whole files, up to the engine's durable position, and keeps its
- * last entry. So each replica
- *
- * <ol>
- *   <li>closes the open file of its log,
- *   <li>has the leader log a step without an effect, which advances the engine beyond that file,
- *   <li>makes a checkpoint, and
- *   <li>trims, after {@link #GRACE} also what another replica lacks.
- * </ol>
+ * the purge's.
  */
 public final class ShardPurge {
   private static final Logger logger = LoggerFactory.getLogger(ShardPurge.class);
 
-  /** For how long entries stay for a replica that lags. Without them it copies the whole shard. */
-  private static final Duration GRACE = Duration.ofSeconds(10);
-
-  /** After this time an attempt that has not had its effect is made anew. */
-  private static final Duration RETRY = Duration.ofMinutes(1);
-
-  /** No decision has this number. */
-  private static final Step NO_EFFECT = new Step.Finish(0);
+  /** The pause between two requests for a purge that is due. */
+  private static final Duration BETWEEN_REQUESTS = Duration.ofSeconds(10);
 
   private final LocalShard shard;
+  private final LogTrim trim;
   private final CollectionEngine engine;
   private final EnginePurge files;
-  private @Nullable Attempt attempt;
-  private long trimmedFor = -1;
   private OptionalLong requestedAt = OptionalLong.empty();
-
-  /**
-   * Of trimming the log.
-   *
-   * @param entry that of the purge
-   * @param beyond completes with a position of the engine that is beyond the closed file
-   */
-  private record Attempt(long entry, long since, CompletableFuture<Long> beyond) {}
 
   ShardPurge(LocalShard shard, CollectionEngine engine) {
     this.shard = shard;
+    this.trim = new LogTrim(shard);
     this.engine = engine;
     this.files = engine.maintenance().purge();
   }
@@ -77,7 +54,7 @@ public final class ShardPurge {
 
   /** Whether nothing is left to do for the last purge that this replica knows of. */
   public synchronized boolean isFinished() {
-    return !files.isPending() && trimmedFor == files.lastEntry();
+    return !files.isPending() && trim.isDone(files.lastEntry());
   }
 
   private synchronized void advance(long now) {
@@ -89,11 +66,9 @@ public final class ShardPurge {
       files.runLater(() -> files.rewrite(entry));
     }
     // Also if none is pending: the state may be a copy from a replica that had finished.
-    if (entry > 0 && trimmedFor != entry && shard.log().hasEntriesBefore(entry)) {
-      trim(entry, now);
+    if (!trim.advance(entry, now)) {
       return;
     }
-    trimmedFor = entry;
     boolean isRewritten = files.isPending() && files.isRewritten(entry);
     if (isRewritten && engine.maintenance().exchange().isPurged(entry)) {
       files.finish(entry);
@@ -104,32 +79,13 @@ public final class ShardPurge {
     }
   }
 
-  private void trim(long entry, long now) {
-    Attempt present = attempt;
-    if (present == null
-        || present.entry() != entry
-        || present.beyond().isCompletedExceptionally()
-        || now - present.since() > RETRY.toNanos()) {
-      shard.log().roll();
-      attempt =
-          new Attempt(entry, now, submit(NO_EFFECT).thenApply(done -> engine.appliedSequence()));
-    } else if (!present.beyond().isDone()) {
-      logger.debug("the purge of {} waits for the leader", shard.name());
-    } else if (engine.durableSequence() < present.beyond().join()) {
-      engine.maintenance().sealLater();
-    } else if (now - present.since() < GRACE.toNanos()) {
-      shard.log().trim();
-    } else {
-      shard.log().trimRegardless();
-    }
-  }
-
   private void beginIfDue(long now) {
-    boolean mayAsk = requestedAt.isEmpty() || now - requestedAt.getAsLong() > GRACE.toNanos();
+    boolean mayAsk =
+        requestedAt.isEmpty() || now - requestedAt.getAsLong() > BETWEEN_REQUESTS.toNanos();
     if (mayAsk && files.isDue() && shard.isLeader()) {
       requestedAt = OptionalLong.of(now);
       CompletableFuture<?> unused =
-          submit(new Step.Purge(engine.schemas().history().current().id()))
+          LogTrim.submit(shard, new Step.Purge(engine.schemas().history().current().id()))
               .whenComplete((done, refusal) -> warnOf(refusal));
     }
   }
@@ -139,10 +95,5 @@ public final class ShardPurge {
       String reason = FutureValue.cause(refusal).getMessage();
       logger.warn("the purge of {} is due, and will be retried: {}", shard.name(), reason);
     }
-  }
-
-  /** A refusal comes as the result, also if it is known at once. */
-  private CompletableFuture<StepOutcome> submit(Step step) {
-    return CompletableFuture.completedFuture(step).thenCompose(shard.writer()::step);
   }
 }

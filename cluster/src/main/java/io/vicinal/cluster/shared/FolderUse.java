@@ -14,6 +14,7 @@ import java.util.stream.Stream;
  * @param held those that were held in memory, which happens only for a short time without a
  *     reference
  * @param awaited those that a replica has yet to give up for the purge in question
+ * @param replicas those that the nodes have open, of any shard
  */
 record FolderUse(
     Set<JobFolder> kept, Set<JobFolder> held, Set<JobFolder> awaited, Set<Replica> replicas) {

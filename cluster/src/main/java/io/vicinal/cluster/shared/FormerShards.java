@@ -103,7 +103,7 @@ final class FormerShards {
     }
     boolean keepsVersions = versions.sweep();
     Leftovers left = sweepSegments();
-    return new Leftovers(left.exist() || keepsVersions, left.delayPurge(), left.obstacle());
+    return keepsVersions ? left.incomplete() : left;
   }
 
   private Leftovers sweepSegments() {

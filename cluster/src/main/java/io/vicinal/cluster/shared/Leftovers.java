@@ -18,12 +18,12 @@ record Leftovers(boolean exist, boolean delayPurge, Optional<VicinalException> o
   /**
    * Deletes those of some folders that no node needs. Their shards' ledgers must lack them.
    *
-   * @param lastUpload no later entry of their shards has staged one of the folders
+   * @param entry a replica that has not applied this entry keeps all folders of its shard
    */
   static Leftovers ofDeleting(
       List<JobFolder> garbage,
       StoredObjects<JobFolder> stored,
-      long lastUpload,
+      long entry,
       Census census,
       Optional<Census.Purge> purge) {
     if (garbage.isEmpty()) {
@@ -31,7 +31,7 @@ record Leftovers(boolean exist, boolean delayPurge, Optional<VicinalException> o
     }
     FolderUse use;
     try {
-      use = census.take(purge).holdingUntil(lastUpload, garbage);
+      use = census.take(purge).holdingUntil(entry, garbage);
     } catch (VicinalException e) {
       return new Leftovers(true, true, Optional.of(e));
     }
@@ -39,6 +39,11 @@ record Leftovers(boolean exist, boolean delayPurge, Optional<VicinalException> o
     List<JobFolder> left = garbage.stream().filter(use::needs).toList();
     return new Leftovers(
         !left.isEmpty(), left.stream().anyMatch(use::delaysPurge), Optional.empty());
+  }
+
+  /** The same after a sweep that must be repeated in any case. */
+  Leftovers incomplete() {
+    return new Leftovers(true, delayPurge, obstacle);
   }
 
   /** Throws the obstacle, if there was one. */

@@ -31,7 +31,7 @@ record LocalCensus(
     Set<JobFolder> kept = new HashSet<>();
     Set<FolderUse.Replica> progress = new HashSet<>();
     for (LocalShard shard : replicas.get()) {
-      progress.add(new FolderUse.Replica(shard.group(), shard.appliedSequence()));
+      progress.add(new FolderUse.Replica(shard.group(), progressOf(shard)));
       kept.addAll(foldersOfLog(shard));
     }
     Set<JobFolder> references = disk.references();
@@ -51,6 +51,13 @@ record LocalCensus(
             .findAny()
             .map(shard -> shard.engine().maintenance().purge().awaitedFolders(purge.entry()))
             .orElse(Set.of()));
+  }
+
+  /** A log that could give its uploads to an empty replica counts as that replica would. */
+  private static long progressOf(LocalShard shard) {
+    long applied = shard.appliedSequence();
+    long firstUpload = shard.engine().transactions().ledger().firstUpload();
+    return firstUpload > 0 && shard.log().hasEntriesBefore(firstUpload) ? 0 : applied;
   }
 
   private static Set<JobFolder> foldersOfLog(LocalShard shard) {

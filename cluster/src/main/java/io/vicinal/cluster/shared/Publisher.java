@@ -128,9 +128,17 @@ final class Publisher {
               if (!offer.reference().equals(Optional.of(reference))) {
                 throw new VicinalException(ErrorCode.UNAVAILABLE, "the segment has changed");
               }
+              requireUpload(reference.folder());
               runJob(job -> offer.linkedBy(job, reference), retired);
             });
     inherited.add(reference.folder());
+  }
+
+  /** A replica on an older disk may have replayed an upload that was merged and deleted since. */
+  private void requireUpload(JobFolder folder) {
+    if (folder.group().equals(ledger.shard().group()) && store.objects(folder) == 0) {
+      throw new DamagedFileException(folder.path(), 0, "objects", "none");
+    }
   }
 
   private SharedSegment uploadFiles(Offer offer, UUID job) {
@@ -161,6 +169,13 @@ final class Publisher {
    * have lost an object, so that they are uploaded again. Thread safe.
    */
   Leftovers sweep(Optional<Census.Purge> purge) {
+    // Before the listing, which may miss the objects of a writer that is still at work.
+    boolean hasUploads = ledger.shard().engine().transactions().hasUploads();
+    Leftovers left = sweepListed(purge);
+    return hasUploads ? left.incomplete() : left;
+  }
+
+  private Leftovers sweepListed(Optional<Census.Purge> purge) {
     UUID group = ledger.shard().group();
     SharedLedger before = ledger.applied();
     StoredObjects<JobFolder> stored = store.list(JobFolder.prefix(group));

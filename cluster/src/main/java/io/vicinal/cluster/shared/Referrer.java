@@ -7,7 +7,9 @@ import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.shared.JobFolder;
 import io.vicinal.core.shared.SegmentReference;
+import io.vicinal.core.shared.SharedLedger;
 import io.vicinal.core.shared.SharedSegment;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,8 +36,8 @@ final class Referrer {
   /** What the last complete call has covered; null before the first. */
   private volatile @Nullable Covered covered;
 
-  /** The folders of this replica's references that {@link #requireFolders} has seen. */
-  private Set<JobFolder> found = Set.of();
+  /** The folders of this replica's references that {@link #requireFolders} has found. */
+  private final Set<JobFolder> found = new HashSet<>();
 
   private record Covered(long manifest, List<SharedSegment> live) {}
 
@@ -48,7 +50,7 @@ final class Referrer {
   }
 
   boolean isDue() {
-    return ledger.exchange().isShared() && !present().equals(covered);
+    return (ledger.exchange().isShared() || copies.areEvicted()) && !present().equals(covered);
   }
 
   private Covered present() {
@@ -128,26 +130,37 @@ final class Referrer {
   }
 
   /**
-   * A disk that was restored from an older copy has references that no census has seen. So has a
-   * new replica that replays an upload from the log. Such a replica must be copied anew before it
-   * publishes them. If the store lacks the live folders too, the fault is the store's.
+   * A disk that was restored from an older copy has references that no census has seen, and may
+   * replay more of them from the log. Such a replica must be copied anew before it publishes them.
    */
   void requireFolders() {
-    List<SharedSegment> live = ledger.applied().segments();
-    Set<JobFolder> folders = live.stream().map(this::folder).collect(Collectors.toSet());
     List<Copy> present = presentCopies();
+    found.retainAll(present.stream().map(each -> each.reference().folder()).toList());
     for (Copy copy : present) {
       JobFolder folder = copy.reference().folder();
-      if (!found.contains(folder)
-          && !copy.evicted().isEmpty()
-          && !folders.contains(folder)
-          && live.stream().noneMatch(each -> each.uuid().equals(copy.reference().segment()))
-          && store.objects(folder) == 0
-          && folders.stream().anyMatch(each -> store.objects(each) > 0)
-          && presentCopies().contains(copy)) {
+      if (found.contains(folder) || copy.evicted().isEmpty()) {
+        continue;
+      }
+      if (isLive(copy.reference()) || store.objects(folder) > 0) {
+        found.add(folder);
+      } else if (wasSwept(folder) && presentCopies().contains(copy)) {
         copies.reportLost(copy);
       }
     }
-    found = present.stream().map(each -> each.reference().folder()).collect(Collectors.toSet());
+  }
+
+  private boolean isLive(SegmentReference reference) {
+    return ledger.applied().segments().stream()
+        .anyMatch(
+            each ->
+                each.uuid().equals(reference.segment()) || folder(each).equals(reference.folder()));
+  }
+
+  /** If the store lacks the live folders too, the fault is the store's. */
+  private boolean wasSwept(JobFolder missing) {
+    SharedLedger known = ledger.applied();
+    return known.mayHaveObjects()
+        ? known.segments().stream().anyMatch(each -> store.objects(folder(each)) > 0)
+        : missing.group().equals(ledger.shard().group());
   }
 }

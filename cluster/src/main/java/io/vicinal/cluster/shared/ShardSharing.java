@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.SharingRules;
 import io.vicinal.cluster.replica.LocalShard;
+import io.vicinal.cluster.replica.LogTrim;
 import io.vicinal.core.engine.TimeSource;
 import io.vicinal.core.engine.collection.EnginePurge;
 import io.vicinal.core.engine.collection.SegmentExchange;
@@ -43,6 +44,7 @@ final class ShardSharing {
   private final Optional<Referrer> referrer;
   private final SweepSchedule sweeps;
   private final TimeSource clock;
+  private final LogTrim trim;
 
   private volatile boolean isRunning;
   private volatile Optional<String> failure = Optional.empty();
@@ -72,6 +74,7 @@ final class ShardSharing {
     this.referrer = access.map(some -> new Referrer(ledger, health, some));
     this.sweeps = new SweepSchedule(clock.nanoTime());
     this.clock = clock;
+    this.trim = new LogTrim(shard);
   }
 
   /** Whether the last transfer has failed. */
@@ -95,6 +98,10 @@ final class ShardSharing {
       exchange.delegateAllBut(adopter.overdue(now));
     } else {
       exchange.delegateNothing();
+    }
+    if (shard.isReady()) {
+      // A new replica must copy a state, because the folder of a replayed upload may be gone.
+      trim.advance(ledger.applied().firstUpload(), now);
     }
     if (isRunning || !shard.isReady()) {
       return;

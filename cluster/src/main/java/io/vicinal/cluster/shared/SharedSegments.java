@@ -48,13 +48,13 @@ public final class SharedSegments implements AutoCloseable {
   private final ThreadPoolExecutor evictions = pool(1, "evict");
 
   /**
-   * How often shared replicas have left this node, or it has read an upload for a replica that it
-   * may lack. The first time stands for its former runs.
+   * Counts the uses of the store that no replica here may answer for: a shared replica has left the
+   * node, or the node has read an upload. The first use stands for the node's former runs.
    */
-  private final AtomicLong departures = new AtomicLong(1);
+  private final AtomicLong strayUses = new AtomicLong(1);
 
-  /** The number of departures whose objects a purge has deleted. */
-  private volatile long purgedDepartures;
+  /** The number of those uses whose objects and pages a purge has deleted. */
+  private volatile long purgedUses;
 
   private volatile boolean isBalancing;
 
@@ -65,7 +65,7 @@ public final class SharedSegments implements AutoCloseable {
       VersionStore versions,
       FileCache cache,
       FormerShards former,
-      SharedUploads uploads) {}
+      UploadGate uploads) {}
 
   /**
    * What the node has transferred since its start, and what it keeps.
@@ -139,11 +139,11 @@ public final class SharedSegments implements AutoCloseable {
         stored,
         new FileCache(disk.directory(), backing.size(), store, collections.clock()),
         new FormerShards(lifecycle.metadata(), store, stored, withVersions, collections.clock()),
-        new SharedUploads(
+        new UploadGate(
             store,
             backing,
             () -> lifecycle.peers().features().require(Feature.SHARED_SEGMENTS, "an upload"),
-            departures::incrementAndGet));
+            strayUses::incrementAndGet));
   }
 
   static ThreadPoolExecutor pool(int threads, String name) {
@@ -170,7 +170,7 @@ public final class SharedSegments implements AutoCloseable {
   }
 
   /** Stages the segments that writers upload themselves. It fails if the node has no store. */
-  public SharedUploads uploads() {
+  public UploadGate uploads() {
     return parts
         .orElseThrow(
             () ->
@@ -214,7 +214,7 @@ public final class SharedSegments implements AutoCloseable {
     if (parts.isEmpty()) {
       return true;
     }
-    long known = departures.get();
+    long known = strayUses.get();
     List<Leftovers> left = new ArrayList<>(List.of(parts.get().former().sweep()));
     replicas.values().forEach(replica -> left.add(replica.sweepLeftovers()));
     left.forEach(Leftovers::requireNoObstacle);
@@ -222,16 +222,17 @@ public final class SharedSegments implements AutoCloseable {
       return false;
     }
     parts.get().backing().evicted().forgetClosedFiles();
-    purgedDepartures = known;
+    purgedUses = known;
     return true;
   }
 
   /**
    * As {@link #purgeOtherShards}, for a collection that is not shared at present. It asks the store
-   * only the first time after the node's start, or after a shared replica has left the node.
+   * only the first time after the node's start, after a shared replica has left the node, or after
+   * the node has read an upload.
    */
   public boolean purgeOtherShardsIfAnyLeft() {
-    return departures.get() == purgedDepartures || purgeOtherShards();
+    return strayUses.get() == purgedUses || purgeOtherShards();
   }
 
   /** Refuses a request for a shared collection if the node has no store. */
@@ -248,11 +249,13 @@ public final class SharedSegments implements AutoCloseable {
   public void advance() {
     List<LocalShard> shards = collections.shards();
     if (replicas.keySet().retainAll(Set.copyOf(shards))) {
-      departures.incrementAndGet();
+      strayUses.incrementAndGet();
     }
     for (LocalShard shard : shards) {
       try {
-        if (replicas.containsKey(shard) || shard.engine().maintenance().exchange().isInUse()) {
+        if (replicas.containsKey(shard)
+            || shard.engine().maintenance().exchange().isInUse()
+            || shard.engine().maintenance().copies().areEvicted()) {
           replicas.computeIfAbsent(shard, this::sharingOf).advance(transfers);
         }
       } catch (RuntimeException e) {

@@ -74,7 +74,7 @@ final class SharedStore {
 
   /** As {@link #requireOwned}, but it does not take a store that has lost its owner. */
   void requireStillOwned() {
-    if (!isOwn() && !isAnother()) {
+    if (!new StoreOwner(objects, cluster.get()).exists()) {
       throw new VicinalException(
           ErrorCode.DIRECTORY_IN_USE,
           objects.location() + " has no owner.json, so nothing is deleted until the next upload");

@@ -48,7 +48,7 @@ public record StoreUploads(
   public record Request(PartOwner owner, int shard, int shards, Duration keepFor) {}
 
   /**
-   * Begins an upload, whose part the job of the folder names.
+   * Begins an upload. The folder's job is the id of the upload's part.
    *
    * @throws VicinalException {@link ErrorCode#CONDITION_FAILED} if the segment must go to the nodes
    */
@@ -60,7 +60,7 @@ public record StoreUploads(
               throw refusal(why);
             });
     UUID id = request.owner().newId();
-    return folder(request, commits.stageUpload(id, request.shard(), request.keepFor()));
+    return folder(request, commits.reserveFolder(id, request.shard(), request.keepFor()));
   }
 
   private void require(Request request) {

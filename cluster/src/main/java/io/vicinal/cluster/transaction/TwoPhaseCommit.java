@@ -152,7 +152,7 @@ public final class TwoPhaseCommit {
   }
 
   /** Stages a part without pieces, which keeps a folder of a shard's objects for a writer. */
-  StagedPart stageUpload(UUID id, int shard, Duration keepFor) {
+  StagedPart reserveFolder(UUID id, int shard, Duration keepFor) {
     StagedBatchHeader header =
         new StagedBatchHeader(id, keepFor, 0, 0, true, StagedBatchHeader.Role.UPLOAD, 0);
     return stage(

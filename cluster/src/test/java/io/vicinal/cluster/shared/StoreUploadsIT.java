@@ -96,8 +96,12 @@ class StoreUploadsIT extends EvictingCluster {
   void aCollectionThatStopsSharingDuringAnUploadFetchesTheSegmentAndEmptiesTheStore() {
     createAlone(1);
     StagedPart segment = stageAndDiscard(upload(records(0, ROWS, "loaded")));
+    JobFolder late = begin(REQUEST);
     setShared("false");
     purge();
+    copy(build(schema(), records(0, 10, "loaded")), late);
+    assertThatThrownBy(() -> commit(new StagedPart(late.job()))).hasMessageContaining("no records");
+    discard(late);
 
     commit(segment);
 
@@ -157,17 +161,20 @@ class StoreUploadsIT extends EvictingCluster {
   void aReplicaThatMissedTheLoadAndOneThatLostItsDiskGetItsRecords() {
     create();
     cluster().stop("c");
-    commit(stageAndDiscard(upload(records(0, ROWS, "first"))));
-    commit(stageAndDiscard(upload(records(ROWS / 2, 2 * ROWS, "second"))));
+    JobFolder replaced = upload(records(0, ROWS, "first"));
+    commit(stageAndDiscard(replaced));
+    commit(stageAndDiscard(upload(records(0, 2 * ROWS, "second"))));
     cluster().start("c");
     cluster().awaitCaughtUp("c");
     assertRecords();
-    purge();
+    awaitSkipping(Duration.ofSeconds(1), () -> !storedFolders().contains(replaced));
+    NODES.forEach(node -> assertThat(shard(node).log().hasEntriesBefore(2)).as(node).isFalse());
     cluster().stop("b");
     cluster().loseDirectory("b");
     cluster().start("b");
     cluster().awaitCaughtUp("b");
 
+    assertRecords();
     awaitShared();
   }
 
@@ -235,7 +242,7 @@ class StoreUploadsIT extends EvictingCluster {
     staging.commit(staging.claim("loader"), ++commits, List.of(segment), CommitMode.APPEND);
   }
 
-  private SharedUploads uploads() {
+  private UploadGate uploads() {
     return cluster().node("a").admin().shared().uploads();
   }
 }

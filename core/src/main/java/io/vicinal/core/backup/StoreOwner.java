@@ -20,6 +20,9 @@ import java.util.stream.Collectors;
  *     suffices, since nodes come and go
  */
 public record StoreOwner(ObjectStore store, Set<UUID> cluster) {
+  /** The key of the object that names the owner. */
+  public static final String KEY = ObjectLayout.OWNER;
+
   /** Whether the store belongs to another cluster. */
   public boolean isAnother() {
     return isAnother(read());
@@ -32,6 +35,11 @@ public record StoreOwner(ObjectStore store, Set<UUID> cluster) {
 
   private boolean isAnother(Set<UUID> owner) {
     return !owner.isEmpty() && Collections.disjoint(owner, cluster);
+  }
+
+  /** Whether any cluster owns the store. */
+  public boolean exists() {
+    return !read().isEmpty();
   }
 
   /** Returns false if it belongs to another. Otherwise records the present nodes as its owner. */

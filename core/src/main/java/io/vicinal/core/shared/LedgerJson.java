@@ -20,6 +20,7 @@ public final class LedgerJson {
   private static final String SOURCE = "source";
   private static final String GROUP = "group";
   private static final String PURGED = "purged";
+  private static final String FIRST_UPLOAD = "firstUpload";
   private static final String SWEPT = "swept";
 
   private enum Action {
@@ -41,6 +42,9 @@ public final class LedgerJson {
         .ifPresent(
             job -> json.putObject("open").put(JOB, job.id().toString()).put("term", job.term()));
     json.put(PURGED, ledger.purged()).put("changed", ledger.changed());
+    if (ledger.firstUpload() > 0) {
+      json.put(FIRST_UPLOAD, ledger.firstUpload());
+    }
   }
 
   /** Adds the fields of a change to an object. */
@@ -85,7 +89,8 @@ public final class LedgerJson {
         json.list(SEGMENTS).stream().map(LedgerJson::readSegment).toList(),
         json.findObject("open").map(job -> new SharedLedger.Job(job.uuid(JOB), job.number("term"))),
         json.number(PURGED),
-        json.number("changed"));
+        json.number("changed"),
+        json.numberOr(FIRST_UPLOAD, 0));
   }
 
   /** Reads a change. */

@@ -25,11 +25,12 @@ import java.util.stream.Stream;
  * @param purged the entry of the last purge that the store has followed; 0 if there is none, or if
  *     an unknown upload may have arrived since
  * @param changed the last entry that may have left garbage; 0 if the shard has no objects
+ * @param firstUpload the first entry that has let a writer upload; 0 if there is none
  */
 public record SharedLedger(
-    List<SharedSegment> segments, Optional<Job> job, long purged, long changed) {
+    List<SharedSegment> segments, Optional<Job> job, long purged, long changed, long firstUpload) {
   /** The ledger of a shard that is not shared. */
-  public static final SharedLedger NONE = new SharedLedger(List.of(), Optional.empty(), 0, 0);
+  public static final SharedLedger NONE = new SharedLedger(List.of(), Optional.empty(), 0, 0, 0);
 
   /** An upload, and the term of the entry that opened it. */
   public record Job(UUID id, long term) {}
@@ -46,7 +47,7 @@ public record SharedLedger(
 
   /** The ledger with which a recovered log begins: all objects of the shard are garbage. */
   public SharedLedger inNewLog() {
-    return mayHaveObjects() ? new SharedLedger(List.of(), Optional.empty(), 0, 1) : NONE;
+    return mayHaveObjects() ? new SharedLedger(List.of(), Optional.empty(), 0, 1, 0) : NONE;
   }
 
   /** The UUIDs of the live segments. */
@@ -77,13 +78,13 @@ public record SharedLedger(
     long entry = position.sequenceNumber();
     if (change instanceof LedgerChange.Begin begin) {
       return new SharedLedger(
-          segments, Optional.of(new Job(begin.job(), position.term())), purged, entry);
+          segments, Optional.of(new Job(begin.job(), position.term())), purged, entry, firstUpload);
     } else if (change instanceof LedgerChange.Publish publish) {
       return publishing(publish, position);
     } else if (change instanceof LedgerChange.Retire retire) {
       return retiring(retire.jobs(), entry);
     } else if (change instanceof LedgerChange.Purged done) {
-      return new SharedLedger(segments, job, done.entry(), changed);
+      return new SharedLedger(segments, job, done.entry(), changed, firstUpload);
     }
     boolean isSwept = ((LedgerChange.End) change).swept() == changed;
     return isSwept && segments.isEmpty() && job.isEmpty() ? NONE : this;
@@ -91,7 +92,8 @@ public record SharedLedger(
 
   /** The ledger after an entry that lets a writer upload, or that stages such an upload. */
   public SharedLedger withUpload(LogPosition position) {
-    return new SharedLedger(segments, job, purged, position.sequenceNumber());
+    long entry = position.sequenceNumber();
+    return new SharedLedger(segments, job, purged, entry, firstUpload > 0 ? firstUpload : entry);
   }
 
   private SharedLedger publishing(LedgerChange.Publish publish, LogPosition position) {
@@ -100,14 +102,18 @@ public record SharedLedger(
     }
     List<SharedSegment> live = new ArrayList<>(without(publish.retired()));
     live.add(publish.segment());
-    return new SharedLedger(live, Optional.empty(), purged, position.sequenceNumber());
+    return new SharedLedger(live, Optional.empty(), purged, position.sequenceNumber(), firstUpload);
   }
 
   private SharedLedger retiring(List<UUID> jobs, long entry) {
     // Any other job may be a former leader's, which has uploaded values from before the purge.
     boolean areKnown = jobs.stream().allMatch(each -> isLive(each) || isOpen(each));
     return new SharedLedger(
-        without(jobs), job.filter(open -> !jobs.contains(open.id())), areKnown ? purged : 0, entry);
+        without(jobs),
+        job.filter(open -> !jobs.contains(open.id())),
+        areKnown ? purged : 0,
+        entry,
+        firstUpload);
   }
 
   private List<SharedSegment> without(List<UUID> jobs) {

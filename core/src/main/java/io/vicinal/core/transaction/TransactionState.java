@@ -4,9 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.PartOwner;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
-import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.shared.JobFolder;
-import io.vicinal.core.shared.LedgerChange;
 import io.vicinal.core.shared.SharedLedger;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -137,14 +135,10 @@ public record TransactionState(
     return folders;
   }
 
-  /** After a change of the ledger, which does not end while a writer may upload. */
-  public TransactionState sharing(LedgerChange change, LogPosition position) {
-    boolean hasUploads =
-        parts.values().stream()
-            .anyMatch(part -> part.header().role() == StagedBatchHeader.Role.UPLOAD);
-    return change instanceof LedgerChange.End && hasUploads
-        ? this
-        : with(ledger.after(change, position));
+  /** Whether a writer may upload to the shared store, or has staged such an upload. */
+  public boolean hasUploads() {
+    return parts.values().stream()
+        .anyMatch(part -> part.header().role() == StagedBatchHeader.Role.UPLOAD);
   }
 
   /** The parts of an owner that no decision names. */

@@ -132,6 +132,11 @@ public record Transition(TransactionState transactions, StepOutcome outcome) {
       if (part == null || !part.header().isRegistration()) {
         return Optional.of(Conflict.notStaged(id));
       }
+      if (part.header().role() == StagedBatchHeader.Role.UPLOAD && part.header().heapBytes() == 0) {
+        return Conflict.of(
+            ErrorCode.INVALID_ARGUMENT,
+            "part " + id + " is an upload, and has no records; stage its segment, and commit that");
+      }
       bytes += part.header().changeBytes();
       roles.add(part.header().role());
     }

@@ -136,7 +136,7 @@ class ManifestFormatTest {
         new SharedSegment(new UUID(1, 2), OWNER, FileChecksum.ofHex(300, "0badcafe"), 4, 1200);
     SharedLedger ledger =
         new SharedLedger(
-            List.of(segment), Optional.of(new SharedLedger.Job(new UUID(3, 4), 5)), 900, 1230);
+            List.of(segment), Optional.of(new SharedLedger.Job(new UUID(3, 4), 5)), 900, 1230, 0);
 
     assertReleased("v6", manifest(manifest().transactions().with(ledger)));
   }

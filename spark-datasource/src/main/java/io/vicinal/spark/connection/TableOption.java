@@ -1,7 +1,5 @@
 package io.vicinal.spark.connection;
 
-import java.net.URI;
-
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import java.util.Arrays;

@@ -32,7 +32,7 @@ record ShardSegments(
   }
 
   private Optional<StagedPart> upload(ShardRows rows, StoreUploader store) {
-    return staging.stageUpload(
+    return staging.stageByReference(
         rows.shard(),
         collection.spec().shards(),
         settings.keepFor(),

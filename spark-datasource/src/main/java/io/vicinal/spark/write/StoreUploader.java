@@ -2,6 +2,7 @@ package io.vicinal.spark.write;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.backup.StoreOwner;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.FileSystemDirectory;
@@ -17,9 +18,6 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 /** Uploads segments to the store of shared collections, for a task. */
 public record StoreUploader(HadoopDirectory root) implements Serializable {
   private static final long serialVersionUID = 1L;
-
-  /** The nodes write this file before they begin an upload. */
-  private static final String OWNER = "owner.json";
 
   /** Present if the options ask for uploads. On the driver. */
   static Optional<StoreUploader> of(CaseInsensitiveStringMap options) {
@@ -43,10 +41,10 @@ public record StoreUploader(HadoopDirectory root) implements Serializable {
             .formatted(TableOption.SHARED_UPLOADS.key(), TableOption.SHARED_LOCATION.key(), fault));
   }
 
-  /** Fails unless nodes use this location. Nobody would delete the files in any other. */
+  /** Fails unless nodes own this location, because nobody would delete the files in any other. */
   void requireOwner() {
-    if (!root.exists(OWNER)) {
-      throw wrongLocation("is " + root + ", which has no " + OWNER);
+    if (!root.exists(StoreOwner.KEY)) {
+      throw wrongLocation("is " + root + ", which has no " + StoreOwner.KEY);
     }
   }
 

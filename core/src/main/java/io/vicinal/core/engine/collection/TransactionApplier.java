@@ -78,7 +78,8 @@ final class TransactionApplier {
       state.beginPurge(position.sequenceNumber(), purge.time().orElse(0));
       transition = new Transition(state.transactions(), StepOutcome.DONE);
     } else if (step instanceof Step.Share share) {
-      TransactionState after = state.transactions().sharing(share.change(), position);
+      TransactionState before = state.transactions();
+      TransactionState after = before.with(before.ledger().after(share.change(), position));
       transition = new Transition(after, StepOutcome.DONE);
     } else {
       transition = ((Step.Request) step).against(state.transactions());

@@ -6,8 +6,8 @@ import io.vicinal.core.directory.DirectoryPaths;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.shared.JobFolder;
 
-/** Gives {@link StoreUploads} the store of this node. Thread safe. */
-public final class SharedUploads {
+/** Checks that this node's store takes the uploads of writers, and reads them. Thread safe. */
+public final class UploadGate {
   private final SharedStore store;
   private final BackedDisk.Store backing;
   private final Runnable requireAgreed;
@@ -19,8 +19,7 @@ public final class SharedUploads {
    * @param requireAgreed fails unless all nodes know shared segments
    * @param onRead is called after pages of an upload may have entered the cache
    */
-  SharedUploads(
-      SharedStore store, BackedDisk.Store backing, Runnable requireAgreed, Runnable onRead) {
+  UploadGate(SharedStore store, BackedDisk.Store backing, Runnable requireAgreed, Runnable onRead) {
     this.store = store;
     this.backing = backing;
     this.requireAgreed = requireAgreed;
@@ -28,18 +27,17 @@ public final class SharedUploads {
   }
 
   /** See {@link StoreUploads#begin}. */
-  public JobFolder begin(StoreUploads collection, StoreUploads.Request request) {
-    requireOpen(collection);
-    return collection.begin(request);
+  public JobFolder begin(StoreUploads uploads, StoreUploads.Request request) {
+    requireOpen(uploads);
+    return uploads.begin(request);
   }
 
   /** See {@link StoreUploads#stage}. */
-  public StagedPart stage(
-      StoreUploads collection, StoreUploads.Request request, StagedPart upload) {
-    requireOpen(collection);
+  public StagedPart stage(StoreUploads uploads, StoreUploads.Request request, StagedPart upload) {
+    requireOpen(uploads);
     try {
       StorageDirectory objects = backing.evicted().directory(backing.location().store().reader());
-      return collection.stage(
+      return uploads.stage(
           request, upload, folder -> DirectoryPaths.folder(objects, folder.path()));
     } finally {
       backing.evicted().forgetDirectories();
@@ -47,10 +45,10 @@ public final class SharedUploads {
     }
   }
 
-  private void requireOpen(StoreUploads collection) {
+  private void requireOpen(StoreUploads uploads) {
     requireAgreed.run();
     if (backing.keys().isEncrypted()) {
-      throw collection.refusal("only the nodes have the keys of an encrypted store");
+      throw uploads.refusal("only the nodes have the keys of an encrypted store");
     }
     store.requireOwned();
   }
