@@ -185,7 +185,8 @@ final class Publisher {
                 .filter(each -> each.folder(group).group().equals(group))
                 .filter(each -> stored.keys(each.folder(group)).size() < each.files())
                 .toList());
-    if (before.folders(group).containsAll(stored.folders())) {
+    // A census would find the staged uploads too, but at the price of many requests.
+    if (ledger.shard().engine().transactions().folders(group).containsAll(stored.folders())) {
       return Leftovers.NONE;
     }
     if (loss.isPresent()) {

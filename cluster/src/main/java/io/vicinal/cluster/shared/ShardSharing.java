@@ -229,7 +229,10 @@ final class ShardSharing {
     required(publisher).retireAllBut(offers);
     SharedLedger known = ledger.applied();
     boolean isPurging = before.isRewritten() && known.purged() < before.purge();
-    if (known.changed() != sweptChange || (isPurging && sweptPurge != before.purge())) {
+    // A load changes the ledger several times for each segment, and is swept when it has ended.
+    boolean isLoading = !isPurging && shard.engine().transactions().hasUploads();
+    if ((known.changed() != sweptChange && !isLoading)
+        || (isPurging && sweptPurge != before.purge())) {
       sweeps.restart();
     }
     if (!sweeps.isDue(clock.nanoTime())) {

@@ -29,6 +29,7 @@ public final class UploadGate {
   /** See {@link StoreUploads#begin}. */
   public JobFolder begin(StoreUploads uploads, StoreUploads.Request request) {
     requireOpen(uploads);
+    store.requireOwned();
     return uploads.begin(request);
   }
 
@@ -50,6 +51,5 @@ public final class UploadGate {
     if (backing.keys().isEncrypted()) {
       throw uploads.refusal("only the nodes have the keys of an encrypted store");
     }
-    store.requireOwned();
   }
 }
