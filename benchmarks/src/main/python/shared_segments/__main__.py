@@ -12,7 +12,7 @@ from cluster import processes
 
 PROG = "bin/bench shared"
 WORK = kernels.WORK / "shared"
-TRIALS = ("serving", "eviction", "copies", "spark", "bulk")
+TRIALS = ("serving", "eviction", "copies", "spark", "bulk", "versions")
 
 
 def parser() -> commandline.Parser:
@@ -31,6 +31,7 @@ def parser() -> commandline.Parser:
     add("--copies", action="store_true", help="time clones and new replicas at two sizes instead")
     add("--spark", action="store_true", help="have Spark scan and join the store instead")
     add("--bulk", action="store_true", help="have Spark load by reference instead")
+    add("--versions", action="store_true", help="count the requests of versions instead")
     return made
 
 
@@ -38,7 +39,7 @@ def measure(settings: argparse.Namespace) -> tuple[str, list[str]]:
     """The first words of the page, and its table."""
     from scale import data, store
 
-    from shared_segments import bulk, copies, eviction, load, serving, spark
+    from shared_segments import bulk, copies, eviction, load, serving, spark, versions
 
     with store.running(WORK / "store") as s3:
         s3.create_bucket()
@@ -47,6 +48,8 @@ def measure(settings: argparse.Namespace) -> tuple[str, list[str]]:
         elif settings.spark or settings.bulk:
             environment.install("pyspark")
             lines = (spark if settings.spark else bulk).compare(settings.rows, s3, WORK / "nodes")
+        elif settings.versions:
+            lines = versions.compare(settings.rows, s3, WORK / "nodes")
         else:
             trial = eviction if settings.eviction else copies if settings.copies else load
             lines = trial.compare(settings.rows, s3, WORK / "nodes")
