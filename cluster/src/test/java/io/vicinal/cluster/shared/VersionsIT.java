@@ -25,7 +25,9 @@ import io.vicinal.core.directory.ShardVersion;
 import io.vicinal.core.directory.VersionFolder;
 import io.vicinal.core.encryption.TestKeys;
 import io.vicinal.core.io.ObjectStore;
+import io.vicinal.core.remote.SegmentStore;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -288,6 +290,32 @@ class VersionsIT extends EvictingCluster {
     other.collection(NAME).upsert(List.of(old));
 
     assertThat(Points.all(other.collection(NAME))).isEmpty();
+  }
+
+  @Test
+  @Tag("slow") // It starts a node three times.
+  void aNodeOnAnOlderDiskDoesNotReplaceTheLatestVersion() {
+    start(List.of("a"), 0);
+    cluster().node("a").createCollection(new CollectionSpec(NAME, shared(SCHEMA), 1));
+    notes("a").upsert(records(0, 10, "first"));
+    cluster().stop("a");
+    Map<String, ByteBuffer> older = new TreeMap<>();
+    SegmentStore disk = SegmentStore.of(folder.resolve("a"));
+    disk.list("").forEach(file -> older.put(file.key(), disk.get(file.key()).orElseThrow()));
+    cluster().start("a");
+    for (int id = 10; id < 30; id++) {
+      notes("a").upsert(records(id, id + 1, "second"));
+    }
+    VersionFolder newer = versions("a").publish(NAME, Duration.ZERO);
+    cluster().stop("a");
+    disk.list("").forEach(file -> disk.delete(file.key()));
+    older.forEach(disk::put);
+    cluster().start("a");
+
+    assertThatThrownBy(() -> versions("a").publish(NAME, Duration.ZERO))
+        .hasMessageContaining("has writes that these disks lack");
+    assertThat(published()).containsExactly(newer);
+    assertThat(latest(cluster().node("a"))).isEqualTo(model);
   }
 
   private static CollectionSchema shared(CollectionSchema schema) {
