@@ -162,7 +162,7 @@ public final class RemoteStaging implements Staging {
       if (e.code() != ErrorCode.CONDITION_FAILED) {
         throw e;
       }
-      logger.warn("A segment goes through the nodes: {}", e.getMessage());
+      logger.warn("{}. The segment is sent there instead", e.getMessage());
       return Optional.empty();
     }
     try {

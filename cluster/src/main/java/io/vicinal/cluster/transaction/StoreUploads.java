@@ -79,7 +79,7 @@ public record StoreUploads(
   public VicinalException refusal(String reason) {
     return new VicinalException(
         ErrorCode.CONDITION_FAILED,
-        "Cannot upload to the store of collection '%s': %s; send the segment to a node"
+        "Collection '%s' takes this segment only through its nodes, because %s"
             .formatted(spec.name(), reason));
   }
 

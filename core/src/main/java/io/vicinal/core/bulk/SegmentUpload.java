@@ -158,7 +158,8 @@ public final class SegmentUpload implements AutoCloseable {
     if (!stored.files().exists(SegmentDescriptor.FILE)) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          "Cannot find an uploaded segment in %s; upload it below the nodes' shared.location"
+          ("Cannot find an uploaded segment in %s. The writer must upload to the nodes'"
+                  + " shared.location; in Spark, check the option 'shared-location'")
               .formatted(stored.files().location()));
     }
     long length = stored.files().list().stream().mapToLong(stored.files()::length).sum();
