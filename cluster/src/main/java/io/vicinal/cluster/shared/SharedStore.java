@@ -3,7 +3,6 @@ package io.vicinal.cluster.shared;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.backup.StoreOwner;
-import io.vicinal.core.directory.DirectoryPaths;
 import io.vicinal.core.directory.VersionFolder;
 import io.vicinal.core.directory.VersionOrigin;
 import io.vicinal.core.encryption.KeyEncryptionKey;
@@ -154,7 +153,7 @@ final class SharedStore {
         .map(
             bytes ->
                 decrypted(ObjectInput.of(objects.reader(), key, bytes), storeKeys.forReading()))
-        .map(content -> decoder.apply(DirectoryPaths.content(content), location));
+        .map(object -> decoder.apply(object.content(), location));
   }
 
   /**

@@ -29,7 +29,6 @@ import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.Points;
 import io.vicinal.cluster.transaction.StoreUploads;
 import io.vicinal.core.bulk.ShardRows;
-import io.vicinal.core.directory.DirectoryPaths;
 import io.vicinal.core.engine.memory.DatabaseMemory;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.ReadableFile;
@@ -214,7 +213,7 @@ class StoreUploadsIT extends EvictingCluster {
     StorageDirectory files = FileSystemDirectory.open(segment);
     for (String name : files.list()) {
       try (ReadableFile file = files.open(name)) {
-        store.put(target.key(name), DirectoryPaths.content(file));
+        store.put(target.key(name), file.content());
       }
     }
     return target;

@@ -75,13 +75,15 @@ public record StoreOwner(ObjectStore store, Set<UUID> cluster) {
     store.put(ObjectLayout.OWNER, ChecksummedJson.encode(json));
   }
 
-  static Set<UUID> readNodes(StoredJson json) {
+  /** Reads the data directories of a cluster from a document. */
+  public static Set<UUID> readNodes(StoredJson json) {
     return json.list("nodes").stream()
         .map(node -> node.uuid("directory"))
         .collect(Collectors.toSet());
   }
 
-  static void writeNodes(Set<UUID> owner, ObjectNode json) {
+  /** The inverse of {@link #readNodes}. */
+  public static void writeNodes(Set<UUID> owner, ObjectNode json) {
     ArrayNode nodes = json.putArray("nodes");
     owner.forEach(directory -> nodes.addObject().put("directory", directory.toString()));
   }

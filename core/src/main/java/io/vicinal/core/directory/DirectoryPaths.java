@@ -13,7 +13,7 @@ public final class DirectoryPaths {
   public static <T> T read(
       StorageDirectory root, String path, BiFunction<ByteBuffer, String, T> decoder) {
     try (ReadableFile file = open(root, path)) {
-      return decoder.apply(content(file), file.location());
+      return decoder.apply(file.content(), file.location());
     }
   }
 
@@ -30,12 +30,5 @@ public final class DirectoryPaths {
     int slash = path.lastIndexOf('/');
     StorageDirectory parent = slash < 0 ? root : folder(root, path.substring(0, slash));
     return parent.open(path.substring(slash + 1));
-  }
-
-  /** All bytes of a file. */
-  public static ByteBuffer content(ReadableFile file) {
-    ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.length()));
-    file.read(0, bytes);
-    return bytes.rewind();
   }
 }

@@ -83,6 +83,7 @@ public record ShardVersion(Manifest manifest, List<ShippedSegment> segments, lon
       SchemaHistory schemas,
       StorageDirectory target,
       BufferAllocator allocator) {
+    List<JobFolder> folders = folders();
     List<ManifestSegment> restored = new ArrayList<>();
     for (int i = 0; i < segments.size(); i++) {
       ShippedSegment shipped = segments.get(i);
@@ -90,7 +91,7 @@ public record ShardVersion(Manifest manifest, List<ShippedSegment> segments, lon
       SegmentFiles files = shipped.files(root, schemas);
       FileChecksum descriptor =
           SegmentSkeleton.download(
-              files, shipped.descriptor(), folders().get(i), target, entry.id(), allocator);
+              files, shipped.descriptor(), folders.get(i), target, entry.id(), allocator);
       UUID owner = files.descriptor().uuid();
       Optional<ManifestDeletes> deletes =
           entry
@@ -110,7 +111,7 @@ public record ShardVersion(Manifest manifest, List<ShippedSegment> segments, lon
       StorageDirectory root, String path, ManifestDeletes named, StorageDirectory target) {
     try (ReadableFile object = DirectoryPaths.open(root, path)) {
       named.checksum().verifyFramed(object);
-      target.writeAtomically(named.file(), DirectoryPaths.content(object));
+      target.writeAtomically(named.file(), object.content());
     }
   }
 }

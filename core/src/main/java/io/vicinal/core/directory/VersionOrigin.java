@@ -1,14 +1,13 @@
 package io.vicinal.core.directory;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.core.backup.StoreOwner;
 import io.vicinal.core.io.StoredJson;
 import java.time.Instant;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.stream.Collectors;
 
 /**
  * Describes the shared collection that has published a version, as docs/format/shared.md has it.
@@ -47,8 +46,7 @@ public record VersionOrigin(SchemaHistory schemas, Set<UUID> cluster, State stat
   public record Times(Instant createdAt, Instant publishedAt, Instant keepUntil) {}
 
   void write(ObjectNode json) {
-    ArrayNode nodes = json.putArray("nodes");
-    new TreeSet<>(cluster).forEach(each -> nodes.addObject().put("directory", each.toString()));
+    StoreOwner.writeNodes(new TreeSet<>(cluster), json);
     json.put("collection", state.collection().toString());
     json.put("layout", state.layout().toString());
     json.put("entries", state.entries());
@@ -61,7 +59,7 @@ public record VersionOrigin(SchemaHistory schemas, Set<UUID> cluster, State stat
   static VersionOrigin read(StoredJson json, SchemaHistory schemas) {
     return new VersionOrigin(
         schemas,
-        json.list("nodes").stream().map(node -> node.uuid("directory")).collect(Collectors.toSet()),
+        StoreOwner.readNodes(json),
         new State(
             json.uuid("collection"),
             json.uuid("layout"),

@@ -37,6 +37,13 @@ public interface ReadableFile extends AutoCloseable {
   /** Has a remote file fetch the bytes around a position again, which have proved to be wrong. */
   default void dropCopies(long position) {}
 
+  /** Reads the whole file to the heap. */
+  default ByteBuffer content() {
+    ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(length()));
+    read(0, bytes);
+    return bytes.rewind();
+  }
+
   /** Appends the first {@code length} bytes to another file. */
   default void copyTo(AppendableFile target, long length) {
     ByteBuffer buffer = ByteBuffer.allocate(1 << 16);

@@ -236,9 +236,7 @@ public record SegmentDescriptor(
   /** The bytes of the file. */
   static ByteBuffer content(StorageDirectory directory) {
     try (ReadableFile file = directory.open(FILE)) {
-      ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.length()));
-      file.read(0, bytes);
-      return bytes.flip();
+      return file.content();
     }
   }
 }
