@@ -53,11 +53,17 @@ record LocalCensus(
             .orElse(Set.of()));
   }
 
-  /** A log that could give its uploads to an empty replica counts as that replica would. */
-  private static long progressOf(LocalShard shard) {
+  /**
+   * A replica that could give its uploads to a new one counts as that new replica would. It could
+   * while its log has its beginning, and while a copy of its state is under way.
+   */
+  private long progressOf(LocalShard shard) {
     long applied = shard.appliedSequence();
     long firstUpload = shard.engine().transactions().ledger().firstUpload();
-    return firstUpload > 0 && shard.log().hasEntriesBefore(firstUpload) ? 0 : applied;
+    boolean mayBeReplayed =
+        firstUpload > 0
+            && (hasOtherFiles.test(shard.group()) || shard.log().hasEntriesBefore(firstUpload));
+    return mayBeReplayed ? 0 : applied;
   }
 
   private static Set<JobFolder> foldersOfLog(LocalShard shard) {

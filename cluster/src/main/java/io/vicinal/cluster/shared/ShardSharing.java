@@ -230,7 +230,8 @@ final class ShardSharing {
     SharedLedger known = ledger.applied();
     boolean isPurging = before.isRewritten() && known.purged() < before.purge();
     // A load changes the ledger several times for each segment, and is swept when it has ended.
-    boolean isLoading = !isPurging && shard.engine().transactions().hasUploads();
+    boolean isLoading =
+        before.isShared() && !isPurging && shard.engine().transactions().hasUploads();
     if ((known.changed() != sweptChange && !isLoading)
         || (isPurging && sweptPurge != before.purge())) {
       sweeps.restart();
