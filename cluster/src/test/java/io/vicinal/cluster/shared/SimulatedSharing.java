@@ -39,6 +39,9 @@ public final class SimulatedSharing {
   /** In calls of {@link Replica#advance}, of which an upload takes about five. */
   private static final int LONGEST_STALL = 50;
 
+  /** Keeps the ids of jobs apart from those of staged parts, which keep a folder of their name. */
+  private static final long JOB_IDS = 0x10b;
+
   private final SortedMap<String, byte[]> objects = new TreeMap<>();
   private final TimeSource clock;
   private final Supplier<Optional<LocalShard>> leader;
@@ -157,7 +160,7 @@ public final class SimulatedSharing {
               step -> log(shard, step),
               step -> log(leader.get().orElseThrow(() -> unavailable("the leader")), step),
               () -> catchUp(shard),
-              () -> new UUID(0, ++jobs));
+              () -> new UUID(JOB_IDS, ++jobs));
       this.sharing =
           new ShardSharing(
               ledger, Optional.of(new NodeSharing(store, disk.holds(), this::takeCensus)), clock);
