@@ -199,7 +199,9 @@ final class Publisher {
     Set<JobFolder> needed = confirmed.folders(group);
     List<JobFolder> garbage =
         stored.folders().stream().filter(each -> !needed.contains(each)).toList();
-    return Leftovers.ofDeleting(garbage, stored, confirmed.changed(), access.census(), purge);
+    // Without uploads of writers, no replica gets a reference from its log.
+    long awaited = confirmed.firstUpload() > 0 ? confirmed.changed() : 0;
+    return Leftovers.ofDeleting(garbage, stored, awaited, access.census(), purge);
   }
 
   /** Returns the loss of a segment that this replica cannot upload again, if there is one. */
