@@ -21,6 +21,7 @@ import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the rows of a sealed segment by key, in sorted {@link Keys} that each have a row. They are
@@ -48,6 +49,11 @@ public final class KeyIndex {
   private final int size;
   private final IntToLongFunction keys;
   private final IntUnaryOperator rows;
+
+  /** Null until the first lookup, so that opening the file reads no entry. */
+  private volatile @Nullable Bounds bounds;
+
+  private record Bounds(long least, long greatest) {}
 
   private KeyIndex(int size, IntToLongFunction keys, IntUnaryOperator rows) {
     this.size = size;
@@ -92,8 +98,13 @@ public final class KeyIndex {
     if (size == 0) {
       return -1;
     }
-    long lowKey = key(0);
-    long highKey = key(size - 1);
+    Bounds known = bounds;
+    if (known == null) {
+      known = new Bounds(key(0), key(size - 1));
+      bounds = known;
+    }
+    long lowKey = known.least();
+    long highKey = known.greatest();
     if (key <= lowKey || key > highKey) {
       return key == lowKey ? 0 : -1;
     }
