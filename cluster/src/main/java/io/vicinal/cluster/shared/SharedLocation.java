@@ -1,5 +1,7 @@
 package io.vicinal.cluster.shared;
 
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
 import io.vicinal.core.remote.SegmentStore;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,5 +38,13 @@ public record SharedLocation(
 
   Path pageDirectory() {
     return dataDirectory.resolve(PAGE_DIRECTORY);
+  }
+
+  /** The error of a node without a location, for an action such as "take an upload". */
+  static VicinalException missing(String action) {
+    return new VicinalException(
+        ErrorCode.INVALID_ARGUMENT,
+        "Cannot %s: this node has no shared.location; set that option on every node"
+            .formatted(action));
   }
 }

@@ -171,14 +171,7 @@ public final class SharedSegments implements AutoCloseable {
 
   /** Stages the segments that writers upload themselves. It fails if the node has no store. */
   public UploadGate uploads() {
-    return parts
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "Cannot take an upload: this node has no shared.location; set that option on"
-                        + " every node"))
-        .uploads();
+    return parts.orElseThrow(() -> SharedLocation.missing("take an upload")).uploads();
   }
 
   /** Answers a round of another node's census. */

@@ -65,12 +65,7 @@ public final class SharedVersions {
   }
 
   private Parts required(String action) {
-    return parts.orElseThrow(
-        () ->
-            new VicinalException(
-                ErrorCode.INVALID_ARGUMENT,
-                "Cannot %s: this node has no shared.location; set that option on every node"
-                    .formatted(action)));
+    return parts.orElseThrow(() -> SharedLocation.missing(action));
   }
 
   /** Starts the publications that are due, and waits for none. For one thread. */

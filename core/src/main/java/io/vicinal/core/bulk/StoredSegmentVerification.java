@@ -31,8 +31,9 @@ import org.roaringbitmap.RoaringBitmap;
 /**
  * Checks a {@link StoredSegment} before it is logged, and downloads the files that stay on a
  * replica's disk. It checks all that applying the log depends on: those files, the columns, and the
- * id, shard and key of each row. It reads no other values and no vector index. Whoever can write to
- * the store is trusted with those, and every read verifies the checksums of their blocks.
+ * id, shard and key of each row. It opens the vector indexes, but checks no vector and no other
+ * value. Whoever can write to the store is trusted with those, and every read verifies the
+ * checksums of their blocks.
  */
 record StoredSegmentVerification(
     StoredSegment stored, CollectionSpec spec, SchemaHistory schemas, BufferAllocator allocator) {
