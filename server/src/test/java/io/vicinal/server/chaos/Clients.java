@@ -62,6 +62,7 @@ final class Clients implements AutoCloseable {
   private static final long RENAME_PAUSE_MILLIS = 100;
   private static final long PROBE_PAUSE_MILLIS = 1000;
   private static final long RARE_PAUSE_MILLIS = 500;
+  private static final long BULK_PAUSE_MILLIS = 2000;
   private static final long VALUES = 1L << 32;
 
   private final int lanes;
@@ -78,6 +79,7 @@ final class Clients implements AutoCloseable {
   private final Optional<ColumnClient> columns;
   private final Optional<BalancedWriters> balanced;
   private final Optional<NameClients> names;
+  private final Optional<BulkClient> bulk;
   private final DamageLedger damages;
   private final Deadlines deadlines = new Deadlines();
 
@@ -159,10 +161,17 @@ final class Clients implements AutoCloseable {
         plan.has(Fault.Kind.SCHEMA_CHANGE)
             ? Optional.of(beginColumns(members.get(0), new Random(random.nextLong())))
             : Optional.empty();
-    if (isShared) {
-      Random own = new Random(random.nextLong());
-      repeat(() -> flush(shared.get(own.nextInt(shared.size()))), RARE_PAUSE_MILLIS);
-    }
+    bulk = cluster.store().map(store -> beginSharing(store, members.get(0), random));
+  }
+
+  private BulkClient beginSharing(SharedFolder store, Member through, SplittableRandom random) {
+    BulkClient client =
+        new BulkClient(
+            create(BulkClient.COLLECTION, through), store, new Random(random.nextLong()));
+    live(client::call, BULK_PAUSE_MILLIS);
+    Random own = new Random(random.nextLong());
+    repeat(() -> flush(shared.get(own.nextInt(shared.size()))), RARE_PAUSE_MILLIS);
+    return client;
   }
 
   /** Has one node seal its replicas, so that replicas seal at different entries. */
@@ -359,6 +368,11 @@ final class Clients implements AutoCloseable {
   /** Those whose collections are renamed, where there is a load balancer. */
   Optional<NameClients> names() {
     return names;
+  }
+
+  /** The one that loads segments, where there is a store. */
+  Optional<BulkClient> bulk() {
+    return bulk;
   }
 
   Deadlines deadlines() {

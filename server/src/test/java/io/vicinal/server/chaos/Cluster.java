@@ -106,6 +106,7 @@ final class Cluster implements AutoCloseable {
     }
     if (store.isPresent()) {
       process.set("shared.location", store.get().location());
+      process.set("shared.cache-size", BulkClient.CACHE_SIZE);
       process.set("shared.version-interval", "3s");
       process.set("shared.version-retention", "5s");
     }

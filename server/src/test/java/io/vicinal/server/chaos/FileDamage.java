@@ -1,5 +1,7 @@
 package io.vicinal.server.chaos;
 
+import io.vicinal.core.segment.KeyIndex;
+import io.vicinal.core.shared.Excerpt;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -39,7 +41,15 @@ record FileDamage(String what, Path name, Path link) {
     private boolean includes(File file) {
       return paths.matcher(file.getPath()).matches()
           && file.length() > 0
-          && (this != SEGMENT || new File(file.getParent(), "segment.json").exists());
+          && (this != SEGMENT
+              || (new File(file.getParent(), "segment.json").exists() && !isCached(file)));
+    }
+
+    /** A node may evict such a file at any time, so the loss of it is no damage. */
+    private static boolean isCached(File file) {
+      return new File(file.getPath() + ".crc").exists()
+          && new File(file.getParent(), Excerpt.FILE).exists()
+          && !file.getName().equals(KeyIndex.FILE);
     }
   }
 
@@ -71,7 +81,7 @@ record FileDamage(String what, Path name, Path link) {
   static FileDamage delete(Path file, Path link) throws IOException {
     Path descriptor = file.resolveSibling("segment.json");
     Files.createLink(
-        link, file.equals(descriptor) ? file.resolveSibling("rows.arrow") : descriptor);
+        link, file.equals(descriptor) ? file.resolveSibling(KeyIndex.FILE) : descriptor);
     Files.delete(file);
     return new FileDamage("all of " + file, file, link);
   }

@@ -94,7 +94,7 @@ final class Remains {
     HistoryClient.requireOrder(histories);
   }
 
-  /** Leaves all records in the files of stopped nodes; says how many there are. */
+  /** Leaves all records in the files of stopped nodes; says how many the digests cover. */
   static long flushAndKill(List<Member> members) throws IOException {
     Map<String, Long> records = new TreeMap<>();
     for (Member member : members) {
@@ -102,7 +102,9 @@ final class Remains {
         for (String name : database.collectionNames()) {
           VectorCollection collection = database.collection(name);
           collection.awaitLatest();
-          records.put(name, collection.statistics().records());
+          if (ReplicaDigests.covers(name)) {
+            records.put(name, collection.statistics().records());
+          }
           collection.flush();
         }
       }

@@ -36,6 +36,11 @@ final class ReplicaDigests {
   /** The number of a replica's records, and SHA-256 of them in the order of their ids. */
   private record Digest(int records, String hash) {}
 
+  /** Whether a collection's rows are on the disks. Evicted rows need a running node. */
+  static boolean covers(String collection) {
+    return !collection.equals(BulkClient.COLLECTION.name());
+  }
+
   /**
    * Requires as many replicas of each shard as there should be, all with the same records.
    *
@@ -50,7 +55,7 @@ final class ReplicaDigests {
           member.encryption().inspect(FileSystemDirectory.open(member.data())).files();
       for (CatalogEntry entry : Catalog.inspect(data).entries()) {
         for (int shard = 0; shard < entry.spec().shards(); shard++) {
-          if (entry.isOn(member.toString(), shard)) {
+          if (covers(entry.spec().name()) && entry.isOn(member.toString(), shard)) {
             StorageDirectory files =
                 data.subdirectory(entry.directory()).subdirectory("shard-" + shard);
             shards

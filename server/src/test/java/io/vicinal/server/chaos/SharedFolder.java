@@ -2,6 +2,8 @@ package io.vicinal.server.chaos;
 
 import static org.awaitility.Awaitility.await;
 
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -59,6 +61,18 @@ final class SharedFolder {
     Files.move(next, mount, StandardCopyOption.ATOMIC_MOVE);
   }
 
+  /** Copies the files of a segment to a folder, as a writer that has the store mounted does. */
+  void upload(Path segment, String folder) {
+    try {
+      Path target = Files.createDirectories(mount.resolve(LOCATION).resolve(folder));
+      for (File file : children(segment.toFile()).sorted().toList()) {
+        Files.copy(file.toPath(), target.resolve(file.getName()));
+      }
+    } catch (IOException e) {
+      throw new VicinalException(ErrorCode.UNAVAILABLE, "Cannot upload to " + folder, e);
+    }
+  }
+
   /** Deletes an object of the newest upload, which followers may yet need, or flips a bit in it. */
   void damageObject(Random random) {
     await("an object to damage")
@@ -72,6 +86,7 @@ final class SharedFolder {
     List<File> objects =
         uploads()
             .filter(upload -> new File(upload, "segment.json").exists())
+            .filter(upload -> !isEvictable(upload))
             .max(Comparator.comparingLong(File::lastModified))
             .map(upload -> children(upload).sorted().toList())
             .orElse(List.of());
@@ -95,6 +110,11 @@ final class SharedFolder {
       Files.delete(link);
     }
     return true;
+  }
+
+  /** Whether the store may have the only copy of an upload, which no replica could then repair. */
+  private static boolean isEvictable(File upload) {
+    return children(upload).anyMatch(file -> file.getName().startsWith(BulkClient.VECTOR));
   }
 
   /** The number of objects of each upload, with the unfinished ones, by the upload's job. */
