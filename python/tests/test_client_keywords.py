@@ -87,8 +87,32 @@ def test_one_text_is_matched_and_embedded_by_the_node(node, db, name):
     assert [hit["id"] for hit in expected] == [1, 0, 2]
     assert notes.hybrid_search("dog").to_list() == expected == asyncio.run(awaited()).to_list()
     assert marked(notes.hybrid_search(vicinal.Match("dog", highlight=True), 1)) == {1: ["dogs"]}
+    assert notes.hybrid_search("dog", max_distance=0.7)["id"].to_pylist() == [1, 0]
+    assert len(notes.hybrid_search("xyzzy", max_distance=0.5)) == 0
     with pytest.raises(vicinal.InvalidInputError, match="a query for each column"):
         notes.hybrid_search("dog", weights={"v": 2})
+
+
+def test_a_hybrid_search_has_groups_pages_and_largest_distances(db, name):
+    frame = FRAME.assign(page=["a", "b", "b", None, "c", "a"], title="fox")
+    text = {"body": "standard", "title": "standard"}
+    notes = db.create_collection(name, frame, shards=3, text=text)
+    queries = {"body": "hen", "vector": [1, 2]}
+
+    def ids(**options):
+        return notes.hybrid_search(queries, **options)["id"].to_pylist()
+
+    pages = notes.hybrid_search(queries, 3, group_by="page", group_size=2).to_pandas()
+    assert pages["id"].tolist() == [1, 2, 3, 4]
+    assert pages["_group"].fillna("none").tolist() == ["b", "b", "none", "c"]
+    assert pages["_group_score"].tolist() == pytest.approx([2 / 61, 2 / 61, 1 / 62, 1 / 63])
+    assert ids(k=2, offset=2) == ids(k=6)[2:4]
+    assert ids(max_distance={"vector": 0.001}) == [1, 2]
+    assert ids(max_distance={"body": -9, "vector": 0.001}) == [2]
+    nonsense = {"body": "xyzzy", "vector": [-1, -9]}
+    assert len(notes.hybrid_search(nonsense, max_distance={"vector": 0.5}, group_by="page")) == 0
+    with pytest.raises(vicinal.InvalidInputError, match=r"a dict, as in \{'vector': 0.5\}"):
+        ids(max_distance=0.5)
 
 
 def test_an_index_is_added_changed_and_dropped(db, name):

@@ -16,6 +16,7 @@ from vicinal._connection import Connection, Effect, is_unknown_action
 from vicinal._definition import SPARSE, VECTOR, Definition, Embed, spelled
 from vicinal._embedding import FieldModel
 from vicinal._frames import Data
+from vicinal._hybrid import HybridSearch
 from vicinal._inference import Vector, names
 from vicinal._result import Result
 from vicinal._schema_changes import Change, Column
@@ -304,6 +305,10 @@ class Collection:
         weights: Mapping[str, float] | None = None,
         candidates: int | None = None,
         exact: bool = False,
+        offset: int = 0,
+        group_by: str | None = None,
+        group_size: int | None = None,
+        max_distance: float | Mapping[str, float] | None = None,
     ) -> Result:
         """Fuses one search for each of several vector or text columns, best ``_score`` first.
 
@@ -311,33 +316,29 @@ class Collection:
             queries: A query for each column. Or one text or `Match`, which the node matches in the
                 only column with a text index, and embeds for the only one with a model.
             weights: How much the query of each column counts; by default, 1.
-            candidates: How many records each search finds; by default, 100 or k.
+            candidates: How many records or groups each search finds; by default, 100 or k.
             exact: Compares with every vector, without the index.
+            offset: Records or groups to skip. A page that ends beyond 100 needs ``candidates``.
+            group_by: An attribute or path. Then k counts values, each with up to ``group_size``
+                hits, and the best ``_group_score`` comes first.
+            max_distance: The largest distance in the search of each column. With one text, it is a
+                number, and limits the vector search.
         """
-        weights = weights or {}
-        named = queries if isinstance(queries, Mapping) else {}
-        if not weights.keys() <= named.keys():
-            expected = f"of {list(named)}" if named else "them with a query for each column"
-            raise InvalidInputError(f"weights of {list(weights)}; expected {expected}")
-        branches, models = [], []
-        for field, query in named.items():
-            if isinstance(query, str):
-                models.append(FieldModel(self._connection, self.name, field))
-                [query] = models[-1].embed([query])
-            keys = _search.query_keys(query)
-            branches.append({"field": field, **keys, "weight": weights.get(field, 1)})
-        search = {
-            **({"branches": branches} if named else _search.hybrid_keys(queries)),
+        search = HybridSearch(self._connection, self.name)
+        keys = {
+            **search.query_keys(queries, weights or {}, max_distance),
             "k": k,
             "fusion": fusion,
             "candidates": candidates,
             "mode": "exact" if exact else None,
             "filter": checked_filter(filter),
             "fields": projection(columns, "attributes"),
+            "offset": offset or None,
+            "groupBy": group_by,
+            "groupSize": group_size,
         }
-        result = self._read("fused", search=_json.request(search))
-        for model in models:
-            model.require_unchanged()
+        result = self._read("fused", search=_json.request(keys))
+        search.require_same_models()
         return result
 
     def embed(self, texts: Iterable[str], *, field: str | None = None) -> np.ndarray[Any, Any]:

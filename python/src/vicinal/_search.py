@@ -52,23 +52,12 @@ class Match:
 def query_keys(query: Query) -> dict[str, object]:
     """The keys of a search or a branch that hold one query."""
     if isinstance(query, Match):
-        return {"match": query.text, **_match_options(query)}
+        return {"match": query.text, **match_options(query)}
     return {"sparse" if isinstance(query, Mapping) else "vector": query}
 
 
-def hybrid_keys(query: object) -> dict[str, object]:
-    """The keys of a hybrid search that hold one text to match and to embed."""
-    if isinstance(query, str):
-        return {"text": query}
-    if not isinstance(query, Match):
-        raise InvalidInputError(
-            f"the query {query!r:.40}; expected a text, a Match, or a dict with a query for each"
-            " of several columns"
-        )
-    return {"text": query.text, **_match_options(query)}
-
-
-def _match_options(query: Match) -> dict[str, object]:
+def match_options(query: Match) -> dict[str, object]:
+    """The keys that say how a text is matched."""
     unit = {"highlight": "code_points"} if query.highlight else {}
     return {"operator": query.operator, **unit}
 

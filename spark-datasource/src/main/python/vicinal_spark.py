@@ -28,6 +28,8 @@ The distance is then the negated score, and `search` has more keywords:
     vector_weight  the same of the vectors
     candidates     how many targets of each ranking are fused; the larger of 100 and k unless given
     rrf_constant   60 unless given
+    text_max_distance, vector_max_distance
+                   the greatest distance in each ranking; that of a text is its negated BM25 score
 """
 
 from __future__ import annotations
@@ -50,7 +52,8 @@ _SCORES = {"mean_distance": "meanDistance", "kth_distance": "kthDistance",
            "lof": "localOutlierFactor"}
 _OPERATORS = {name: name.upper() for name in ("any", "all", "phrase")}
 _FUSIONS = {name: name.upper() for name in ("rrf", "weighted")}
-_OF_TEXTS = ("operator", "fusion", "text_weight", "vector_weight", "candidates", "rrf_constant")
+_OF_TEXTS = ("operator", "fusion", "text_weight", "vector_weight", "candidates", "rrf_constant",
+             "text_max_distance", "vector_max_distance")
 
 
 def _searching(function):
@@ -304,6 +307,10 @@ def _matching(jvm, join, query_text, target_text, search):
                               float(given.get("vector_weight", 1)))
     if "candidates" in given:
         texts = texts.candidates(given["candidates"])
+    if "text_max_distance" in given:
+        texts = texts.textWithin(float(given["text_max_distance"]))
+    if "vector_max_distance" in given:
+        texts = texts.vectorWithin(float(given["vector_max_distance"]))
     return join.matching(texts)
 
 

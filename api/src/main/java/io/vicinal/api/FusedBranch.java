@@ -7,16 +7,20 @@ import java.util.Optional;
  *
  * @param vectorField the field searched
  * @param query the vector whose neighbours are wanted, a text to embed, or the terms to match
- * @param candidates how many neighbours the branch finds, 1..{@value Selection#MAX_K}
+ * @param candidates how many neighbours the branch finds, or how many groups of them in a search
+ *     that groups, 1..{@value Selection#MAX_K}
  * @param weight how much the branch counts, above 0 and at most {@value #MAX_WEIGHT}
  * @param effort how hard an approximate search tries; as hard as the field says if empty
+ * @param maxDistance how far a candidate may be, as in {@link SearchRequest#within}; in a text
+ *     field, the negated least BM25 score. Any distance if empty
  */
 public record FusedBranch(
     String vectorField,
     QueryVector query,
     int candidates,
     double weight,
-    Optional<SearchEffort> effort) {
+    Optional<SearchEffort> effort,
+    Optional<Float> maxDistance) {
   /** The largest weight. */
   public static final int MAX_WEIGHT = 1_000_000;
 
@@ -31,6 +35,21 @@ public record FusedBranch(
           vectorField,
           "weight is " + weight + "; expected a number above 0 and at most " + MAX_WEIGHT);
     }
+    if (maxDistance.isPresent() && !Float.isFinite(maxDistance.get())) {
+      throw refused(
+          vectorField,
+          "maxDistance is " + maxDistance.get() + "; expected a finite number, at most 3.4e38");
+    }
+  }
+
+  /** A branch whose candidates may be at any distance. */
+  public FusedBranch(
+      String vectorField,
+      QueryVector query,
+      int candidates,
+      double weight,
+      Optional<SearchEffort> effort) {
+    this(vectorField, query, candidates, weight, effort, Optional.empty());
   }
 
   /** A branch of weight 1. */
@@ -40,12 +59,17 @@ public record FusedBranch(
 
   /** This branch for another query. */
   public FusedBranch withQuery(QueryVector other) {
-    return new FusedBranch(vectorField, other, candidates, weight, effort);
+    return new FusedBranch(vectorField, other, candidates, weight, effort, maxDistance);
   }
 
   /** This branch with another weight. */
   public FusedBranch weighted(double other) {
-    return new FusedBranch(vectorField, query, candidates, other, effort);
+    return new FusedBranch(vectorField, query, candidates, other, effort, maxDistance);
+  }
+
+  /** This branch among the records at that distance or less, so that it may find none. */
+  public FusedBranch within(float distance) {
+    return new FusedBranch(vectorField, query, candidates, weight, effort, Optional.of(distance));
   }
 
   /** This branch with the width of the index search. */
@@ -59,7 +83,7 @@ public record FusedBranch(
   }
 
   private FusedBranch with(SearchEffort other) {
-    return new FusedBranch(vectorField, query, candidates, weight, Optional.of(other));
+    return new FusedBranch(vectorField, query, candidates, weight, Optional.of(other), maxDistance);
   }
 
   private static VicinalException refused(String vectorField, String what) {

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  * @param filter which records count, in every branch; all if empty
  * @param mode approximate or exact, in every branch
  * @param projection which fields of the neighbours are returned
+ * @param grouping see {@link #groupBy}; if it is present, k and the offset count groups
  */
 public record FusedRequest(
     List<FusedBranch> branches,
@@ -30,7 +31,8 @@ public record FusedRequest(
     int offset,
     Optional<Filter> filter,
     SearchMode mode,
-    Projection projection) {
+    Projection projection,
+    Optional<Grouping> grouping) {
   /** The fewest branches: fewer have nothing to fuse. */
   public static final int MIN_BRANCHES = 2;
 
@@ -46,17 +48,31 @@ public record FusedRequest(
       throw refused(
           branches.size() + " branches to fuse; expected " + MIN_BRANCHES + ".." + MAX_BRANCHES);
     }
+    int groupSize = grouping.map(Grouping::size).orElse(1);
     long candidates = branches.stream().mapToLong(FusedBranch::candidates).sum();
-    if (candidates > Selection.MAX_K) {
+    if (candidates * groupSize > Selection.MAX_K) {
       throw refused(
-          "branches with "
-              + candidates
-              + " candidates together; expected at most "
-              + Selection.MAX_K);
+          "branches with %d candidates together%s; expected at most %d"
+              .formatted(
+                  candidates,
+                  groupSize == 1 ? "" : ", each a group of groupSize " + groupSize,
+                  Selection.MAX_K / groupSize));
     }
     // It knows the ranges of the two, and what they may be together.
     Selection.nearest(k).withOffset(offset);
     requireOneUnit(branches);
+  }
+
+  /** A request that does not group. */
+  public FusedRequest(
+      List<FusedBranch> branches,
+      Fusion fusion,
+      int k,
+      int offset,
+      Optional<Filter> filter,
+      SearchMode mode,
+      Projection projection) {
+    this(branches, fusion, k, offset, filter, mode, projection, Optional.empty());
   }
 
   /** The k best by reciprocal ranks, without a filter, with ids only. */
@@ -97,7 +113,8 @@ public record FusedRequest(
 
   /** The larger of 100 and k, but no more than each of so many branches may find. */
   public static int defaultCandidates(int k, int branches) {
-    return Math.min(Selection.MAX_K / Math.max(1, branches), Math.max(DEFAULT_CANDIDATES, k));
+    int share = Math.max(1, Selection.MAX_K / Math.max(1, branches));
+    return Math.min(share, Math.max(DEFAULT_CANDIDATES, k));
   }
 
   /**
@@ -121,32 +138,56 @@ public record FusedRequest(
 
   /** This request with other branches. */
   public FusedRequest withBranches(List<FusedBranch> others) {
-    return new FusedRequest(others, fusion, k, offset, filter, mode, projection);
+    return new FusedRequest(others, fusion, k, offset, filter, mode, projection, grouping);
   }
 
   /** This request with another fusion. */
   public FusedRequest by(Fusion other) {
-    return new FusedRequest(branches, other, k, offset, filter, mode, projection);
+    return new FusedRequest(branches, other, k, offset, filter, mode, projection, grouping);
   }
 
   /** This request among the records that pass the filter. */
   public FusedRequest where(Filter condition) {
-    return new FusedRequest(branches, fusion, k, offset, Optional.of(condition), mode, projection);
+    return new FusedRequest(
+        branches, fusion, k, offset, Optional.of(condition), mode, projection, grouping);
   }
 
   /** This request for the k neighbours after so many better ones. */
   public FusedRequest offset(int better) {
-    return new FusedRequest(branches, fusion, k, better, filter, mode, projection);
+    return new FusedRequest(branches, fusion, k, better, filter, mode, projection, grouping);
+  }
+
+  /**
+   * This request for the k best groups of records that share the value of an attribute, such as the
+   * chunks of a document.
+   *
+   * <p>Each branch finds as many groups as it has candidates, as {@link SearchRequest#groupBy}
+   * does, and ranks them by their nearest records. These rankings are fused into the scores of the
+   * groups, so a group gains from every branch, even if each has found another of its records. The
+   * records that the branches have found are fused too, and each group returns its best ones.
+   *
+   * @param size at most so many neighbours of each group, from 1
+   */
+  public FusedRequest groupBy(String attribute, int size) {
+    return new FusedRequest(
+        branches,
+        fusion,
+        k,
+        offset,
+        filter,
+        mode,
+        projection,
+        Optional.of(new Grouping(attribute, size)));
   }
 
   /** This request in the given mode. */
   public FusedRequest in(SearchMode searchMode) {
-    return new FusedRequest(branches, fusion, k, offset, filter, searchMode, projection);
+    return new FusedRequest(branches, fusion, k, offset, filter, searchMode, projection, grouping);
   }
 
   /** This request returning the given fields. */
   public FusedRequest returning(Projection fields) {
-    return new FusedRequest(branches, fusion, k, offset, filter, mode, fields);
+    return new FusedRequest(branches, fusion, k, offset, filter, mode, fields, grouping);
   }
 
   /** The searches whose neighbours are fused, in the order of the branches. */
@@ -157,7 +198,8 @@ public record FusedRequest(
                 new SearchRequest(
                     branch.vectorField(),
                     branch.query(),
-                    Selection.nearest(branch.candidates()),
+                    new Selection(
+                        branch.candidates(), 0, branch.maxDistance(), grouping, Optional.empty()),
                     filter,
                     branch.effort(),
                     mode,
@@ -173,6 +215,7 @@ public record FusedRequest(
    *     naming the branch by its number from 0
    */
   public void check(CollectionSchema schema) {
+    grouping.ifPresent(groups -> groups.check(schema));
     List<SearchRequest> searches = searches();
     for (int i = 0; i < searches.size(); i++) {
       try {

@@ -1,23 +1,20 @@
 package io.vicinal.client;
 
-import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Neighbor;
 import io.vicinal.api.NeighborGroup;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.SearchStatistics;
-import io.vicinal.api.internal.search.ValuePath;
-import io.vicinal.arrow.ColumnValues;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.protocol.NearestColumns;
 import io.vicinal.protocol.SearchOptions;
+import io.vicinal.protocol.search.GroupColumn;
 import io.vicinal.protocol.search.HighlightColumn;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.Float4Vector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
@@ -25,15 +22,14 @@ import org.apache.arrow.vector.VectorSchemaRoot;
 final class NeighborRows {
   private final RecordBatches records;
   private final HighlightColumn highlights;
-  private final Optional<Attribute> groupBy;
+  private final Optional<GroupColumn> groupBy;
   private final List<Neighbor> neighbors = new ArrayList<>();
   private final Map<Optional<Object>, List<Neighbor>> groups = new LinkedHashMap<>();
 
   NeighborRows(RecordBatches records, CollectionSchema schema, SearchOptions options) {
     this.records = records;
     this.highlights = NearestColumns.highlights(schema, options);
-    this.groupBy =
-        options.grouping().map(grouping -> ValuePath.of(schema, grouping.attribute()).column());
+    this.groupBy = NearestColumns.group(schema, options);
   }
 
   void add(VectorSchemaRoot batch, int row) {
@@ -42,7 +38,7 @@ final class NeighborRows {
         new Neighbor(records.read(batch, row), distances.get(row), highlights.read(batch, row));
     neighbors.add(neighbor);
     if (groupBy.isPresent()) {
-      Optional<Object> group = group(groupBy.get(), batch, row);
+      Optional<Object> group = groupBy.get().read(batch, row);
       groups.computeIfAbsent(group, value -> new ArrayList<>()).add(neighbor);
     }
   }
@@ -53,12 +49,5 @@ final class NeighborRows {
             .map(group -> new NeighborGroup(group.getKey(), group.getValue()))
             .toList();
     return new SearchResult(neighbors, found, statistics);
-  }
-
-  private static Optional<Object> group(Attribute attribute, VectorSchemaRoot batch, int row) {
-    FieldVector column = NearestColumns.groups(batch);
-    return column.isNull(row)
-        ? Optional.empty()
-        : Optional.of(ColumnValues.read(attribute.type(), column, row));
   }
 }

@@ -13,7 +13,6 @@ import io.vicinal.api.FacetRequest;
 import io.vicinal.api.FacetResult;
 import io.vicinal.api.FederationMember;
 import io.vicinal.api.FusedBranch;
-import io.vicinal.api.FusedNeighbor;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
 import io.vicinal.api.Mutation;
@@ -473,7 +472,12 @@ public final class RemoteCollection implements VectorCollection {
             .map(FieldSuccession::active)
             .orElse(branch.vectorField());
     return new FusedBranch(
-        field, new TextQuery(query.text()), branch.candidates(), branch.weight(), branch.effort());
+        field,
+        new TextQuery(query.text()),
+        branch.candidates(),
+        branch.weight(),
+        branch.effort(),
+        branch.maxDistance());
   }
 
   private FusedResult fuse(FusedRequest request, FusedBatches layout) {
@@ -482,15 +486,8 @@ public final class RemoteCollection implements VectorCollection {
     return connection.attempt(
         Effect.NONE,
         () -> {
-          List<FusedNeighbor> neighbors = new ArrayList<>();
           try (BatchStream batches = BatchStream.open(returning(request.projection()), ticket)) {
-            layout.requireColumns(batches.schema());
-            while (batches.loadNext()) {
-              for (int row = 0; row < batches.root().getRowCount(); row++) {
-                neighbors.add(layout.read(batches.root(), row));
-              }
-            }
-            return new FusedResult(neighbors, FusedBatches.statistics(batches.schema()));
+            return FusedRows.read(batches, layout);
           }
         });
   }

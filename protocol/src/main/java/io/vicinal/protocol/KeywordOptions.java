@@ -3,11 +3,13 @@ package io.vicinal.protocol;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.FusedGroup;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
 import io.vicinal.api.MatchQuery;
 import io.vicinal.api.MatchQuery.Operator;
 import io.vicinal.api.Neighbor;
+import io.vicinal.api.NeighborGroup;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.VicinalException;
@@ -56,8 +58,8 @@ public record KeywordOptions(
       request.check(schema);
       return request;
     }
-    if (options.groupBy() != null || options.mmr() != null) {
-      throw refused("'hybrid' and 'groupBy' or 'mmr'; a hybrid search has neither");
+    if (options.mmr() != null) {
+      throw refused("'hybrid' and 'mmr'; expected one of the two");
     }
     // The largest distance is a negated score, which the field's metric might refuse.
     float farthest = Objects.requireNonNullElse(options.maxDistance(), Float.MAX_VALUE);
@@ -95,14 +97,35 @@ public record KeywordOptions(
     return results;
   }
 
+  /** The neighbors of a group have its distance, so that the distances of a result ascend. */
   private static SearchResult byDistance(FusedResult fused, float farthest) {
-    return new SearchResult(
-        fused.neighbors().stream()
-            // Not −score, which would make −0.0 of the lowest weighted score.
-            .map(each -> new Neighbor(each.record(), (float) (0 - each.score())))
-            .filter(each -> each.distance() <= farthest)
+    if (fused.groups().isEmpty()) {
+      return new SearchResult(
+          fused.neighbors().stream()
+              .filter(each -> distance(each.score()) <= farthest)
+              .map(each -> new Neighbor(each.record(), distance(each.score())))
+              .toList(),
+          fused.statistics());
+    }
+    return SearchResult.ofGroups(
+        fused.groups().stream()
+            .filter(group -> distance(group.score()) <= farthest)
+            .map(KeywordOptions::byDistance)
             .toList(),
         fused.statistics());
+  }
+
+  private static NeighborGroup byDistance(FusedGroup group) {
+    return new NeighborGroup(
+        group.value(),
+        group.neighbors().stream()
+            .map(each -> new Neighbor(each.record(), distance(group.score())))
+            .toList());
+  }
+
+  /** Not −score, which would make −0.0 of the lowest weighted score. */
+  private static float distance(double score) {
+    return (float) (0 - score);
   }
 
   private String textField(CollectionSchema schema) {

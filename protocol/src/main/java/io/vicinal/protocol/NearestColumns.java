@@ -1,14 +1,13 @@
 package io.vicinal.protocol;
 
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.api.Grouping;
-import io.vicinal.api.internal.search.ValuePath;
 import io.vicinal.arrow.ArrowSchemas;
+import io.vicinal.protocol.search.GroupColumn;
 import io.vicinal.protocol.search.HighlightColumn;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
-import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.Float4Vector;
 import org.apache.arrow.vector.IntVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -51,9 +50,6 @@ public final class NearestColumns {
   /** The distance from the query. */
   public static final String DISTANCE = "_distance";
 
-  /** The value that the neighbours of a group share; null if they have none. */
-  public static final String GROUP = "_group";
-
   private NearestColumns() {}
 
   /** The columns of batches of queries. */
@@ -93,7 +89,7 @@ public final class NearestColumns {
     columns.add(new Field(schema.systemColumn(DISTANCE), FieldType.notNullable(float32()), null));
     columns.addAll(ArrowSchemas.records(schema, options.projection()).getFields());
     columns.addAll(highlights(schema, options).fields());
-    options.grouping().ifPresent(grouping -> columns.add(group(schema, grouping)));
+    group(schema, options).ifPresent(column -> columns.add(column.field()));
     return new Schema(columns);
   }
 
@@ -117,14 +113,9 @@ public final class NearestColumns {
     return (Float4Vector) neighbors.getVector(2);
   }
 
-  /** The column {@value #GROUP} of a batch of neighbours that are grouped. */
-  public static FieldVector groups(VectorSchemaRoot neighbors) {
-    return neighbors.getVector(neighbors.getFieldVectors().size() - 1);
-  }
-
-  private static Field group(CollectionSchema schema, Grouping grouping) {
-    Field attribute = ArrowSchemas.attribute(ValuePath.of(schema, grouping.attribute()).column());
-    return new Field(schema.systemColumn(GROUP), attribute.getFieldType(), attribute.getChildren());
+  /** The column of groups in batches of neighbours, if the search groups. */
+  public static Optional<GroupColumn> group(CollectionSchema schema, SearchOptions options) {
+    return options.grouping().map(grouping -> GroupColumn.of(schema, grouping));
   }
 
   private static ArrowType int32() {

@@ -1,19 +1,16 @@
 package io.vicinal.protocol;
 
-import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Neighbor;
 import io.vicinal.api.NeighborGroup;
 import io.vicinal.api.SearchResult;
-import io.vicinal.api.internal.search.ValuePath;
-import io.vicinal.arrow.ColumnValues;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.arrow.TableBatch;
 import io.vicinal.arrow.TableView;
+import io.vicinal.protocol.search.GroupColumn;
 import io.vicinal.protocol.search.HighlightColumn;
 import java.util.List;
 import org.apache.arrow.memory.BufferAllocator;
-import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.Float4Vector;
 import org.apache.arrow.vector.IntVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -23,14 +20,14 @@ import org.jspecify.annotations.Nullable;
 public final class NeighborBatch implements AutoCloseable {
   private final RecordBatches records;
   private final HighlightColumn highlights;
-  private final @Nullable Attribute groupBy;
+  private final @Nullable GroupColumn groupBy;
   private final VectorSchemaRoot root;
   private final TableBatch shown;
 
   private NeighborBatch(
       RecordBatches records,
       HighlightColumn highlights,
-      @Nullable Attribute groupBy,
+      @Nullable GroupColumn groupBy,
       VectorSchemaRoot root,
       TableView view) {
     this.records = records;
@@ -53,10 +50,7 @@ public final class NeighborBatch implements AutoCloseable {
     return new NeighborBatch(
         records,
         NearestColumns.highlights(schema, options),
-        options
-            .grouping()
-            .map(grouping -> ValuePath.of(schema, grouping.attribute()).column())
-            .orElse(null),
+        NearestColumns.group(schema, options).orElse(null),
         VectorSchemaRoot.create(NearestColumns.neighbors(schema, options), allocator),
         view);
   }
@@ -94,15 +88,12 @@ public final class NeighborBatch implements AutoCloseable {
     shown.load();
   }
 
-  private void loadGroups(Attribute attribute, List<SearchResult> results) {
-    FieldVector column = NearestColumns.groups(root);
+  private void loadGroups(GroupColumn column, List<SearchResult> results) {
     int row = 0;
     for (SearchResult result : results) {
       for (NeighborGroup group : result.groups()) {
         for (int end = row + group.neighbors().size(); row < end; row++) {
-          if (group.value().isPresent()) {
-            ColumnValues.write(attribute.type(), column, row, group.value().get());
-          }
+          column.write(root, row, group.value());
         }
       }
     }

@@ -23,6 +23,7 @@ import io.vicinal.protocol.records.SparseDocument;
 import io.vicinal.protocol.search.EffortKeys;
 import io.vicinal.protocol.search.ExamplesDocument;
 import io.vicinal.protocol.search.FieldChoice;
+import io.vicinal.protocol.search.GroupKeys;
 import io.vicinal.protocol.search.MatchKeys;
 import io.vicinal.protocol.search.MmrDocument;
 import java.util.List;
@@ -77,11 +78,7 @@ public record SearchOptions(
   /** Refuses a document without k, and one with the size of groups that there are not. */
   public SearchOptions {
     k = Required.present(k, "k");
-    if (groupSize != null && groupBy == null) {
-      throw new VicinalException(
-          ErrorCode.INVALID_ARGUMENT,
-          "key 'groupSize' without the key 'groupBy'; expected both or none");
-    }
+    GroupKeys.check(groupBy, groupSize);
     if (recommend != null && sparse != null) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
@@ -198,8 +195,7 @@ public record SearchOptions(
 
   /** Which neighbours form groups. */
   public Optional<Grouping> grouping() {
-    return Optional.ofNullable(groupBy)
-        .map(attribute -> new Grouping(attribute, groupSize == null ? 1 : groupSize));
+    return GroupKeys.grouping(groupBy, groupSize);
   }
 
   /** The column that has highlights, if they are asked for. */

@@ -7,6 +7,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.KeywordOptions;
 import io.vicinal.protocol.search.FusedDocument.FusionName;
 import io.vicinal.protocol.search.FusionOptions;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Says which texts a {@link KnnJoin} matches by BM25, and how a join that has vectors too fuses the
@@ -53,20 +54,57 @@ public final class TextMatch {
             constant,
             fusion.textWeight(),
             fusion.vectorWeight(),
-            fusion.candidates()));
+            fusion.candidates(),
+            fusion.textMaxDistance(),
+            fusion.vectorMaxDistance()));
   }
 
   /** This match with the weights of the two rankings in their fusion, each above 0. */
   public TextMatch weights(double text, double vector) {
     return with(
-        new FusionOptions(fusion.fusion(), fusion.constant(), text, vector, fusion.candidates()));
+        new FusionOptions(
+            fusion.fusion(),
+            fusion.constant(),
+            text,
+            vector,
+            fusion.candidates(),
+            fusion.textMaxDistance(),
+            fusion.vectorMaxDistance()));
   }
 
   /** This match fusing so many targets of each ranking; the larger of 100 and k unless set. */
   public TextMatch candidates(int count) {
     return with(
         new FusionOptions(
-            fusion.fusion(), fusion.constant(), fusion.textWeight(), fusion.vectorWeight(), count));
+            fusion.fusion(),
+            fusion.constant(),
+            fusion.textWeight(),
+            fusion.vectorWeight(),
+            count,
+            fusion.textMaxDistance(),
+            fusion.vectorMaxDistance()));
+  }
+
+  /** This match fusing only the targets whose negated BM25 score is at most that. */
+  public TextMatch textWithin(float distance) {
+    return within(distance, fusion.vectorMaxDistance());
+  }
+
+  /** This match fusing only the targets whose vectors are at that distance or less. */
+  public TextMatch vectorWithin(float distance) {
+    return within(fusion.textMaxDistance(), distance);
+  }
+
+  private TextMatch within(@Nullable Float text, @Nullable Float vector) {
+    return with(
+        new FusionOptions(
+            fusion.fusion(),
+            fusion.constant(),
+            fusion.textWeight(),
+            fusion.vectorWeight(),
+            fusion.candidates(),
+            text,
+            vector));
   }
 
   private TextMatch with(FusionOptions other) {
@@ -89,8 +127,8 @@ public final class TextMatch {
     if (!fusion.equals(FusionOptions.DEFAULT)) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          "a fusion, weights or candidates in a join without vectors; name the vector columns of"
-              + " both sides, or leave these out");
+          "a fusion, weights or candidates in a join without vectors, or a limit of one ranking;"
+              + " name the vector columns of both sides, or leave these out");
     }
     return new KeywordOptions(null, operator, null);
   }

@@ -146,6 +146,22 @@ final class KeywordJoinTest {
     assertThat(rows).noneMatch(row -> row.getLong(0) == 24 || row.getLong(0) == 21);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"vec.worded", "worded_directory"})
+  void limitsTheDistancesOfEachRanking(String table) {
+    String join =
+        "SELECT q.id, n.id FROM worded_queries q, LATERAL hybrid_search('%s', q.body, %s, 3,"
+            + " exact => true, %s) n";
+    String noVector = "CAST(NULL AS ARRAY<FLOAT>)";
+    String noText = "text_max_distance => -1000";
+
+    assertThat(spark.rows(join.formatted(table, "q.v", "vector_max_distance => 0")))
+        .isNotEmpty()
+        .hasSameElementsAs(spark.rows(join.formatted(table, noVector, "text_weight => 1")));
+    assertThat(spark.rows(join.formatted(table, "q.v", noText + ", vector_max_distance => 0")))
+        .isEmpty();
+  }
+
   @Test
   void knnJoinAndEntityMatchingFollowRenamedColumns() {
     Dataset<Row> queries =

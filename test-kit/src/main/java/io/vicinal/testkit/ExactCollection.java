@@ -321,19 +321,25 @@ public final class ExactCollection implements VectorCollection {
   @Override
   public synchronized FusedResult searchFused(FusedRequest request) {
     request.check(schema());
+    List<SearchResult> results = request.searches().stream().map(this::search).toList();
+    Comparator<Neighbor> nearest =
+        Comparator.comparing(Neighbor::distance).thenComparing(each -> each.record().id());
     List<List<Neighbor>> branches =
-        request.searches().stream().map(each -> search(each).neighbors()).toList();
+        results.stream().map(each -> each.neighbors().stream().sorted(nearest).toList()).toList();
     Set<RecordId> found = new TreeSet<>();
     branches.forEach(each -> each.forEach(neighbor -> found.add(neighbor.record().id())));
     // A sort keeps the order of equals, which is that of ids.
-    List<FusedNeighbor> best =
+    List<FusedNeighbor> all =
         found.stream()
             .map(id -> fused(id, request, branches))
             .sorted(Comparator.comparingDouble(FusedNeighbor::score).reversed())
-            .skip(request.offset())
-            .limit(request.k())
             .toList();
-    return new FusedResult(best, new SearchStatistics(records.size(), "every record"));
+    SearchStatistics statistics = new SearchStatistics(records.size(), "every record");
+    if (request.grouping().isPresent()) {
+      return FusedResult.ofGroups(ExactFusion.groups(request, results, all), statistics);
+    }
+    return new FusedResult(
+        all.stream().skip(request.offset()).limit(request.k()).toList(), statistics);
   }
 
   private FusedNeighbor fused(RecordId id, FusedRequest request, List<List<Neighbor>> branches) {

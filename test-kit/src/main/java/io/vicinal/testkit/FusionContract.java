@@ -12,8 +12,10 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.FusedBranch;
+import io.vicinal.api.FusedGroup;
 import io.vicinal.api.FusedNeighbor;
 import io.vicinal.api.FusedRequest;
+import io.vicinal.api.FusedResult;
 import io.vicinal.api.Fusion;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
@@ -30,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Searches of several vector fields, fused. */
@@ -59,6 +62,39 @@ interface FusionContract extends DatabaseUnderTest {
           .extracting(FusedNeighbor::score)
           .containsExactly(1.0 / 62 + 1.0 / 61, 1.0 / 61, 1.0 / 62);
     }
+  }
+
+  @Test
+  default void ranksAGroupByAllBranchesEvenIfEachFindsAnotherOfItsRecords() {
+    VectorCollection chunks = create("chunks", PAIRS);
+    List<VectorRecord> records = new ArrayList<>();
+    // Document 0 has more near chunks than a branch has candidates.
+    LongStream.range(10, 60).forEach(id -> records.add(chunk(id, 0, 0, 9)));
+    records.addAll(List.of(chunk(1, 1, 1, 8), chunk(2, 1, 8, 1), chunk(3, 2, 9, 0)));
+    chunks.upsert(records);
+    FusedRequest request = near(2, 2).groupBy("number", 2);
+
+    List<FusedGroup> found = chunks.searchFused(request).groups();
+
+    assertThat(found).extracting(group -> group.value().orElseThrow()).containsExactly(1L, 2L, 0L);
+    assertThat(found).extracting(FusedGroup::score).containsExactly(2.0 / 62, 1.0 / 61, 1.0 / 61);
+    assertThat(found)
+        .extracting(group -> idsOf(group.neighbors()))
+        .containsExactly(ids(2, 1), ids(3), ids(10, 11));
+    assertThat(chunks.searchFused(request.offset(1)).groups()).isEqualTo(found.subList(1, 3));
+  }
+
+  @Test
+  default void findsNothingBeyondTheLargestDistancesOfItsBranches() {
+    VectorCollection pairs = pairs();
+    FusedBranch far = FusedBranch.of("a", DenseVector.of(-50), 10).within(1);
+    FusedBranch near = FusedBranch.of("b", DenseVector.of(0), 10).within(1);
+
+    assertThat(idsOf(pairs.searchFused(FusedRequest.of(9, far, near)).neighbors()))
+        .isEqualTo(ids(2, 4));
+    assertThat(pairs.searchFused(FusedRequest.of(9, far, far)).neighbors()).isEmpty();
+    assertThat(pairs.searchFused(FusedRequest.of(9, far, far).groupBy("number", 1)).groups())
+        .isEmpty();
   }
 
   @Test
@@ -259,9 +295,10 @@ interface FusionContract extends DatabaseUnderTest {
               exact.upsert(records);
               for (int i = 0; i < 40; i++) {
                 FusedRequest request = any(schema, random);
-                assertThat(collection.searchFused(request).neighbors())
-                    .as("" + request)
-                    .isEqualTo(exact.searchFused(request).neighbors());
+                FusedResult found = collection.searchFused(request);
+                FusedResult expected = exact.searchFused(request);
+                assertThat(found.neighbors()).as("" + request).isEqualTo(expected.neighbors());
+                assertThat(found.groups()).as("" + request).isEqualTo(expected.groups());
               }
             });
   }
@@ -328,6 +365,10 @@ interface FusionContract extends DatabaseUnderTest {
         Map.of("number", id));
   }
 
+  private static VectorRecord chunk(long id, long document, float a, float b) {
+    return new VectorRecord(RecordId.of(id), pair(id, a, b).vectors(), Map.of("number", document));
+  }
+
   private static Optional<BranchRank> place(int rank, float distance) {
     return Optional.of(new BranchRank(rank, distance));
   }
@@ -340,7 +381,8 @@ interface FusionContract extends DatabaseUnderTest {
             "x", VectorGenerator.grid(schema.vectorField("x").dimension(), random),
             "y", VectorGenerator.grid(schema.vectorField("y").dimension(), random),
             "z", VectorGenerator.grid(schema.vectorField("z").dimension(), random)),
-        Map.of("number", id));
+        // Groups of very different sizes, and one without a value.
+        id % 17 == 0 ? Map.of() : Map.of("number", id < 80 ? 0 : id / 3));
   }
 
   private static FusedRequest any(CollectionSchema schema, SplittableRandom random) {
@@ -348,9 +390,10 @@ interface FusionContract extends DatabaseUnderTest {
     for (int i = random.nextInt(2, 6); i > 0; i--) {
       VectorField field = schema.vectorFields().get(random.nextInt(3));
       DenseVector query = VectorGenerator.grid(field.dimension(), random);
-      branches.add(
+      FusedBranch branch =
           FusedBranch.of(field.name(), query, random.nextInt(1, 60))
-              .weighted(random.nextInt(1, 9) / 4.0));
+              .weighted(random.nextInt(1, 9) / 4.0);
+      branches.add(random.nextInt(3) == 0 ? branch.within(random.nextInt(6)) : branch);
     }
     FusedRequest request =
         FusedRequest.of(random.nextInt(1, 40), branches.toArray(FusedBranch[]::new))
@@ -358,9 +401,12 @@ interface FusionContract extends DatabaseUnderTest {
             .offset(random.nextInt(10))
             .in(SearchMode.EXACT)
             .returning(Projection.ALL);
+    if (random.nextBoolean()) {
+      request = request.groupBy("number", random.nextInt(1, 5));
+    }
     return random.nextBoolean()
         ? request
-        : request.where(FilterParser.parse("number < " + random.nextInt(250)));
+        : request.where(FilterParser.parse("number < " + random.nextInt(80)));
   }
 
   private static List<RecordId> idsOf(List<FusedNeighbor> neighbors) {

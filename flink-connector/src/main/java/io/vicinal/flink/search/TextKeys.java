@@ -30,9 +30,20 @@ final class TextKeys {
       ConfigOptions.key("vector-weight").doubleType().noDefaultValue();
   private static final ConfigOption<Integer> CANDIDATES =
       ConfigOptions.key("candidates").intType().noDefaultValue();
+  private static final ConfigOption<Float> TEXT_MAX_DISTANCE =
+      ConfigOptions.key("text-max-distance").floatType().noDefaultValue();
+  private static final ConfigOption<Float> VECTOR_MAX_DISTANCE =
+      ConfigOptions.key("vector-max-distance").floatType().noDefaultValue();
 
   private static final List<String> OF_FUSION =
-      Stream.of(FUSION, CONSTANT, TEXT_WEIGHT, VECTOR_WEIGHT, CANDIDATES)
+      Stream.of(
+              FUSION,
+              CONSTANT,
+              TEXT_WEIGHT,
+              VECTOR_WEIGHT,
+              CANDIDATES,
+              TEXT_MAX_DISTANCE,
+              VECTOR_MAX_DISTANCE)
           .map(ConfigOption::key)
           .toList();
 
@@ -78,7 +89,9 @@ final class TextKeys {
         keys.get(CONSTANT),
         keys.get(TEXT_WEIGHT),
         keys.get(VECTOR_WEIGHT),
-        keys.get(CANDIDATES));
+        keys.get(CANDIDATES),
+        keys.get(TEXT_MAX_DISTANCE),
+        keys.get(VECTOR_MAX_DISTANCE));
   }
 
   private static void refuseAny(Map<String, String> map, List<String> keys, String search) {

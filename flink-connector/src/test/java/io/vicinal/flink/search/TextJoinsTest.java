@@ -175,6 +175,18 @@ final class TextJoinsTest {
   }
 
   @Test
+  void limitsTheDistancesOfEachRanking() {
+    FusedBranch nothing = FusedBranch.of("body", MatchQuery.of(""), 4);
+    List<Row> expected = new ArrayList<>(fused(0, Fusion.RRF, nothing, near(4).within(1)));
+    expected.addAll(fused(2, Fusion.RRF, nothing, near(1).within(1)));
+    String keys = ", 'field': 'v', 'text-max-distance': -1000, 'vector-max-distance': 1";
+
+    assertThat(join("search_now", keys, "q.words, q.v, 3"))
+        .isNotEmpty()
+        .containsExactlyInAnyOrderElementsOf(expected);
+  }
+
+  @Test
   void letsTheNodeEmbedTheText() {
     List<Row> expected = new ArrayList<>();
     Map.of(0, "whale AND \"storms", 1, "whales", 4, "the")

@@ -5,13 +5,16 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.BranchRank;
+import io.vicinal.api.FusedGroup;
 import io.vicinal.api.FusedNeighbor;
 import io.vicinal.api.FusedResult;
+import io.vicinal.api.Grouping;
 import io.vicinal.api.ScalarType;
 import io.vicinal.protocol.json.LazyList;
 import io.vicinal.protocol.records.RecordCodec;
 import io.vicinal.protocol.records.ValueJson;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -20,12 +23,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param neighbors the best first: {@code {"id": 1, "score": 0.03, "branches": [{"rank": 1,
  *     "distance": 0.5}, null], "attributes": {…}}}, with a null for a branch that did not find it
+ * @param groups the same neighbours in their groups, in place of those; absent unless the search
+ *     groups
  * @param distanceComputations number of distances computed
  * @param plan how the searches went; its wording may change
  * @param read which shards answered, and how; absent unless asked for
  */
 public record FusedAnswer(
-    Iterator<JsonNode> neighbors,
+    @Nullable Iterator<JsonNode> neighbors,
+    @Nullable Iterator<GroupAnswer> groups,
     long distanceComputations,
     String plan,
     @Nullable ReportDocument read) {
@@ -34,14 +40,36 @@ public record FusedAnswer(
   private static final String RANK = "rank";
   private static final String DISTANCE = "distance";
 
+  /**
+   * The neighbours that share a value.
+   *
+   * @param score that of the group
+   */
+  public record GroupAnswer(JsonNode value, double score, Iterator<JsonNode> neighbors) {}
+
   /** The answer of a search in a collection that the codec writes the records of. */
-  public static FusedAnswer of(FusedResult result, RecordCodec codec) {
+  public static FusedAnswer of(FusedResult result, Optional<Grouping> grouping, RecordCodec codec) {
     return new FusedAnswer(
-        new LazyList<FusedNeighbor, JsonNode>(
-            result.neighbors().iterator(), neighbor -> encode(neighbor, codec)),
+        grouping.isEmpty() ? encode(result.neighbors(), codec) : null,
+        grouping.map(by -> encode(result.groups(), by, codec)).orElse(null),
         result.statistics().distanceComputations(),
         result.statistics().plan(),
         result.statistics().read().map(ReportDocument::of).orElse(null));
+  }
+
+  private static Iterator<GroupAnswer> encode(
+      List<FusedGroup> groups, Grouping grouping, RecordCodec codec) {
+    return new LazyList<FusedGroup, GroupAnswer>(
+        groups.iterator(),
+        group ->
+            new GroupAnswer(
+                codec.encodeValue(grouping.attribute(), group.value()),
+                group.score(),
+                encode(group.neighbors(), codec)));
+  }
+
+  private static Iterator<JsonNode> encode(List<FusedNeighbor> neighbors, RecordCodec codec) {
+    return new LazyList<FusedNeighbor, JsonNode>(neighbors.iterator(), each -> encode(each, codec));
   }
 
   private static ObjectNode encode(FusedNeighbor neighbor, RecordCodec codec) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.vicinal.api.BranchRank;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.FusedBranch;
+import io.vicinal.api.FusedGroup;
 import io.vicinal.api.FusedNeighbor;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.SearchStatistics;
@@ -31,7 +32,8 @@ import org.apache.arrow.vector.types.pojo.Schema;
  *
  * <pre>
  * _score: float64, of each branch _rank_0: int32 and _distance_0: float32, which are null where
- * it did not find the neighbour, id, the fields projected, and any {@link HighlightColumn}
+ * it did not find the neighbour, id, the fields projected, any {@link HighlightColumn} and,
+ * where they are grouped, _group_score: float64 and the {@link GroupColumn}
  * </pre>
  *
  * <p>How the search went is in the metadata of the schema. Immutable; the batches are the caller's.
@@ -40,6 +42,7 @@ public final class FusedBatches {
   /** The column of scores. */
   public static final String SCORE = "_score";
 
+  private static final String GROUP_SCORE = "_group_score";
   private static final String RANK = "_rank_";
   private static final String DISTANCE = "_distance_";
   private static final String COMPUTATIONS = "vicinal.distance-computations";
@@ -49,6 +52,7 @@ public final class FusedBatches {
   private final CollectionSchema collection;
   private final RecordBatches records;
   private final HighlightColumn highlights;
+  private final Optional<GroupColumn> groups;
   private final int branches;
 
   private FusedBatches(CollectionSchema collection, FusedRequest request) {
@@ -62,6 +66,7 @@ public final class FusedBatches {
                 .map(FusedBranch::vectorField)
                 .distinct()
                 .toList());
+    this.groups = request.grouping().map(grouping -> GroupColumn.of(collection, grouping));
     this.branches = request.branches().size();
   }
 
@@ -73,11 +78,7 @@ public final class FusedBatches {
   /** The columns, and how the search went. */
   public Schema schema(SearchStatistics statistics) {
     List<Field> columns = new ArrayList<>();
-    columns.add(
-        new Field(
-            collection.systemColumn(SCORE),
-            FieldType.notNullable(real(FloatingPointPrecision.DOUBLE)),
-            null));
+    columns.add(score(SCORE));
     for (int branch = 0; branch < branches; branch++) {
       ArrowType rank = new ArrowType.Int(Integer.SIZE, true);
       columns.add(
@@ -89,6 +90,7 @@ public final class FusedBatches {
     }
     columns.addAll(records.schema().getFields());
     columns.addAll(highlights.fields());
+    groups.ifPresent(group -> columns.addAll(List.of(score(GROUP_SCORE), group.field())));
     Map<String, String> metadata = new HashMap<>();
     metadata.put(COMPUTATIONS, Long.toString(statistics.distanceComputations()));
     metadata.put(PLAN, statistics.plan());
@@ -96,6 +98,15 @@ public final class FusedBatches {
         .read()
         .ifPresent(read -> metadata.put(READ, Json.writeString(ReportDocument.of(read))));
     return new Schema(columns, metadata);
+  }
+
+  private Field score(String name) {
+    FieldType type = FieldType.notNullable(real(FloatingPointPrecision.DOUBLE));
+    return new Field(collection.systemColumn(name), type, null);
+  }
+
+  private Float8Vector scores(VectorSchemaRoot batch, String name) {
+    return (Float8Vector) batch.getVector(collection.systemColumn(name));
   }
 
   /** Refuses a response in which the records have other columns; see {@link ResponseColumns}. */
@@ -119,7 +130,7 @@ public final class FusedBatches {
    * sets the row count after the last.
    */
   public void write(VectorSchemaRoot batch, int row, FusedNeighbor neighbor) {
-    ((Float8Vector) batch.getVector(collection.systemColumn(SCORE))).setSafe(row, neighbor.score());
+    scores(batch, SCORE).setSafe(row, neighbor.score());
     for (int branch = 0; branch < branches; branch++) {
       Optional<BranchRank> place = neighbor.branches().get(branch);
       if (place.isPresent()) {
@@ -131,6 +142,20 @@ public final class FusedBatches {
     }
     records.write(batch, row, neighbor.record());
     highlights.write(batch, row, neighbor.highlights());
+  }
+
+  /** Adds its group to the row of a neighbour. */
+  public void write(VectorSchemaRoot batch, int row, FusedGroup group) {
+    scores(batch, GROUP_SCORE).setSafe(row, group.score());
+    groups.orElseThrow().write(batch, row, group.value());
+  }
+
+  /** The group of a row, without its neighbours; empty if the search does not group. */
+  public Optional<FusedGroup> readGroup(VectorSchemaRoot batch, int row) {
+    return groups.map(
+        column ->
+            new FusedGroup(
+                column.read(batch, row), scores(batch, GROUP_SCORE).get(row), List.of()));
   }
 
   /** The neighbour in a row. */
@@ -145,7 +170,7 @@ public final class FusedBatches {
               ? Optional.empty()
               : Optional.of(new BranchRank(ranks.get(row), distances.get(row))));
     }
-    double score = ((Float8Vector) batch.getVector(collection.systemColumn(SCORE))).get(row);
+    double score = scores(batch, SCORE).get(row);
     return new FusedNeighbor(records.read(batch, row), score, places, highlights.read(batch, row));
   }
 

@@ -7,11 +7,13 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.FusedBranch;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.Fusion;
+import io.vicinal.api.Grouping;
 import io.vicinal.api.MatchQuery.Operator;
 import io.vicinal.api.OffsetUnit;
 import io.vicinal.api.Projection;
 import io.vicinal.api.QueryVector;
 import io.vicinal.api.SearchMode;
+import io.vicinal.api.Selection;
 import io.vicinal.api.SparseVector;
 import io.vicinal.api.TextQuery;
 import io.vicinal.api.VicinalException;
@@ -38,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  * @param fusion how their neighbours become one list; rrf if absent
  * @param constant that of rrf; 60 if absent
  * @param k number of neighbours wanted
- * @param offset how many better neighbours are left out before the k; 0 if absent. With one, each
- *     branch says how many candidates it finds
+ * @param offset how many better neighbours are left out before the k; 0 if absent. A page that ends
+ *     beyond the default of the candidates needs that key
  * @param filter a condition in SQL, for every branch; none if absent
  * @param mode of every branch; approximate if absent
  * @param fields what is returned of each neighbour, only the id if absent
@@ -49,6 +51,10 @@ import org.jspecify.annotations.Nullable;
  * @param textField where it is matched; the only column with a text index if absent
  * @param vectorField where its vector is searched; the only field with a model if absent
  * @param operator which records match it; those with any term if absent
+ * @param textMaxDistance the largest distance in the keyword branch of that text; any if absent
+ * @param vectorMaxDistance the same in its vector branch
+ * @param groupBy the attribute whose values neighbours are grouped by; they are not if absent
+ * @param groupSize at most so many neighbours of each group; 1 if absent
  */
 public record FusedDocument(
     @Nullable List<BranchDocument> branches,
@@ -64,7 +70,11 @@ public record FusedDocument(
     @Nullable String text,
     @Nullable String textField,
     @Nullable String vectorField,
-    @Nullable Operator operator) {
+    @Nullable Operator operator,
+    @Nullable Float textMaxDistance,
+    @Nullable Float vectorMaxDistance,
+    @Nullable String groupBy,
+    @Nullable Integer groupSize) {
 
   /** Refuses a document without a query or k, and a constant of another fusion than rrf. */
   public FusedDocument {
@@ -73,10 +83,15 @@ public record FusedDocument(
     }
     if (branches != null) {
       branches = Required.elements(branches, "branches");
-      if (textField != null || vectorField != null || operator != null) {
+      if (textField != null || vectorField != null || MatchKeys.isChosen(operator)) {
         throw refused(
             "key 'textField', 'vectorField' or 'operator' beside 'branches'; expected 'field' and"
                 + " 'operator' in each branch");
+      }
+      if (textMaxDistance != null || vectorMaxDistance != null) {
+        throw refused(
+            "key 'textMaxDistance' or 'vectorMaxDistance' beside 'branches'; expected 'maxDistance'"
+                + " in each branch");
       }
       if (highlight != null && branches.stream().allMatch(branch -> branch.match() == null)) {
         throw refused(
@@ -85,6 +100,7 @@ public record FusedDocument(
     }
     k = Required.present(k, "k");
     fusion(fusion, constant);
+    GroupKeys.check(groupBy, groupSize);
   }
 
   /** The document of a request. */
@@ -104,7 +120,11 @@ public record FusedDocument(
         null,
         null,
         null,
-        null);
+        null,
+        null,
+        null,
+        request.grouping().map(Grouping::attribute).orElse(null),
+        request.grouping().map(Grouping::size).orElse(null));
   }
 
   /**
@@ -116,16 +136,20 @@ public record FusedDocument(
     List<FusedBranch> read = new ArrayList<>();
     List<BranchDocument> written =
         text == null ? Required.present(branches, "branches") : branchesOf(text, schema);
+    Optional<Grouping> grouping = GroupKeys.grouping(groupBy, groupSize);
+    int lists = written.size() * Math.min(Selection.MAX_K, grouping.map(Grouping::size).orElse(1));
     int defaultCandidates =
-        candidates == null ? FusedRequest.defaultCandidates(k, written.size()) : candidates;
+        candidates == null ? FusedRequest.defaultCandidates(k, lists) : candidates;
+    // Beyond this end, a default would depend on the page, and pages of different lists overlap.
+    int pagesEnd = FusedRequest.defaultCandidates(1, lists);
+    boolean isLatePage = offset != null && offset > 0 && (long) offset + k > pagesEnd;
     for (BranchDocument branch : written) {
       String owner = "branch " + read.size();
-      if (offset != null && offset > 0 && candidates == null && branch.candidates() == null) {
-        // A default would depend on k, and pages of different lists overlap.
+      if (isLatePage && candidates == null && branch.candidates() == null) {
         throw refused(
-            owner
-                + ": no key 'candidates' in a search with the key 'offset'; expected one,"
-                + " the same for every page");
+            ("%s: no key 'candidates' in a search whose 'offset' and 'k' exceed %d together;"
+                    + " expected one, the same for every page")
+                .formatted(owner, pagesEnd));
       }
       read.add(branch.toBranch(schema, owner, defaultCandidates, highlight));
     }
@@ -136,7 +160,8 @@ public record FusedDocument(
         offset == null ? 0 : offset,
         Optional.ofNullable(filter).map(FilterParser::parse),
         mode == null ? SearchMode.APPROXIMATE : mode,
-        fields == null ? Projection.ID_ONLY : fields);
+        fields == null ? Projection.ID_ONLY : fields,
+        grouping);
   }
 
   /** The fusion of the two keys, either of which may be absent. */
@@ -144,7 +169,8 @@ public record FusedDocument(
     if (name != FusionName.WEIGHTED) {
       return constant == null ? Fusion.RRF : new Fusion.ReciprocalRank(constant);
     }
-    if (constant != null) {
+    // Generated clients always send the default.
+    if (constant != null && !Fusion.RRF.equals(new Fusion.ReciprocalRank(constant))) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           "key 'constant' with the fusion 'weighted'; expected it with 'rrf' only");
@@ -157,8 +183,31 @@ public record FusedDocument(
     String embedded = vectorField == null ? DefaultFields.hybridVector(schema) : vectorField;
     return List.of(
         new BranchDocument(
-            matched, null, null, null, query, operator, null, null, null, null, null),
-        new BranchDocument(embedded, null, null, query, null, null, null, null, null, null, null));
+            matched,
+            null,
+            null,
+            null,
+            query,
+            operator,
+            null,
+            null,
+            null,
+            null,
+            null,
+            textMaxDistance),
+        new BranchDocument(
+            embedded,
+            null,
+            null,
+            query,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            vectorMaxDistance));
   }
 
   private static VicinalException refused(String message) {
@@ -188,6 +237,7 @@ public record FusedDocument(
    * @param weight how much the branch counts; 1 if absent
    * @param ef width of the index search; as wide as the field says if absent
    * @param recallTarget in place of ef: as wide as finds that share of the true neighbours
+   * @param maxDistance how far a candidate may be; any distance if absent
    */
   public record BranchDocument(
       @Nullable String field,
@@ -200,7 +250,8 @@ public record FusedDocument(
       @Nullable Integer candidates,
       @Nullable Double weight,
       @Nullable Integer ef,
-      @Nullable Double recallTarget) {
+      @Nullable Double recallTarget,
+      @Nullable Float maxDistance) {
     /** Refuses a document without a query, and one with two. */
     public BranchDocument {
       if (Stream.of(vector != null, sparse != null, text != null, match != null)
@@ -226,7 +277,8 @@ public record FusedDocument(
           branch.candidates(),
           branch.weight(),
           EffortKeys.ef(branch.effort()),
-          EffortKeys.recallTarget(branch.effort()));
+          EffortKeys.recallTarget(branch.effort()),
+          branch.maxDistance().orElse(null));
     }
 
     FusedBranch toBranch(
@@ -240,7 +292,8 @@ public record FusedDocument(
           query,
           candidates == null ? defaultCandidates : candidates,
           weight == null ? 1 : weight,
-          of(owner, () -> EffortKeys.effort(ef, recallTarget)));
+          of(owner, () -> EffortKeys.effort(ef, recallTarget)),
+          Optional.ofNullable(maxDistance));
     }
 
     private QueryVector query(String owner, @Nullable OffsetUnit unit) {

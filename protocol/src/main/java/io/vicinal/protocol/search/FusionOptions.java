@@ -3,13 +3,16 @@ package io.vicinal.protocol.search;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.FusedBranch;
 import io.vicinal.api.FusedRequest;
+import io.vicinal.api.Grouping;
 import io.vicinal.api.MatchQuery;
 import io.vicinal.api.SearchRequest;
+import io.vicinal.api.Selection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.search.FusedDocument.FusionName;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,16 +23,21 @@ import org.jspecify.annotations.Nullable;
  * @param textWeight how much the matches count; 1 if absent
  * @param vectorWeight how much the neighbors count; 1 if absent
  * @param candidates how many records each of the two finds; the larger of 100 and k if absent
+ * @param textMaxDistance the negated least BM25 score of a match; any score counts if absent
+ * @param vectorMaxDistance how far a neighbor may be; any distance if absent
  */
 public record FusionOptions(
     @Nullable FusionName fusion,
     @Nullable Integer constant,
     @Nullable Double textWeight,
     @Nullable Double vectorWeight,
-    @Nullable Integer candidates)
+    @Nullable Integer candidates,
+    @Nullable Float textMaxDistance,
+    @Nullable Float vectorMaxDistance)
     implements Serializable {
   /** Reciprocal ranks of equal weight. */
-  public static final FusionOptions DEFAULT = new FusionOptions(null, null, null, null, null);
+  public static final FusionOptions DEFAULT =
+      new FusionOptions(null, null, null, null, null, null, null);
 
   private static final long serialVersionUID = 1L;
   private static final int BRANCHES = 2;
@@ -40,6 +48,8 @@ public record FusionOptions(
     FusedDocument.fusion(fusion, constant);
     checkWeight("text", textWeight);
     checkWeight("vector", vectorWeight);
+    checkDistance("text", textMaxDistance);
+    checkDistance("vector", vectorMaxDistance);
     if (candidates != null && (candidates < 1 || candidates > MAX_CANDIDATES)) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
@@ -56,18 +66,33 @@ public record FusionOptions(
     }
   }
 
+  private static void checkDistance(String branch, @Nullable Float distance) {
+    if (distance != null && !Float.isFinite(distance)) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "the largest %s distance is %s; expected a finite number".formatted(branch, distance));
+    }
+  }
+
   /**
    * The hybrid search of one query.
    *
    * @param nearest the search of its vector, which is empty if it has none
    */
   public FusedRequest request(SearchRequest nearest, String textField, MatchQuery text) {
+    Selection selection = nearest.selection();
+    int lists = BRANCHES * selection.grouping().map(Grouping::size).orElse(1);
     int found =
         Objects.requireNonNullElse(
-            candidates, FusedRequest.defaultCandidates(nearest.selection().depth(), BRANCHES));
+            candidates, FusedRequest.defaultCandidates(selection.offset() + selection.k(), lists));
     FusedBranch matches =
-        FusedBranch.of(textField, text, found)
-            .weighted(Objects.requireNonNullElse(textWeight, 1.0));
+        new FusedBranch(
+            textField,
+            text,
+            found,
+            Objects.requireNonNullElse(textWeight, 1.0),
+            Optional.empty(),
+            Optional.ofNullable(textMaxDistance));
     // A text without terms finds nothing, and so stands for a missing vector.
     FusedBranch neighbors =
         nearest.vector().dimension() == 0
@@ -77,14 +102,16 @@ public record FusionOptions(
                 nearest.vector(),
                 found,
                 Objects.requireNonNullElse(vectorWeight, 1.0),
-                nearest.effort());
+                nearest.effort(),
+                Optional.ofNullable(vectorMaxDistance));
     return new FusedRequest(
         List.of(matches, neighbors),
         FusedDocument.fusion(fusion, constant),
         nearest.k(),
-        nearest.selection().offset(),
+        selection.offset(),
         nearest.filter(),
         nearest.mode(),
-        nearest.projection());
+        nearest.projection(),
+        selection.grouping());
   }
 }

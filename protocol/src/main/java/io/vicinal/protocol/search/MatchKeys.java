@@ -20,12 +20,17 @@ public final class MatchKeys {
   /** Refuses an operator or highlights without a text. */
   public static void check(
       @Nullable String match, @Nullable Operator operator, @Nullable OffsetUnit highlight) {
-    if (match == null && (operator != null || highlight != null)) {
+    if (match == null && (isChosen(operator) || highlight != null)) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           "key '%s' without the key 'match'; add it, or leave both out"
-              .formatted(operator != null ? "operator" : "highlight"));
+              .formatted(isChosen(operator) ? "operator" : "highlight"));
     }
+  }
+
+  /** Whether an operator is another than the default, which generated clients always send. */
+  static boolean isChosen(@Nullable Operator operator) {
+    return operator != null && operator != Operator.ANY;
   }
 
   /** The query; any term matches unless an operator says otherwise. */

@@ -43,10 +43,11 @@ class FusedDocumentTest {
   @Test
   void readsTheRequestsThatItWrites() {
     FusedRequest request =
-        FusedRequest.of(10, V, W.weighted(0.1).withEf(9), V.withRecallTarget(0.9));
+        FusedRequest.of(10, V, W.weighted(0.1).withEf(9).within(0.25f), V.withRecallTarget(0.9));
 
     assertSame(request);
     assertSame(request.by(Fusion.WEIGHTED));
+    assertSame(request.groupBy("id", 3));
     assertSame(
         request
             .by(new Fusion.ReciprocalRank(1))
@@ -93,6 +94,8 @@ class FusedDocumentTest {
   @Test
   void asksForTheCandidatesOfAPage() {
     refuses("{" + BRANCHES + ", 'k': 90, 'offset': 20}", "branch 0", "'candidates'", "'offset'");
+    assertThat(candidates("'k': 80, 'offset': 20")).containsExactly(100, 100);
+    assertThat(candidates("'k': 5, 'groupBy': 'id', 'groupSize': 1000")).containsExactly(50, 50);
     assertThat(candidates("'k': 90, 'offset': 0")).containsExactly(100, 100);
     String branches = BRANCHES.replace("'vector'", "'candidates': 7, 'vector'");
     assertThat(read("{" + branches + ", 'k': 90, 'offset': 20}").toRequest(SCHEMA).branches())
@@ -114,6 +117,11 @@ class FusedDocumentTest {
     refuses(
         "{'branches': [{'field': 'w', 'vector': ['x']}], 'k': 5}", "branch 0", "component 0", "x");
     refuses("{'branches': [{'field': 'w', 'vector': [1]}], 'k': 5}", "1 branches", "2..16");
+    refuses("{" + BRANCHES + ", 'k': 5, 'groupSize': 2}", "without the key 'groupBy'");
+    refuses("{" + BRANCHES + ", 'k': 5, 'textMaxDistance': -1}", "'maxDistance' in each branch");
+    refuses(
+        "{" + BRANCHES + ", 'k': 5, 'groupBy': 'id', 'groupSize': 100, 'candidates': 501}",
+        "1002 candidates together, each a group of groupSize 100; expected at most 1000");
     refuses("{" + BRANCHES + ", 'k': 0}", "k is 0");
     refuses("{" + BRANCHES + ", 'k': 100001}", "k is 100001");
     refuses(

@@ -7,6 +7,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.FederationMember;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
+import io.vicinal.api.Grouping;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.PageRequest;
 import io.vicinal.api.Projection;
@@ -106,6 +107,7 @@ record FederatedCollection(
   @Override
   public FusedResult searchFused(FusedRequest request) {
     request.check(schema());
+    requireUngrouped(request.grouping());
     check(request.filter());
     FusedRequest resolved = request.resolve(this);
     List<SearchRequest> asked = Highlighting.of(resolved, schema()).plain(resolved).searches();
@@ -115,11 +117,15 @@ record FederatedCollection(
   }
 
   private SearchRequest forMembers(SearchRequest request) {
-    if (request.selection().grouping().isPresent()) {
-      throw refused("cannot group neighbours; expected a search without groupBy");
-    }
+    requireUngrouped(request.selection().grouping());
     check(request.filter());
     return MemberAnswers.forMembers(request, schema());
+  }
+
+  private void requireUngrouped(Optional<Grouping> grouping) {
+    if (grouping.isPresent()) {
+      throw refused("cannot group neighbours; expected a search without groupBy");
+    }
   }
 
   /** Here, so that a mistake of the caller does not pass for a failure of the members. */

@@ -89,7 +89,7 @@ final class SearchRoutes {
     CollectionSchema schema = collection.schema();
     FusedRequest request = document.toRequest(schema);
     FusedResult result = collection.searchFused(request);
-    exchange.stream(FusedAnswer.of(result, new RecordCodec(schema)));
+    exchange.stream(FusedAnswer.of(result, request.grouping(), new RecordCodec(schema)));
   }
 
   private void embed(Exchange exchange) {

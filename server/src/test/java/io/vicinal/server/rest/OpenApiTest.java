@@ -204,6 +204,7 @@ class OpenApiTest {
           Map.entry("FusedSearch", FusedDocument.class),
           Map.entry("FusedBranch", FusedDocument.BranchDocument.class),
           Map.entry("FusedAnswer", FusedAnswer.class),
+          Map.entry("FusedGroup", FusedAnswer.GroupAnswer.class),
           Map.entry("SparseField", CollectionDocument.SparseFieldDocument.class),
           Map.entry("SparseVector", SparseDocument.class),
           Map.entry("Problem", Problem.class));

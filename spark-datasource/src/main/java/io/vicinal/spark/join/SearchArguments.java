@@ -130,7 +130,9 @@ final class SearchArguments {
         constant,
         arguments.number("text_weight").orElse(null),
         arguments.number("vector_weight").orElse(null),
-        arguments.integer("candidates").orElse(null));
+        arguments.integer("candidates").orElse(null),
+        arguments.number("text_max_distance").map(Double::floatValue).orElse(null),
+        arguments.number("vector_max_distance").map(Double::floatValue).orElse(null));
   }
 
   private Expression queryVector() {

@@ -17,7 +17,7 @@ public enum SearchFunction {
   HYBRID_SEARCH(
       "table query_text query_vector num_results text_column vector_column filter max_distance"
           + " operator fusion text_weight vector_weight candidates rrf_constant exact ef"
-          + " recall_target");
+          + " recall_target text_max_distance vector_max_distance");
 
   private final String parameters;
 

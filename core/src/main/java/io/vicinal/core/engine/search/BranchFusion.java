@@ -3,42 +3,44 @@ package io.vicinal.core.engine.search;
 import io.vicinal.api.BranchRank;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.Fusion;
-import io.vicinal.api.RecordId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
-/**
- * Scores the rows that the branches of a hybrid search found, as {@link Fusion} defines. The
- * branches are added in their order, because the sums of doubles depend on it. For one thread.
- */
+/** Scores what the branches of a hybrid search found, as {@link Fusion} defines. */
 final class BranchFusion {
-  private final FusedRequest request;
-  private final Map<RecordId, HybridHit> fused = new HashMap<>();
+  private BranchFusion() {}
 
-  BranchFusion(FusedRequest request) {
-    this.request = request;
-  }
-
-  /** Adds the rows that a branch found in the whole collection, nearest first. */
-  void add(int branch, List<Hit> hits) {
-    double weight = request.branches().get(branch).weight();
-    for (int i = 0; i < hits.size(); i++) {
-      Hit hit = hits.get(i);
-      BranchRank place = new BranchRank(i + 1, hit.distance());
-      fused
-          .computeIfAbsent(hit.id(), id -> new HybridHit(hit, request.branches().size()))
-          .add(branch, place, weight * part(place, hits));
+  /**
+   * Fuses a ranking of each branch. It adds the branches in their order, because the sums of
+   * doubles depend on it.
+   *
+   * @param ranking the hits of a branch in the whole collection, nearest first
+   * @param key what a hit stands for, which is its record or its group
+   */
+  static <K> Map<K, HybridHit> score(
+      FusedRequest request,
+      List<BranchSearch> branches,
+      Function<BranchSearch, List<Hit>> ranking,
+      Function<Hit, K> key) {
+    Map<K, HybridHit> fused = new HashMap<>();
+    for (int branch = 0; branch < branches.size(); branch++) {
+      double weight = request.branches().get(branch).weight();
+      List<Hit> hits = ranking.apply(branches.get(branch));
+      for (int i = 0; i < hits.size(); i++) {
+        Hit hit = hits.get(i);
+        BranchRank place = new BranchRank(i + 1, hit.distance());
+        fused
+            .computeIfAbsent(key.apply(hit), any -> new HybridHit(hit, branches.size()))
+            .add(branch, place, weight * part(request.fusion(), place, hits));
+      }
     }
+    return fused;
   }
 
-  /** All rows that were found, the best first. */
-  List<HybridHit> best() {
-    return fused.values().stream().sorted(HybridHit.BEST).toList();
-  }
-
-  private double part(BranchRank place, List<Hit> hits) {
-    if (request.fusion() instanceof Fusion.ReciprocalRank reciprocal) {
+  private static double part(Fusion fusion, BranchRank place, List<Hit> hits) {
+    if (fusion instanceof Fusion.ReciprocalRank reciprocal) {
       return 1.0 / (reciprocal.constant() + place.rank());
     }
     double nearest = finite(hits.get(0).distance());

@@ -1,7 +1,9 @@
 package io.vicinal.core.engine.search;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Grouping;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.SearchRequest;
 import io.vicinal.api.Selection;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,20 +45,23 @@ final class GroupSearch {
    *
    * @param width how many rows a search finds at no extra cost
    */
-  GroupSearch(Selection selection, Grouping grouping, int width) {
+  private GroupSearch(Selection selection, Grouping grouping, int width) {
     this.wanted = selection.offset() + selection.k();
     this.size = grouping.size();
     this.width = Math.max(selection.depth(), Math.min(width, Selection.MAX_K));
   }
 
-  /** How many rows the next round asks for. */
-  int width() {
-    return width;
+  /** The search of a request that fits the schema; null if the request does not group. */
+  static @Nullable GroupSearch of(SearchRequest request, CollectionSchema schema) {
+    Selection selection = request.selection();
+    return selection.grouping().isPresent()
+        ? new GroupSearch(selection, selection.grouping().get(), EngineSearch.ef(request, schema))
+        : null;
   }
 
-  /** The groups that they may be in; all if null. */
-  @Nullable OpenGroups open() {
-    return open;
+  /** The batch that asks for the nearest rows of the open groups. */
+  QueryBatch nextRound(SearchRequest request) {
+    return QueryBatch.of(request, List.of(request.query()), width, open);
   }
 
   /** The groups, nearest first, with their rows, nearest first. */

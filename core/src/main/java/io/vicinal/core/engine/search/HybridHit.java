@@ -39,6 +39,10 @@ final class HybridHit {
     return row.id();
   }
 
+  Optional<Object> group() {
+    return row.group();
+  }
+
   /** The record, with the fields that the request asked for. */
   FusedNeighbor read() {
     return new FusedNeighbor(row.read(), score, branches);

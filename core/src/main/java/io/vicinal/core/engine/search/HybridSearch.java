@@ -1,14 +1,25 @@
 package io.vicinal.core.engine.search;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.FusedGroup;
 import io.vicinal.api.FusedNeighbor;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
 import io.vicinal.api.SearchStatistics;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.request.RequestMeter;
-import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Runs a hybrid search over the shards of a collection. Each branch is merged over all shards
@@ -19,40 +30,73 @@ public final class HybridSearch {
   private HybridSearch() {}
 
   /**
-   * Searches all branches in one call of the shards.
+   * Searches all branches together, in one call of the shards unless the request groups.
    *
    * @throws VicinalException if the request does not fit the schema
    */
   public static FusedResult run(FusedRequest request, CollectionSchema schema, HitSource shards) {
     request.check(schema);
     Highlighting highlighting = Highlighting.of(request, schema);
-    List<QueryBatch> branches =
-        highlighting.plain(request).searches().stream().map(QueryBatch::of).toList();
+    List<BranchSearch> branches =
+        highlighting.plain(request).searches().stream()
+            .map(search -> new BranchSearch(search, schema))
+            .toList();
     try (RequestMeter hits = RequestMeter.current().part()) {
-      return fuse(request, branches, hits.call(() -> shards.nearest(branches)), highlighting);
+      for (List<BranchSearch> asking = branches; !asking.isEmpty(); ) {
+        hits.requireWanted();
+        List<QueryBatch> batches = asking.stream().map(BranchSearch::nextRound).toList();
+        Iterator<Hits> found = hits.call(() -> shards.nearest(batches)).iterator();
+        asking.forEach(branch -> branch.take(found.next()));
+        asking = asking.stream().filter(branch -> !branch.isDone()).toList();
+      }
+      return fuse(request, branches, highlighting);
     }
   }
 
   private static FusedResult fuse(
-      FusedRequest request,
-      List<QueryBatch> branches,
-      List<Hits> found,
-      Highlighting highlighting) {
-    BranchFusion fusion = new BranchFusion(request);
-    List<String> plans = new ArrayList<>();
-    long computations = 0;
-    for (int b = 0; b < branches.size(); b++) {
-      Hits hits = found.get(b);
-      fusion.add(b, NearestSearch.within(branches.get(b).request().selection(), hits.nearest()));
-      computations += hits.distanceComputations();
-      plans.add("branch " + b + ": " + ShardPlan.describe(hits.plans()));
+      FusedRequest request, List<BranchSearch> branches, Highlighting highlighting) {
+    Stream<HybridHit> best =
+        BranchFusion.score(request, branches, BranchSearch::rows, Hit::id).values().stream()
+            .sorted(HybridHit.BEST);
+    Function<Stream<HybridHit>, List<FusedNeighbor>> reader =
+        some -> some.map(hit -> highlighting.mark(hit.read())).toList();
+    if (request.grouping().isEmpty()) {
+      return new FusedResult(reader.apply(page(request, best)), statistics(branches));
     }
-    List<FusedNeighbor> neighbors =
-        fusion.best().stream()
-            .skip(request.offset())
-            .limit(request.k())
-            .map(hit -> highlighting.mark(hit.read()))
-            .toList();
-    return new FusedResult(neighbors, new SearchStatistics(computations, String.join("; ", plans)));
+    int size = request.grouping().get().size();
+    Map<Optional<Object>, HybridHit> scored =
+        BranchFusion.score(request, branches, BranchSearch::firstRowsOfGroups, Hit::group);
+    ToDoubleFunction<Optional<Object>> score =
+        group -> Objects.requireNonNull(scored.get(group)).score();
+    // The sort keeps groups of equal scores in the order of their best rows.
+    Stream<Map.Entry<Optional<Object>, List<HybridHit>>> groups =
+        best
+            .collect(
+                Collectors.groupingBy(HybridHit::group, LinkedHashMap::new, Collectors.toList()))
+            .entrySet()
+            .stream()
+            .sorted(Comparator.comparingDouble(group -> -score.applyAsDouble(group.getKey())));
+    return FusedResult.ofGroups(
+        page(request, groups)
+            .map(
+                group ->
+                    new FusedGroup(
+                        group.getKey(),
+                        score.applyAsDouble(group.getKey()),
+                        reader.apply(group.getValue().stream().limit(size))))
+            .toList(),
+        statistics(branches));
+  }
+
+  private static <T> Stream<T> page(FusedRequest request, Stream<T> ranking) {
+    return ranking.skip(request.offset()).limit(request.k());
+  }
+
+  private static SearchStatistics statistics(List<BranchSearch> branches) {
+    return new SearchStatistics(
+        branches.stream().mapToLong(BranchSearch::distanceComputations).sum(),
+        IntStream.range(0, branches.size())
+            .mapToObj(b -> "branch " + b + ": " + branches.get(b).plan())
+            .collect(Collectors.joining("; ")));
   }
 }

@@ -160,18 +160,13 @@ public final class NearestSearch {
       this.highlighting = Highlighting.of(request, schema);
       this.request = highlighting.plain(request);
       this.selection = request.selection();
-      this.groups =
-          selection.grouping().isPresent()
-              ? new GroupSearch(
-                  selection, selection.grouping().get(), EngineSearch.ef(request, schema))
-              : null;
+      this.groups = GroupSearch.of(request, schema);
     }
 
     QueryBatch nextRound() {
-      List<SearchQuery> own = List.of(request.query());
       return groups == null
-          ? QueryBatch.of(request, own, depth(selection), null)
-          : QueryBatch.of(request, own, groups.width(), groups.open());
+          ? QueryBatch.of(request, List.of(request.query()), depth(selection), null)
+          : groups.nextRound(request);
     }
 
     boolean isDone() {

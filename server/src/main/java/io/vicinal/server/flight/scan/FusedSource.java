@@ -1,10 +1,12 @@
 package io.vicinal.server.flight.scan;
 
+import io.vicinal.api.FusedGroup;
 import io.vicinal.api.FusedNeighbor;
 import io.vicinal.api.FusedResult;
 import io.vicinal.arrow.ColumnWidth;
 import io.vicinal.protocol.search.FusedBatches;
 import io.vicinal.protocol.search.HighlightColumn;
+import java.util.Collections;
 import java.util.List;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -13,12 +15,20 @@ import org.apache.arrow.vector.VectorSchemaRoot;
 public final class FusedSource implements BatchSource {
   private final FusedBatches batches;
   private final List<FusedNeighbor> neighbors;
+
+  /** The group of each neighbor; empty unless the search groups. */
+  private final List<FusedGroup> groups;
+
   private final VectorSchemaRoot root;
   private int sent;
 
   public FusedSource(FusedBatches batches, FusedResult result, BufferAllocator allocator) {
     this.batches = batches;
     this.neighbors = result.neighbors();
+    this.groups =
+        result.groups().stream()
+            .flatMap(group -> Collections.nCopies(group.neighbors().size(), group).stream())
+            .toList();
     this.root = VectorSchemaRoot.create(batches.schema(result.statistics()), allocator);
   }
 
@@ -37,6 +47,9 @@ public final class FusedSource implements BatchSource {
     root.getFieldVectors().forEach(column -> column.setInitialCapacity(rows));
     root.allocateNew();
     for (int row = 0; row < rows; row++) {
+      if (!groups.isEmpty()) {
+        batches.write(root, row, groups.get(sent));
+      }
       batches.write(root, row, neighbors.get(sent++));
     }
     root.setRowCount(rows);
@@ -57,6 +70,8 @@ public final class FusedSource implements BatchSource {
       FusedNeighbor neighbor = neighbors.get(sent + rows);
       bytes +=
           RecordSize.of(neighbor.record(), rowBytes) + HighlightColumn.bytes(neighbor.highlights());
+      bytes +=
+          groups.isEmpty() ? 0 : RecordSize.ofValue(groups.get(sent + rows).value().orElse(null));
     }
     return rows;
   }

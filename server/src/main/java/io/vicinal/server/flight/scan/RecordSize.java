@@ -45,7 +45,7 @@ public final class RecordSize {
   }
 
   /** As {@link #of}, of the value of an attribute. */
-  private static long ofValue(@Nullable Object value) {
+  static long ofValue(@Nullable Object value) {
     if (value instanceof String text) {
       return SCALAR_BYTES + text.length();
     }
