@@ -67,6 +67,9 @@ final class HibernatingLog implements ReplicatedLog {
   /** Until it has woken once, or has a file to be trimmed. */
   private boolean mayCloseEarly = true;
 
+  /** The log is known to have no entry before this one. */
+  private long trimmedBefore;
+
   private boolean hasEnded;
   private long idleSince;
 
@@ -406,10 +409,16 @@ final class HibernatingLog implements ReplicatedLog {
     return ask(ReplicatedLog::trim, () -> true);
   }
 
-  /** A hibernating log does not know. */
+  /** A hibernating log knows only what it has answered before. Trimmed entries never return. */
   @Override
   public boolean hasEntriesBefore(long entry) {
-    return ask(open -> open.hasEntriesBefore(entry), () -> true);
+    boolean hasSome = ask(open -> open.hasEntriesBefore(entry), () -> entry > trimmedBefore);
+    if (!hasSome) {
+      synchronized (this) {
+        trimmedBefore = Math.max(trimmedBefore, entry);
+      }
+    }
+    return hasSome;
   }
 
   /** A hibernating log wakes in a new term, which begins a new file. */

@@ -88,7 +88,10 @@ class HibernatingLogsIT {
     await()
         .atMost(TestCluster.PATIENCE)
         .until(() -> files().stream().noneMatch(file -> file.toString().contains("log_0-")));
+    assertThat(log.hasEntriesBefore(1)).isFalse();
     hibernate();
+    assertThat(log.hasEntriesBefore(1)).isFalse();
+    assertThat(log.hasEntriesBefore(100)).isTrue();
     submit(log, "third");
     log.trim();
     hibernate();

@@ -142,6 +142,16 @@ class ManifestFormatTest {
   }
 
   @Test
+  void keepsTheEntryOfTheFirstUpload() {
+    SharedLedger ledger = new SharedLedger(List.of(), Optional.empty(), 0, 1230, 1100);
+    Manifest written = manifest(manifest().transactions().with(ledger));
+
+    Manifest read = Manifest.ofJson(StoredJson.of(written.toJson(), "m"));
+
+    assertThat(read.transactions().ledger().firstUpload()).isEqualTo(1100);
+  }
+
+  @Test
   void aManifestThatLacksItsWritersOrTheirNumbersIsDamaged() {
     ObjectNode json = manifest().toJson();
     json.putObject("writers").put("loader", 0);
