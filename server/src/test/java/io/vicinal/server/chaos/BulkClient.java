@@ -1,6 +1,7 @@
 package io.vicinal.server.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
@@ -12,10 +13,15 @@ import io.vicinal.api.IdType;
 import io.vicinal.api.IndexType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.Neighbor;
 import io.vicinal.api.PartOwner;
 import io.vicinal.api.Projection;
+import io.vicinal.api.ReadLevel;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.SearchRequest;
+import io.vicinal.api.SearchResult;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
 import io.vicinal.api.VectorCollection;
@@ -30,6 +36,7 @@ import io.vicinal.client.RemoteStaging;
 import io.vicinal.core.bulk.ShardRows;
 import io.vicinal.core.bulk.TemporaryFolder;
 import io.vicinal.core.index.IndexRevision;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
@@ -102,11 +109,25 @@ final class BulkClient {
               .mapToObj(RecordId::of)
               .toList();
       requireExpected(ids, anyNode().get(ids, Projection.ALL));
+      search();
     } catch (VicinalException e) {
       if (!Clients.isOfFault(e)) {
         throw e;
       }
     }
+  }
+
+  /** Finds a record by its vector, which no other record has. */
+  private void search() {
+    VectorRecord wanted =
+        Objects.requireNonNull(expected.get(RecordId.of(random.nextInt(BLOCK_ROWS))));
+    DenseVector vector = Objects.requireNonNull(wanted.vectors().get(VECTOR));
+    SearchResult found =
+        anyNode()
+            .reading(ReadOptions.of(ReadLevel.LINEARIZABLE))
+            .search(SearchRequest.nearest(VECTOR, vector, 1).returning(Projection.ALL));
+    requireExpected(
+        List.of(wanted.id()), found.neighbors().stream().map(Neighbor::record).toList());
   }
 
   private RemoteCollection anyNode() {
@@ -196,8 +217,10 @@ final class BulkClient {
   }
 
   /** Ends the last load, and compares all records on each node. Returns the result for people. */
-  String requireSettled(List<Member> members) {
-    for (Member member : members) {
+  String requireSettled(List<ProcessMember> members) {
+    boolean isEncrypted = !members.get(0).encryption().keys().isEmpty();
+    assertThat(uploads > 0).as("whether the nodes took uploads").isEqualTo(!isEncrypted);
+    for (ProcessMember member : members) {
       try (VectorDatabase database = member.connectPatiently()) {
         RemoteCollection collection = (RemoteCollection) database.collection(COLLECTION.name());
         pending.ifPresent(load -> commit(collection));
@@ -209,6 +232,11 @@ final class BulkClient {
             .isPositive()
             .isEqualTo(expected.size());
         requireExpected(expected.keySet(), found.values());
+      }
+      if (commits >= BLOCKS && members.size() == Member.REPLICAS) {
+        await(member + " has evicted files")
+            .atMost(Duration.ofMinutes(3))
+            .until(() -> member.metric("vicinal_shared_file_bytes{state=\"evicted\"}") > 0);
       }
     }
     return "%d bulk loads with %d segments that their writer uploaded".formatted(commits, uploads);

@@ -144,7 +144,9 @@ final class ChaosTrial {
     long commits = clients.transactions().stream().mapToLong(TransactionClient::acknowledged).sum();
     checked.append(", " + commits + " transactions");
     clients.columns().ifPresent(client -> checkColumns(client, cluster));
-    clients.bulk().ifPresent(bulk -> checked.append(", " + bulk.requireSettled(cluster.members())));
+    clients
+        .bulk()
+        .ifPresent(bulk -> checked.append(", " + bulk.requireSettled(cluster.processes())));
     audit.ifPresent(store -> checked.append(", " + store.requireSettled(cluster.members())));
     long records = Remains.flushAndKill(cluster.members());
     // First, since the digests open the files for writing.
