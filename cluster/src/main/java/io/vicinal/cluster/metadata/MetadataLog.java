@@ -237,6 +237,16 @@ public abstract sealed class MetadataLog permits StandaloneMetadataLog, Replicat
     return submit(change.entry());
   }
 
+  /** How often the cluster has renewed its claim on the store of shared segments. */
+  public long storeGeneration() {
+    return machine.storeGeneration();
+  }
+
+  /** Adds one to that number. */
+  public MetadataResult raiseStoreGeneration() {
+    return submit(MetadataEntries.raiseStoreGeneration());
+  }
+
   /** The nodes that keep it. */
   public Set<String> members() {
     return log().members();

@@ -52,6 +52,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
   private volatile List<ExternalEntry> externals;
   private volatile List<ClusterNode> nodes;
   private volatile Map<String, String> aliases;
+  private volatile long storeGeneration;
   private volatile CatalogNames names;
   private volatile LogPosition durable;
   private volatile Runnable changed = () -> {};
@@ -67,6 +68,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     this.keys = catalog.apiKeys();
     this.externals = catalog.externals();
     this.aliases = catalog.aliases();
+    this.storeGeneration = catalog.storeGeneration();
     this.names = new CatalogNames(entries, aliases);
     this.nodes = catalog.nodes();
   }
@@ -148,6 +150,10 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     return aliases;
   }
 
+  long storeGeneration() {
+    return storeGeneration;
+  }
+
   CatalogNames names() {
     return names;
   }
@@ -187,6 +193,10 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
                   MetadataEntries.isManaged(entry, location));
           case REPLACE_KEY -> replaceKey(position, KeyReplacement.of(entry, location));
           case SET_ALIAS -> setAlias(position, AliasChange.of(entry, location));
+          case RAISE_STORE_GENERATION -> {
+            catalog.raiseStoreGeneration(position);
+            yield published(MetadataResult.DONE);
+          }
           case MOVE_SHARD -> move(position, ShardMove.of(entry, location));
           case CHANGE_NODES -> changeNodes(position, NodesChange.of(entry, location));
           case SPLIT -> published(SplitStep.of(entry, location).apply(catalog, position));
@@ -391,6 +401,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     keys = catalog.apiKeys();
     externals = catalog.externals();
     aliases = catalog.aliases();
+    storeGeneration = catalog.storeGeneration();
     // The names last, so that no entry or alias that is read after them is older.
     names = new CatalogNames(entries, aliases);
     durable = catalog.position();

@@ -110,6 +110,7 @@ final class ShardPreview {
           REVOKE_KEY,
           REPLACE_KEY,
           SET_ALIAS,
+          RAISE_STORE_GENERATION,
           MOVE_SHARD,
           CHANGE_NODES -> {
         // It changes neither transactions nor snapshots.

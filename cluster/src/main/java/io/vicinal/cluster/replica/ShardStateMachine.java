@@ -133,6 +133,7 @@ final class ShardStateMachine implements ReplicatedStateMachine {
           REVOKE_KEY,
           REPLACE_KEY,
           SET_ALIAS,
+          RAISE_STORE_GENERATION,
           MOVE_SHARD,
           CHANGE_NODES ->
           throw new DamagedFileException(location, 0, "a write", entry.type().name());

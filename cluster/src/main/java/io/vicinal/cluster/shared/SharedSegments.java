@@ -10,6 +10,7 @@ import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.replica.StateOffers;
 import io.vicinal.core.encryption.KeyEncryptionKey;
+import io.vicinal.core.remote.SegmentStore;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,6 +65,7 @@ public final class SharedSegments implements AutoCloseable {
       BackedDisk.Store backing,
       VersionStore versions,
       FileCache cache,
+      StoreGeneration generation,
       FormerShards former,
       UploadGate uploads) {}
 
@@ -128,8 +130,12 @@ public final class SharedSegments implements AutoCloseable {
 
   private Parts connect(
       BackedDisk.Store backing, BackedDisk disk, CollectionLifecycle lifecycle, Cluster cluster) {
+    SegmentStore objects = backing.location().store();
+    StoreGeneration generation =
+        new StoreGeneration(
+            objects, cluster.directories(), lifecycle.metadata(), collections.clock().nanoTime());
     SharedStore store =
-        new SharedStore(backing.location().store(), cluster.directories(), backing.keys());
+        new SharedStore(objects, cluster.directories(), generation::requireCurrent, backing.keys());
     lifecycle.sharing().useStore(store::requireOwned);
     VersionStore stored = new VersionStore(store);
     Census withVersions = stored.pinning(census);
@@ -138,6 +144,7 @@ public final class SharedSegments implements AutoCloseable {
         backing,
         stored,
         new FileCache(disk.directory(), backing.size(), store, collections.clock()),
+        generation,
         new FormerShards(lifecycle.metadata(), store, stored, withVersions, collections.clock()),
         new UploadGate(
             store,
@@ -259,6 +266,9 @@ public final class SharedSegments implements AutoCloseable {
     }
     versions.advance();
     if (parts.isPresent() && !transfers.isShutdown()) {
+      if (versions.isAgreed()) {
+        parts.get().generation().advance(transfers, collections.clock().nanoTime());
+      }
       parts.get().former().advance(transfers);
       if (!isBalancing) {
         isBalancing = true;

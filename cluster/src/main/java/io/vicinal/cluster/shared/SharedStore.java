@@ -39,6 +39,7 @@ final class SharedStore {
 
   private final SegmentStore objects;
   private final Supplier<Set<UUID>> cluster;
+  private final Runnable requireCurrent;
   private final StoreKeys storeKeys;
   private final LongAdder uploaded = new LongAdder();
   private final LongAdder downloaded = new LongAdder();
@@ -47,19 +48,27 @@ final class SharedStore {
    * Sends no request yet.
    *
    * @param cluster see {@link StoreOwner}
+   * @param requireCurrent see {@link StoreGeneration#requireCurrent}
    */
-  SharedStore(SegmentStore objects, Supplier<Set<UUID>> cluster, StoreKeys storeKeys) {
+  SharedStore(
+      SegmentStore objects,
+      Supplier<Set<UUID>> cluster,
+      Runnable requireCurrent,
+      StoreKeys storeKeys) {
+    this.requireCurrent = requireCurrent;
     this.objects = objects;
     this.cluster = cluster;
     this.storeKeys = storeKeys;
   }
 
   /**
-   * Makes the store this cluster's, unless it is another's.
+   * Makes the store this cluster's, unless it is another's, or a later state of this cluster has
+   * used it.
    *
    * @throws VicinalException {@link ErrorCode#DIRECTORY_IN_USE} if it is
    */
   void requireOwned() {
+    requireCurrent.run();
     if (!new StoreOwner(objects, cluster.get()).renew()) {
       throw new VicinalException(
           ErrorCode.DIRECTORY_IN_USE,
@@ -93,8 +102,10 @@ final class SharedStore {
     return new StoreOwner(objects, cluster.get()).isOwn();
   }
 
-  private boolean isAnother() {
-    return new StoreOwner(objects, cluster.get()).isAnother();
+  /** Whether the store is not another cluster's. It fails for a copy of the owner. */
+  private boolean mayChange() {
+    requireCurrent.run();
+    return !new StoreOwner(objects, cluster.get()).isAnother();
   }
 
   /** The identities of this cluster's data directories. */
@@ -109,7 +120,7 @@ final class SharedStore {
 
   /** Wraps the store's data keys with another key. The keys of another cluster stay as they are. */
   void changeKey(KeyEncryptionKey key) {
-    storeKeys.change(key, () -> !isAnother());
+    storeKeys.change(key, this::mayChange);
   }
 
   /** How many objects a folder has. */

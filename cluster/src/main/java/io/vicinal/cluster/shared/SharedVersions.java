@@ -78,7 +78,8 @@ public final class SharedVersions {
     }
   }
 
-  private boolean isAgreed() {
+  /** Whether all nodes know shared segments. */
+  boolean isAgreed() {
     return lifecycle.peers().features().allows(Feature.SHARED_SEGMENTS);
   }
 

@@ -5,19 +5,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.Expiry;
+import io.vicinal.api.MatchQuery;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.RecordPatch;
 import io.vicinal.api.RestoreOptions;
+import io.vicinal.api.ScalarType;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
+import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.Points;
 import io.vicinal.cluster.ShardedDatabase;
+import io.vicinal.cluster.TestCluster;
 import io.vicinal.cluster.membership.Membership;
 import io.vicinal.cluster.recover.ClusterRecovery;
 import io.vicinal.cluster.replica.LocalShard;
@@ -28,6 +35,7 @@ import io.vicinal.core.directory.VersionFolder;
 import io.vicinal.core.encryption.TestKeys;
 import io.vicinal.core.engine.collection.LocalCopies;
 import io.vicinal.core.engine.collection.SegmentExchange;
+import io.vicinal.core.remote.SegmentStore;
 import io.vicinal.core.shared.JobFolder;
 import io.vicinal.core.shared.SharedLedger;
 import java.io.IOException;
@@ -35,6 +43,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,6 +55,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.arrow.memory.RootAllocator;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -213,6 +226,93 @@ class EvictionIT extends EvictingCluster {
 
     store.put(key, bytes);
     assertThat(Points.all(notes("a"))).isEqualTo(model);
+  }
+
+  @Test
+  void aNodeOnACopyOfTheOwnersDiskChangesNoObjectUntilItIsToldToTakeOver() throws IOException {
+    start(List.of("a"), 0);
+    loadAlone();
+    await().atMost(PATIENCE).until(() -> isEvicted("a"));
+    cluster().stop("a");
+    Path home = Files.createDirectories(folder.resolve("copy").resolve("a")).getParent();
+    SegmentStore disk = SegmentStore.of(folder.resolve("a"));
+    SegmentStore copied = SegmentStore.of(home.resolve("a"));
+    disk.list("").forEach(file -> copied.put(file.key(), disk.get(file.key()).orElseThrow()));
+    Set<JobFolder> early = storedFolders();
+    Optional<ByteBuffer> generation = store.get(StoreGeneration.KEY);
+    cluster().start("a");
+    awaitSkipping(
+        StoreGeneration.INTERVAL, () -> !store.get(StoreGeneration.KEY).equals(generation));
+    VectorCollection later =
+        cluster()
+            .node("a")
+            .createCollection(CollectionSpec.of("later", SharingFixture.shared(SCHEMA, "true")));
+    later.upsert(records(0, 10, "first"));
+    cluster().node("a").admin().shared().versions().publish("later", Duration.ZERO);
+    cluster().close();
+    Set<JobFolder> all = storedFolders();
+
+    started.add(
+        new TestCluster(
+            home,
+            options(),
+            0,
+            List.of("a"),
+            (node, logs) -> logs,
+            node -> Optional.of(new SharedLocation(store, home.resolve(node), cacheBytes))));
+    ShardedDatabase copy = started.get(1).node("a");
+
+    assertThat(Points.all(copy.collection(NAME))).isEqualTo(model);
+    SharedSegments shared = copy.admin().shared();
+    for (ThrowingCallable change :
+        List.<ThrowingCallable>of(
+            shared::purgeOtherShards, () -> shared.versions().publish(NAME, Duration.ZERO))) {
+      assertThatThrownBy(change).hasMessageContaining("a later state of this cluster");
+    }
+    assertThat(storedFolders()).isEqualTo(all).hasSizeGreaterThan(early.size());
+    store.delete(StoreGeneration.KEY);
+    await()
+        .atMost(PATIENCE)
+        .until(() -> shared.purgeOtherShards() && storedFolders().equals(early));
+  }
+
+  @Test
+  void evictedTextsAreMatchedAndEvictedRecordsExpire() {
+    start(List.of("a"), 0);
+    loadAlone();
+    alter(new SchemaChange.Add(List.of(), new Attribute("seen", ScalarType.TIMESTAMP)));
+    alter(new SchemaChange.SetProperty("text.note.analyzer", Optional.of("standard")));
+    List<VectorRecord> records = new ArrayList<>();
+    for (int id = 0; id < ROWS; id++) {
+      String words =
+          IntStream.range(0, 40)
+              .mapToObj(word -> "w" + word + "x" + records.size())
+              .collect(Collectors.joining(" "));
+      Instant seen = id % 2 == 0 ? Instant.EPOCH : Instant.now().truncatedTo(ChronoUnit.SECONDS);
+      records.add(
+          VectorRecord.of(RecordId.of(id), "v", vector(id))
+              .withAttributes(Map.of("note", words + " group" + id / 4, "seen", seen)));
+    }
+    notes("a").upsert(records);
+    notes("a").flush();
+    shard("a").compact();
+    await().atMost(PATIENCE).until(() -> isEvicted("a"));
+    SearchRequest match = SearchRequest.nearest("note", MatchQuery.of("group3"), 10);
+
+    assertThat(shard("a").engine().maintenance().copies().list())
+        .anyMatch(copy -> copy.evicted().stream().anyMatch(file -> file.startsWith("note.")));
+    assertThat(ids(notes("a").search(match))).containsExactlyInAnyOrder(12L, 13L, 14L, 15L);
+    alter(
+        new SchemaChange.SetProperty(Expiry.COLUMN, Optional.of("seen")),
+        new SchemaChange.SetProperty(Expiry.AFTER, Optional.of("P30D")));
+    awaitSkipping(Duration.ofSeconds(10), () -> notes("a").count(Optional.empty()) == ROWS / 2);
+    assertThat(ids(notes("a").search(match))).containsExactlyInAnyOrder(13L, 15L);
+  }
+
+  private static List<Long> ids(SearchResult result) {
+    return result.neighbors().stream()
+        .map(each -> ((RecordId.Int64) each.record().id()).value())
+        .toList();
   }
 
   @Test

@@ -124,10 +124,10 @@ abstract class SharingCluster {
     cluster().node("a").alterCollection(NAME, schema -> shared(schema, value));
   }
 
-  void alter(SchemaChange change) {
+  void alter(SchemaChange... changes) {
     cluster()
         .node("a")
-        .alterCollection(NAME, schema -> SchemaChange.applyAll(schema, List.of(change)));
+        .alterCollection(NAME, schema -> SchemaChange.applyAll(schema, List.of(changes)));
   }
 
   void write(long from, long to, String note) {

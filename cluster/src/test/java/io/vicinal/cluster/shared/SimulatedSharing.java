@@ -153,7 +153,8 @@ public final class SimulatedSharing {
 
     private Replica(LocalShard shard, BackedDisk disk) {
       MemoryStore way = new MemoryStore(objects, this::request);
-      SharedStore store = new SharedStore(way, () -> CLUSTER, new StoreKeys(way, Encryption.NONE));
+      SharedStore store =
+          new SharedStore(way, () -> CLUSTER, () -> {}, new StoreKeys(way, Encryption.NONE));
       this.ledger =
           new LedgerLog(
               shard,

@@ -116,7 +116,9 @@ class VersionsIT extends EvictingCluster {
     awaitSkipping(SweepSchedule.LONGEST, () -> keys(VersionFolder.directory(NAME) + "/").isEmpty());
     assertThat(records(cluster().node("b"), renamed)).isEqualTo(model);
     cluster().node("a").dropCollectionPermanently("renamed");
-    await().atMost(PATIENCE).until(() -> keys("").equals(Set.of("owner.json")));
+    await()
+        .atMost(PATIENCE)
+        .until(() -> keys("").equals(Set.of("owner.json", StoreGeneration.KEY)));
   }
 
   @Test
@@ -310,6 +312,7 @@ class VersionsIT extends EvictingCluster {
     cluster().stop("a");
     disk.list("").forEach(file -> disk.delete(file.key()));
     older.forEach(disk::put);
+    store.delete(StoreGeneration.KEY);
     cluster().start("a");
 
     assertThatThrownBy(() -> versions("a").publish(NAME, Duration.ZERO))

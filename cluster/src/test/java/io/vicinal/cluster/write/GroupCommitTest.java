@@ -78,6 +78,7 @@ class GroupCommitTest {
             REVOKE_KEY,
             REPLACE_KEY,
             SET_ALIAS,
+            RAISE_STORE_GENERATION,
             KEEP_SNAPSHOT,
             FORGET_SNAPSHOT,
             STAGE,

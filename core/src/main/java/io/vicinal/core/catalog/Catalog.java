@@ -191,6 +191,16 @@ public final class Catalog {
     write(content.withAliases(others, logEntry));
   }
 
+  /** How often the cluster has renewed its claim on the store of shared segments. */
+  public long storeGeneration() {
+    return content.storeGeneration();
+  }
+
+  /** Adds one to that number, durably and in one step with the position of the log entry. */
+  public void raiseStoreGeneration(LogPosition logEntry) {
+    write(content.withNextStoreGeneration(logEntry));
+  }
+
   /** The nodes of the cluster, if they are others than those it began with. */
   public List<ClusterNode> nodes() {
     return content.nodes();

@@ -29,6 +29,8 @@ import java.util.stream.Stream;
  * @param nextId larger than the number of every collection there ever was
  * @param position of the last log entry whose effect is in here
  * @param aliases other names of collections, each with the name of its collection
+ * @param storeGeneration how often the cluster has renewed its claim on the store of shared
+ *     segments
  */
 record CatalogContent(
     List<CatalogEntry> entries,
@@ -37,10 +39,11 @@ record CatalogContent(
     List<ExternalEntry> externals,
     long nextId,
     LogPosition position,
-    Map<String, String> aliases) {
+    Map<String, String> aliases,
+    long storeGeneration) {
   static final CatalogContent EMPTY =
       new CatalogContent(
-          List.of(), List.of(), List.of(), List.of(), 1, LogPosition.START, Map.of());
+          List.of(), List.of(), List.of(), List.of(), 1, LogPosition.START, Map.of(), 0);
 
   /** The first version with API keys; those before are of {@link SpecJson}. */
   private static final int WITH_KEYS = 4;
@@ -78,11 +81,15 @@ record CatalogContent(
    */
   private static final int WITH_HISTORY = 14;
 
-  static final FormatVersions VERSIONS = new FormatVersions(1, WITH_HISTORY);
+  /** The first version with the generation of a store. */
+  private static final int WITH_STORE_GENERATION = 15;
+
+  static final FormatVersions VERSIONS = new FormatVersions(1, WITH_STORE_GENERATION);
   private static final String ORIGIN = "origin";
   private static final String KEYS = "apiKeys";
   private static final String NODES = "nodes";
   private static final String ALIASES = "aliases";
+  private static final String STORE_GENERATION = "storeGeneration";
 
   /** Copies the lists. Aliases go with their collections. */
   CatalogContent {
@@ -96,29 +103,46 @@ record CatalogContent(
   }
 
   CatalogContent withEntries(List<CatalogEntry> others, LogPosition logEntry) {
-    return new CatalogContent(others, keys, nodes, externals, nextId, logEntry, aliases);
+    return new CatalogContent(
+        others, keys, nodes, externals, nextId, logEntry, aliases, storeGeneration);
   }
 
   CatalogContent withKeys(List<ApiKey> others, LogPosition logEntry) {
-    return new CatalogContent(entries, others, nodes, externals, nextId, logEntry, aliases);
+    return new CatalogContent(
+        entries, others, nodes, externals, nextId, logEntry, aliases, storeGeneration);
   }
 
   CatalogContent withNodes(List<ClusterNode> others, LogPosition logEntry) {
-    return new CatalogContent(entries, keys, others, externals, nextId, logEntry, aliases);
+    return new CatalogContent(
+        entries, keys, others, externals, nextId, logEntry, aliases, storeGeneration);
   }
 
   CatalogContent withExternals(List<ExternalEntry> others, LogPosition logEntry) {
-    return new CatalogContent(entries, keys, nodes, others, nextId, logEntry, aliases);
+    return new CatalogContent(
+        entries, keys, nodes, others, nextId, logEntry, aliases, storeGeneration);
   }
 
   CatalogContent withAliases(Map<String, String> others, LogPosition logEntry) {
-    return new CatalogContent(entries, keys, nodes, externals, nextId, logEntry, others);
+    return new CatalogContent(
+        entries, keys, nodes, externals, nextId, logEntry, others, storeGeneration);
+  }
+
+  CatalogContent withNextStoreGeneration(LogPosition logEntry) {
+    return new CatalogContent(
+        entries, keys, nodes, externals, nextId, logEntry, aliases, storeGeneration + 1);
   }
 
   /** The same where numbers up to one are used up. */
   CatalogContent behind(long id) {
     return new CatalogContent(
-        entries, keys, nodes, externals, Math.max(nextId, id + 1), position, aliases);
+        entries,
+        keys,
+        nodes,
+        externals,
+        Math.max(nextId, id + 1),
+        position,
+        aliases,
+        storeGeneration);
   }
 
   ObjectNode toJson() {
@@ -149,6 +173,9 @@ record CatalogContent(
     if (!aliases.isEmpty()) {
       aliases.forEach(json.putObject(ALIASES)::put);
     }
+    if (storeGeneration > 0) {
+      json.put(STORE_GENERATION, storeGeneration);
+    }
     return json;
   }
 
@@ -162,6 +189,9 @@ record CatalogContent(
 
   /** The oldest that all of it can be written in: what needs no newer release goes without. */
   private int version() {
+    if (storeGeneration > 0) {
+      return WITH_STORE_GENERATION;
+    }
     if (entries.stream().anyMatch(entry -> entry.schemas().hasEvolved() || entry.isDropped())
         || externals.stream().anyMatch(AttachmentEntry.class::isInstance)
         || nodes.stream().anyMatch(ClusterNode::maintenance)
@@ -233,7 +263,8 @@ record CatalogContent(
         ExternalEntry.readAll(json),
         json.number("nextCollectionId"),
         position,
-        json.findObject(ALIASES).map(StoredJson::texts).orElse(Map.of()));
+        json.findObject(ALIASES).map(StoredJson::texts).orElse(Map.of()),
+        json.numberOr(STORE_GENERATION, 0));
   }
 
   private static CatalogEntry readEntry(StoredJson entry, String location) {

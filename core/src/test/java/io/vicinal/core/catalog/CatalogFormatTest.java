@@ -207,6 +207,18 @@ class CatalogFormatTest {
 
   /** A reader of version 3 would let everybody in. */
   @Test
+  void writesAndReadsTheGenerationOfAStoreInVersion15() {
+    Catalog catalog = Catalog.open(directory);
+    catalog.raiseStoreGeneration(new LogPosition(2, 8));
+    catalog.raiseStoreGeneration(new LogPosition(2, 9));
+    catalog.setAliases(Map.of(), new LogPosition(2, 10));
+
+    assertThat(directory.bytes(Catalog.FILE))
+        .isEqualTo(GoldenFile.read("catalog/v15/catalog.json"));
+    assertThat(Catalog.open(directory).storeGeneration()).isEqualTo(2);
+  }
+
+  @Test
   void writesAndReadsVersion4AsItWasReleased() {
     Catalog catalog = Catalog.open(directory);
     catalog.add(catalog.prepare(OWNER, SPEC));

@@ -230,7 +230,7 @@ final class Cluster implements AutoCloseable {
       case FULL_DISK_RESTART -> restartOnFullDisk(fault.nodes().get(0));
       case RESTORED_VOLUMES -> {
         damages.expectConflictsOn(processes(fault));
-        restore.run(processes(fault));
+        restore.run(processes(fault), store);
       }
     }
     // A fault that no call meets proves nothing. Of five nodes one may have nothing to write.

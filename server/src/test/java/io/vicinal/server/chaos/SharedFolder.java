@@ -56,6 +56,11 @@ final class SharedFolder {
     link(volume.resolveSibling("no-store"));
   }
 
+  /** Does what the error of nodes on restored disks asks for. */
+  void admitOlderDisks() throws IOException {
+    Files.deleteIfExists(volume.resolve(LOCATION).resolve("generation.json"));
+  }
+
   private void link(Path target) throws IOException {
     Path next = Files.createSymbolicLink(mount.resolveSibling("store-mount.new"), target);
     Files.move(next, mount, StandardCopyOption.ATOMIC_MOVE);

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.LongStream;
@@ -36,7 +37,7 @@ final class VolumeRestore {
   private long nextId = BalancedWriters.RECORDS;
 
   /** Copies the directories in this order, restores them, and checks the result. */
-  void run(List<ProcessMember> nodes) throws IOException {
+  void run(List<ProcessMember> nodes, Optional<SharedFolder> store) throws IOException {
     durable.addAll(write(nodes.get(0)));
     nodes.get(0).copyData();
     for (ProcessMember node : nodes.subList(1, nodes.size())) {
@@ -54,6 +55,9 @@ final class VolumeRestore {
     }
     for (ProcessMember node : nodes) {
       node.restoreData();
+    }
+    if (store.isPresent()) {
+      store.get().admitOlderDisks();
     }
     for (ProcessMember node : nodes.subList(0, nodes.size() - 1)) {
       node.start();

@@ -71,7 +71,9 @@ public enum EntryType {
   RAISE_WRITER_LIMIT(37),
 
   /** Changes the ledger of a shard's shared segments; see {@link StepEntries}. */
-  SHARE(38);
+  SHARE(38),
+  /** Adds one to the generation of the store of shared segments: one part, an empty JSON object. */
+  RAISE_STORE_GENERATION(39);
 
   private final int code;
 

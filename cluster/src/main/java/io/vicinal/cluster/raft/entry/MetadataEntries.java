@@ -200,4 +200,10 @@ public final class MetadataEntries {
     }
     return id.asLong();
   }
+
+  /** The entry that adds one to the generation of the store of shared segments. */
+  public static LogEntry raiseStoreGeneration() {
+    return JsonPart.entry(
+        Feature.SHARED_SEGMENTS, EntryType.RAISE_STORE_GENERATION, JsonPart.create());
+  }
 }
