@@ -216,7 +216,8 @@ def test_a_text_without_its_vector_warns_once_the_model_is_unset(node, db, name)
             transaction.upsert(pump)
 
         set_property(node, name, "embedding.embedding.model", "all-MiniLM-L6-v2")
-        with warnings.catch_warnings(action="error"):
+        with warnings.catch_warnings():
+            warnings.simplefilter("error")
             films.upsert(pump, embed={"embedding": "name"})
             films.upsert({"id": [3, 4], "name": [" ", None]})
             films.patch({"id": 2, "year": 2000})
@@ -230,7 +231,8 @@ def test_a_text_without_its_vector_warns_once_the_model_is_unset(node, db, name)
     db.create_collection(quiet, {"id": [1], "name": ["Alien"]}, embed="name")
     source = re.findall(f"'{name}': record 2 .* unset the property '(.*?)'", logged)[0]
     set_property(node, quiet, source, None)
-    with warnings.catch_warnings(action="error"):
+    with warnings.catch_warnings():
+        warnings.simplefilter("error")
         db[quiet].upsert(pump)
     assert rows(db[quiet], "id", "name") == [(1, "Alien"), (2, "A pump")]
     assert [hit["id"] for hit in db[quiet].search("pump")] == [1]
@@ -254,7 +256,8 @@ def test_a_text_warns_if_the_node_does_not_fill_its_source(
 
 def test_embed_declares_a_source_that_keeps_sent_vectors(db: vicinal.Database, name: str) -> None:
     films = db.create_collection(name, {"id": [1], "title": ["Alien"]}, embed="title")
-    with warnings.catch_warnings(action="error"):
+    with warnings.catch_warnings():
+        warnings.simplefilter("error")
         films.patch({"id": 1, "title": "A pump"})
         films.upsert({"id": 2, "title": "A valve"})
     assert len(films.search("pump").to_list()) == 2
