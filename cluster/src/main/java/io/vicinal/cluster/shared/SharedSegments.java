@@ -48,6 +48,9 @@ public final class SharedSegments implements AutoCloseable {
   /** Apart from the transfers, which may wait for the room that an eviction makes. */
   private final ThreadPoolExecutor evictions = pool(1, "evict");
 
+  /** Apart from the transfers, which may take longer than the interval of the renewals. */
+  private final ThreadPoolExecutor renewals = pool(1, "renew");
+
   /**
    * Counts the uses of the store that no replica here may answer for: a shared replica has left the
    * node, or the node has read an upload. The first use stands for the node's former runs.
@@ -133,7 +136,11 @@ public final class SharedSegments implements AutoCloseable {
     SegmentStore objects = backing.location().store();
     StoreGeneration generation =
         new StoreGeneration(
-            objects, cluster.directories(), lifecycle.metadata(), collections.clock().nanoTime());
+            objects,
+            cluster.directories(),
+            lifecycle.metadata(),
+            disk.directory(),
+            collections.clock().nanoTime());
     SharedStore store =
         new SharedStore(objects, cluster.directories(), generation::requireCurrent, backing.keys());
     lifecycle.sharing().useStore(store::requireOwned);
@@ -267,7 +274,7 @@ public final class SharedSegments implements AutoCloseable {
     versions.advance();
     if (parts.isPresent() && !transfers.isShutdown()) {
       if (versions.isAgreed()) {
-        parts.get().generation().advance(transfers, collections.clock().nanoTime());
+        parts.get().generation().advance(renewals, collections.clock().nanoTime());
       }
       parts.get().former().advance(transfers);
       if (!isBalancing) {
@@ -304,5 +311,6 @@ public final class SharedSegments implements AutoCloseable {
     versions.close();
     transfers.shutdownNow();
     evictions.shutdown();
+    renewals.shutdownNow();
   }
 }

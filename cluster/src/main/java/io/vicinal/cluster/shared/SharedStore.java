@@ -92,6 +92,7 @@ final class SharedStore {
 
   /** Takes the store over from whichever cluster owns it. */
   void claim() {
+    requireCurrent.run();
     if (!isOwn()) {
       new StoreOwner(objects, cluster.get()).claim();
     }
@@ -102,10 +103,8 @@ final class SharedStore {
     return new StoreOwner(objects, cluster.get()).isOwn();
   }
 
-  /** Whether the store is not another cluster's. It fails for a copy of the owner. */
-  private boolean mayChange() {
-    requireCurrent.run();
-    return !new StoreOwner(objects, cluster.get()).isAnother();
+  private boolean isAnother() {
+    return new StoreOwner(objects, cluster.get()).isAnother();
   }
 
   /** The identities of this cluster's data directories. */
@@ -120,7 +119,8 @@ final class SharedStore {
 
   /** Wraps the store's data keys with another key. The keys of another cluster stay as they are. */
   void changeKey(KeyEncryptionKey key) {
-    storeKeys.change(key, this::mayChange);
+    requireCurrent.run();
+    storeKeys.change(key, () -> !isAnother());
   }
 
   /** How many objects a folder has. */

@@ -7,8 +7,10 @@ import io.vicinal.api.internal.rules.SharingRules;
 import io.vicinal.cluster.metadata.MetadataLog;
 import io.vicinal.cluster.raft.entry.MetadataResult;
 import io.vicinal.core.backup.StoreOwner;
+import io.vicinal.core.io.DiskLevels;
 import io.vicinal.core.io.FormatVersions;
 import io.vicinal.core.io.ObjectStore;
+import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.manifest.ChecksummedJson;
 import java.time.Duration;
@@ -27,7 +29,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The owner keeps raising a number in its catalog, and writes the number to the store
  * afterwards. The store therefore never has a greater number than the owner's catalog. A copy finds
- * a greater one, and never catches up, because it then raises its own number no more.
+ * a greater one, and does not catch up, because it then raises its own number no more.
  */
 final class StoreGeneration {
   /** The key of the object. It is apart from the owner's, so that no renewal undoes a promotion. */
@@ -43,6 +45,7 @@ final class StoreGeneration {
   private final ObjectStore objects;
   private final Supplier<Set<UUID>> cluster;
   private final MetadataLog metadata;
+  private final StorageDirectory disk;
   private volatile long dueAt;
   private volatile boolean isRenewing;
   private volatile boolean isFailing;
@@ -54,7 +57,12 @@ final class StoreGeneration {
    * @param now the time of the first renewal, in nanoseconds
    */
   StoreGeneration(
-      ObjectStore objects, Supplier<Set<UUID>> cluster, MetadataLog metadata, long now) {
+      ObjectStore objects,
+      Supplier<Set<UUID>> cluster,
+      MetadataLog metadata,
+      StorageDirectory disk,
+      long now) {
+    this.disk = disk;
     this.objects = objects;
     this.cluster = cluster;
     this.metadata = metadata;
@@ -96,13 +104,13 @@ final class StoreGeneration {
   }
 
   /** Starts a renewal if one is due, and this node leads the catalog. For one thread. */
-  void advance(Executor transfers, long now) {
+  void advance(Executor thread, long now) {
     if (isRenewing || now - dueAt < 0 || !metadata.isLeader() || !isStoreInUse()) {
       return;
     }
     dueAt = now + INTERVAL.toNanos();
     isRenewing = true;
-    transfers.execute(this::renewInBackground);
+    thread.execute(this::renewInBackground);
   }
 
   /** The objects of a collection outlast its sharing, and so must the renewals. */
@@ -127,13 +135,18 @@ final class StoreGeneration {
   }
 
   private void renew() {
-    if (!new StoreOwner(objects, cluster.get()).isOwn()) {
+    // Copies of disks that the cluster has since replaced must find the number too.
+    Set<UUID> nodes = new StoreOwner(objects, cluster.get()).read();
+    if (Collections.disjoint(nodes, cluster.get())) {
       return;
     }
+    nodes.addAll(cluster.get());
     requireCurrent();
+    // A full disk would stop the log of a standalone node until its restart.
+    DiskLevels.requireRoom(disk, 0, "raise the generation of the store");
     MetadataResult unused = metadata.raiseStoreGeneration();
     ObjectNode json = ChecksummedJson.create().put("formatVersion", VERSIONS.newest());
-    StoreOwner.writeNodes(cluster.get(), json);
+    StoreOwner.writeNodes(nodes, json);
     objects.put(KEY, ChecksummedJson.encode(json.put(GENERATION, metadata.storeGeneration())));
   }
 }

@@ -31,6 +31,7 @@ import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.backup.Compression;
 import io.vicinal.core.backup.Progress;
+import io.vicinal.core.backup.StoreOwner;
 import io.vicinal.core.directory.VersionFolder;
 import io.vicinal.core.encryption.TestKeys;
 import io.vicinal.core.engine.collection.LocalCopies;
@@ -239,10 +240,15 @@ class EvictionIT extends EvictingCluster {
     SegmentStore copied = SegmentStore.of(home.resolve("a"));
     disk.list("").forEach(file -> copied.put(file.key(), disk.get(file.key()).orElseThrow()));
     Set<JobFolder> early = storedFolders();
+    Set<UUID> replaced = Set.of(UUID.randomUUID());
+    Set<UUID> owners = new StoreOwner(store, replaced).read();
+    owners.addAll(replaced);
+    new StoreOwner(store, owners).claim();
     Optional<ByteBuffer> generation = store.get(StoreGeneration.KEY);
     cluster().start("a");
     awaitSkipping(
         StoreGeneration.INTERVAL, () -> !store.get(StoreGeneration.KEY).equals(generation));
+    assertThat(filesWith("" + replaced.iterator().next(), bucket)).contains(StoreGeneration.KEY);
     VectorCollection later =
         cluster()
             .node("a")

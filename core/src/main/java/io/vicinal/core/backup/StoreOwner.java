@@ -59,7 +59,8 @@ public record StoreOwner(ObjectStore store, Set<UUID> cluster) {
     write(cluster);
   }
 
-  private Set<UUID> read() {
+  /** The data directories that the owner has ever had; none if the store has no owner. */
+  public Set<UUID> read() {
     Set<UUID> owner = new TreeSet<>();
     String location = store.location(ObjectLayout.OWNER);
     store
