@@ -113,8 +113,13 @@ public record FusedRequest(
 
   /** The larger of 100 and k, but no more than each of so many branches may find. */
   public static int defaultCandidates(int k, int branches) {
-    int share = Math.max(1, Selection.MAX_K / Math.max(1, branches));
-    return Math.min(share, Math.max(DEFAULT_CANDIDATES, k));
+    return defaultCandidates(k, branches, Optional.empty());
+  }
+
+  /** As above, in a search whose candidates may be groups. */
+  public static int defaultCandidates(int k, int branches, Optional<Grouping> grouping) {
+    int share = Selection.MAX_K / Math.max(1, branches) / grouping.map(Grouping::size).orElse(1);
+    return Math.min(Math.max(1, share), Math.max(DEFAULT_CANDIDATES, k));
   }
 
   /**
@@ -152,7 +157,10 @@ public record FusedRequest(
         branches, fusion, k, offset, Optional.of(condition), mode, projection, grouping);
   }
 
-  /** This request for the k neighbours after so many better ones. */
+  /**
+   * This request for the k neighbours after so many better ones. The branches keep their
+   * candidates, so give them enough for the last page.
+   */
   public FusedRequest offset(int better) {
     return new FusedRequest(branches, fusion, k, better, filter, mode, projection, grouping);
   }

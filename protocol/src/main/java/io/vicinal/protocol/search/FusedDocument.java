@@ -13,7 +13,6 @@ import io.vicinal.api.OffsetUnit;
 import io.vicinal.api.Projection;
 import io.vicinal.api.QueryVector;
 import io.vicinal.api.SearchMode;
-import io.vicinal.api.Selection;
 import io.vicinal.api.SparseVector;
 import io.vicinal.api.TextQuery;
 import io.vicinal.api.VicinalException;
@@ -137,11 +136,12 @@ public record FusedDocument(
     List<BranchDocument> written =
         text == null ? Required.present(branches, "branches") : branchesOf(text, schema);
     Optional<Grouping> grouping = GroupKeys.grouping(groupBy, groupSize);
-    int lists = written.size() * Math.min(Selection.MAX_K, grouping.map(Grouping::size).orElse(1));
     int defaultCandidates =
-        candidates == null ? FusedRequest.defaultCandidates(k, lists) : candidates;
+        candidates == null
+            ? FusedRequest.defaultCandidates(k, written.size(), grouping)
+            : candidates;
     // Beyond this end, a default would depend on the page, and pages of different lists overlap.
-    int pagesEnd = FusedRequest.defaultCandidates(1, lists);
+    int pagesEnd = FusedRequest.defaultCandidates(1, written.size(), grouping);
     boolean isLatePage = offset != null && offset > 0 && (long) offset + k > pagesEnd;
     for (BranchDocument branch : written) {
       String owner = "branch " + read.size();

@@ -3,7 +3,6 @@ package io.vicinal.protocol.search;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.FusedBranch;
 import io.vicinal.api.FusedRequest;
-import io.vicinal.api.Grouping;
 import io.vicinal.api.MatchQuery;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.Selection;
@@ -81,10 +80,11 @@ public record FusionOptions(
    */
   public FusedRequest request(SearchRequest nearest, String textField, MatchQuery text) {
     Selection selection = nearest.selection();
-    int lists = BRANCHES * selection.grouping().map(Grouping::size).orElse(1);
     int found =
         Objects.requireNonNullElse(
-            candidates, FusedRequest.defaultCandidates(selection.offset() + selection.k(), lists));
+            candidates,
+            FusedRequest.defaultCandidates(
+                selection.offset() + selection.k(), BRANCHES, selection.grouping()));
     FusedBranch matches =
         new FusedBranch(
             textField,

@@ -8,6 +8,7 @@ import io.vicinal.api.FusedResult;
 import io.vicinal.api.SearchStatistics;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.request.RequestMeter;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -15,8 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -55,37 +54,45 @@ public final class HybridSearch {
 
   private static FusedResult fuse(
       FusedRequest request, List<BranchSearch> branches, Highlighting highlighting) {
-    Stream<HybridHit> best =
+    Stream<HybridHit> rows =
         BranchFusion.score(request, branches, BranchSearch::rows, Hit::id).values().stream()
             .sorted(HybridHit.BEST);
-    Function<Stream<HybridHit>, List<FusedNeighbor>> reader =
-        some -> some.map(hit -> highlighting.mark(hit.read())).toList();
     if (request.grouping().isEmpty()) {
-      return new FusedResult(reader.apply(page(request, best)), statistics(branches));
+      return new FusedResult(read(page(request, rows), highlighting), statistics(branches));
     }
     int size = request.grouping().get().size();
+    List<FusedGroup> groups =
+        page(request, rankGroups(request, branches, rows))
+            .map(
+                each ->
+                    new FusedGroup(
+                        each.value(),
+                        each.score(),
+                        read(each.rows().stream().limit(size), highlighting)))
+            .toList();
+    return FusedResult.ofGroups(groups, statistics(branches));
+  }
+
+  private record RankedGroup(Optional<Object> value, double score, List<HybridHit> rows) {}
+
+  /** Groups of equal scores stay in the order of their best rows. */
+  private static Stream<RankedGroup> rankGroups(
+      FusedRequest request, List<BranchSearch> branches, Stream<HybridHit> bestFirst) {
     Map<Optional<Object>, HybridHit> scored =
         BranchFusion.score(request, branches, BranchSearch::firstRowsOfGroups, Hit::group);
-    ToDoubleFunction<Optional<Object>> score =
-        group -> Objects.requireNonNull(scored.get(group)).score();
-    // The sort keeps groups of equal scores in the order of their best rows.
-    Stream<Map.Entry<Optional<Object>, List<HybridHit>>> groups =
-        best
-            .collect(
-                Collectors.groupingBy(HybridHit::group, LinkedHashMap::new, Collectors.toList()))
-            .entrySet()
-            .stream()
-            .sorted(Comparator.comparingDouble(group -> -score.applyAsDouble(group.getKey())));
-    return FusedResult.ofGroups(
-        page(request, groups)
-            .map(
-                group ->
-                    new FusedGroup(
-                        group.getKey(),
-                        score.applyAsDouble(group.getKey()),
-                        reader.apply(group.getValue().stream().limit(size))))
-            .toList(),
-        statistics(branches));
+    List<RankedGroup> groups = new ArrayList<>();
+    bestFirst
+        .collect(Collectors.groupingBy(HybridHit::group, LinkedHashMap::new, Collectors.toList()))
+        .forEach(
+            (value, rows) ->
+                groups.add(
+                    new RankedGroup(
+                        value, Objects.requireNonNull(scored.get(value)).score(), rows)));
+    return groups.stream().sorted(Comparator.comparingDouble(RankedGroup::score).reversed());
+  }
+
+  private static List<FusedNeighbor> read(Stream<HybridHit> rows, Highlighting highlighting) {
+    return rows.map(row -> highlighting.mark(row.read())).toList();
   }
 
   private static <T> Stream<T> page(FusedRequest request, Stream<T> ranking) {
