@@ -203,3 +203,19 @@ def test_purge_and_the_list_of_dropped_work_with_an_earlier_release(db, monkeypa
 
     assert "books" not in db.list_collections()
     assert db.list_dropped() == []
+
+
+def test_properties_are_set_and_removed_together(books):
+    books.set_properties({"owner": "ops", "team": "search"})
+    books.set_properties({"owner": None, "tier": ""})
+
+    assert books.properties() == {"team": "search", "tier": ""}
+    with pytest.raises(vicinal.InvalidInputError, match="pass strings"):
+        books.set_properties({"tier": 1})
+
+
+def test_a_purge_names_the_snapshots_that_keep_deleted_values(books):
+    books.create_snapshot("before")
+    books.delete([1])
+
+    assert books.purge()["snapshots"] == ["before"]

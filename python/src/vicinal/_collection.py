@@ -496,6 +496,23 @@ class Collection:
         alteration = {"from": present, "to": {**present, "text": {column: index}}}
         self._connection.action("alter-collection", Effect.UNREPEATABLE, **alteration)
 
+    def properties(self) -> dict[str, str]:
+        """The table's properties, such as ``expiry.after``."""
+        return self._definition().properties
+
+    def set_properties(self, values: Mapping[str, str | None]) -> None:
+        """Sets properties at once, and removes those whose value is None. The others stay."""
+        self._change(_schema_changes.properties(values))
+
+    def purge(self) -> dict[str, Any]:
+        """Removes deleted and replaced values from every replica's files, and waits for that.
+
+        Returns what may still hold such values, such as ``snapshots`` and ``backups``, with the
+        keys of the REST API.
+        """
+        report: dict[str, Any] = self._action("purge")
+        return report
+
     def estimate_backfill(self, field: str) -> BackfillEstimate:
         """How much `backfill` would embed. This runs no model."""
         left = self._action("backfill", field=field, estimate=True)

@@ -32,6 +32,9 @@ Filter: TypeAlias = str | Mapping[str, Any] | None
 METADATA = "metadata"
 _RANGES = ("$gt", "$gte", "$lt", "$lte", "$between")
 _HYBRID_CANDIDATES = 100
+_IDS_PER_SCAN = 1000
+# The position of the column in a result. Its name gives way to the collection's own columns.
+_GROUP_SCORES = -2
 # A branch cannot weigh nothing. With this, it only breaks ties.
 _LEAST_WEIGHT = 1e-30
 
@@ -84,9 +87,10 @@ class DocumentStore:
             return None
 
     def add(self, entries: Sequence[Entry], vectors: Sequence[Sequence[float]]) -> list[str]:
-        if entries:
-            (self.open() or self._create(len(vectors[0]))).add(entries, vectors)
-        return [entry.id for entry in entries]
+        """Returns the ids that searches will return."""
+        if not entries:
+            return []
+        return (self.open() or self._create(len(vectors[0]))).add(entries, vectors)
 
     def _create(self, dimension: int) -> "Documents":
         layout = self._layout
@@ -114,6 +118,8 @@ class Documents:
         self.collection = collection
         self.matching = Matching.DEFAULT
         self._key = definition.key
+        # Of a composite key, the column that a plain id stands for.
+        self._id = [self._key[0], *(n for n in self._key if n != definition.partition_key)][-1]
         self._original = {*definition.required, definition.partition_key}
         self._text = layout.text
         self._vector = layout.vector or definition.only_vector("name one with vector_column=")
@@ -143,8 +149,13 @@ class Documents:
         taken = {self._text, *self._own, *([METADATA] if self._has_metadata else [])}
         self.columns = [name for name in self._fields() if name not in taken]
 
-    def add(self, entries: Sequence[Entry], vectors: Sequence[Sequence[float]]) -> None:
-        self.collection.upsert([self._row(*each) for each in zip(entries, vectors, strict=True)])
+    def add(self, entries: Sequence[Entry], vectors: Sequence[Sequence[float]]) -> list[str]:
+        rows = [self._row(*each) for each in zip(entries, vectors, strict=True)]
+        self.collection.upsert(rows)
+        return [
+            entry.id if self._whole_key(entry.id) else self._id_of(row)
+            for entry, row in zip(entries, rows, strict=True)
+        ]
 
     def get(self, ids: Iterable[str]) -> list[Entry]:
         rows = self.collection.get(self.keys(ids), columns=self._fields())
@@ -187,24 +198,30 @@ class Documents:
         alpha: float | None = None,
         candidates: int | None = None,
         exact: bool = False,
+        offset: int = 0,
+        group_by: str | None = None,
+        group_size: int | None = None,
+        max_distance: float | None = None,
         **unknown: Any,
     ) -> list[tuple[Entry, float]]:
         """The best documents that match one of several disjoint filters, with their scores.
 
         Without alpha, ranks are fused. With it, scores are, and it is the weight of the vector.
+        The largest distance limits the vector search.
         """
         if unknown or not (alpha is None or 0 <= alpha <= 1):
             raise InvalidInputError(
                 f"hybrid search with {unknown or {'alpha': alpha}}; expected alpha from 0 to 1,"
-                " operator, candidates or exact"
+                " operator, candidates, exact, offset, group_by, group_size or max_distance"
             )
         queries: dict[str, Any] = {self._text: words, self._vector: vector}
         weights = None if alpha is None else {self._text: 1 - alpha, self._vector: alpha}
         where = filters[0]
         if len(filters) > 1:
-            candidates = candidates or max(_HYBRID_CANDIDATES, k)
+            candidates = candidates or max(_HYBRID_CANDIDATES, k + offset)
+            options = {"exact": exact, "group_by": group_by, "group_size": group_size}
             found = [
-                self.search_any(each, candidates, filters, exact=exact) for each in queries.values()
+                self.search_any(each, candidates, filters, **options) for each in queries.values()
             ]
             where = self.has_id(entry.id for hits in found for entry, _ in hits).sql
         fused = self.collection.hybrid_search(
@@ -215,12 +232,16 @@ class Documents:
             weights={name: max(weight, _LEAST_WEIGHT) for name, weight in (weights or {}).items()},
             candidates=candidates,
             exact=exact,
+            offset=offset,
+            group_by=group_by,
+            group_size=group_size,
+            max_distance=None if max_distance is None else {self._vector: max_distance},
         )
-        return self._ranked(fused)
+        return self._ranked(fused, _GROUP_SCORES if group_by else 0)
 
-    def _ranked(self, found: Result) -> list[tuple[Entry, float]]:
-        """The first column has the distances or scores."""
-        values = found.to_arrow().column(0).to_pylist()
+    def _ranked(self, found: Result, scores: int = 0) -> list[tuple[Entry, float]]:
+        """Pairs the documents with the distances or scores in the column of that position."""
+        values = found.to_arrow().column(scores).to_pylist()
         return list(zip(map(self._entry, found), values, strict=True))
 
     def search_any(
@@ -245,22 +266,51 @@ class Documents:
         return -distance if self._metric == "dot" else 1 / (1 + distance)
 
     def keys(self, ids: Iterable[str]) -> list[Any]:
-        """The id of a composite key is its JSON array."""
+        """The id of a composite key is its JSON array, or a plain id that only one key has."""
         if isinstance(ids, str):
             raise InvalidInputError(f"ids {ids!r}; expected a list of them")
+        ids = list(map(str, ids))
+        if len(self._key) == 1:
+            return list(ids)
+        known = {each: self._whole_key(each) for each in ids}
+        known.update(self._find([each for each, key in known.items() if key is None]))
+        return [known[each] for each in ids if known[each] is not None]
+
+    def _whole_key(self, id: str) -> tuple[Any, ...] | None:
+        """None for a plain id, which lacks the other parts of a composite key."""
+        if len(self._key) == 1:
+            return (id,)
         try:
-            return [str(each) if len(self._key) == 1 else tuple(json.loads(each)) for each in ids]
-        except (ValueError, TypeError) as error:
-            raise InvalidInputError(
-                f"{error}; expected ids as JSON arrays of {self._key}"
-            ) from None
+            key = json.loads(id)
+        except ValueError:
+            return None
+        if isinstance(key, list) and len(key) != len(self._key):
+            raise InvalidInputError(f"id {id!r:.80}; expected ids as JSON arrays of {self._key}")
+        return tuple(key) if isinstance(key, list) else None
+
+    def _find(self, plain_ids: list[str]) -> dict[str, tuple[Any, ...]]:
+        """The keys of the documents that have these ids."""
+        found: dict[str, tuple[Any, ...]] = {}
+        for start in range(0, len(plain_ids), _IDS_PER_SCAN):
+            where = self._is_among(self._id, plain_ids[start : start + _IDS_PER_SCAN])
+            for row in self.collection.scan(where.sql, columns=self._key):
+                id, key = str(row[self._id]), tuple(row[name] for name in self._key)
+                if found.setdefault(id, key) != key:
+                    raise InvalidInputError(
+                        f"id {id!r} belongs to the documents {_json.dumps(found[id])} and"
+                        f" {_json.dumps(key)}; pass one of these as the id"
+                    )
+        return found
+
+    def _is_among(self, name: str, ids: list[str]) -> Condition:
+        column = self.column(name)
+        return column.test("$in", list(map(int, ids)) if column.type.startswith("int") else ids)
 
     def has_id(self, ids: Iterable[str]) -> Condition:
         keys = self.keys(ids)
+        if len(self._key) == 1:
+            return self._is_among(self._id, keys)
         columns = [self.column(name) for name in self._key]
-        if len(columns) == 1:
-            is_integer = columns[0].type.startswith("int")
-            return columns[0].test("$in", list(map(int, keys)) if is_integer else keys)
         return any_of(
             all_of(column.test("$eq", value) for column, value in zip(columns, key, strict=True))
             for key in keys
@@ -382,10 +432,10 @@ class Documents:
         return [name for name in self._types if [name] != self._key]
 
     def _row(self, entry: Entry, vector: Sequence[float]) -> dict[str, Any]:
-        [key] = self.keys([entry.id])
         rest = dict(entry.metadata)
         row = {name: rest.pop(name, None) for name in self.columns}
-        for name, part in zip(self._key, key if len(self._key) > 1 else [key], strict=True):
+        key = self._whole_key(entry.id) or self._key_from(entry)
+        for name, part in zip(self._key, key, strict=True):
             if row.get(name) is not None and _json.dumps(row[name]) != _json.dumps(part):
                 raise InvalidInputError(
                     f"document {entry.id} has the metadata {name}={row[name]!r}, which is part of"
@@ -401,13 +451,27 @@ class Documents:
             )
         return {**row, **entry.own, self._text: entry.text, self._vector: vector}
 
-    def _entry(self, row: dict[str, Any]) -> Entry:
+    def _key_from(self, entry: Entry) -> list[Any]:
+        """The key of a document with a plain id, whose metadata has the other parts."""
+        is_integer = self._types[self._id].startswith("int") and entry.id.lstrip("-").isdecimal()
+        parts = {**entry.metadata, self._id: int(entry.id) if is_integer else entry.id}
+        if missing := [name for name in self._key if parts.get(name) is None]:
+            raise InvalidInputError(
+                f"document {entry.id!r} lacks the metadata {missing}, which the key needs;"
+                f" add that, or give ids as JSON arrays of {self._key}"
+            )
+        return [parts[name] for name in self._key]
+
+    def _id_of(self, row: Mapping[str, Any]) -> str:
         key = [row[name] for name in self._key]
+        return str(key[0]) if len(key) == 1 else _json.dumps(key)
+
+    def _entry(self, row: dict[str, Any]) -> Entry:
         stored = row[METADATA] if self._has_metadata and row.get(METADATA) is not None else {}
         metadata = stored if isinstance(stored, dict) else {METADATA: stored}
         metadata.update((name, row[name]) for name in self.columns if row.get(name) is not None)
         return Entry(
-            str(key[0]) if len(key) == 1 else _json.dumps(key),
+            self._id_of(row),
             row[self._text] or "",
             metadata,
             {name: row[name] for name in self._own},

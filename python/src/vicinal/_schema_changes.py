@@ -68,9 +68,20 @@ def widenings(definition: Definition, types: Mapping[Any, str | pa.DataType]) ->
     ]
 
 
+def properties(values: Mapping[str, str | None]) -> list[Change]:
+    for name, value in values.items():
+        if not isinstance(name, str) or not isinstance(value, str | None):
+            raise InvalidInputError(
+                f"Cannot set the property {name!r} to {value!r}; pass strings, or None to remove it"
+            )
+    return [
+        {"op": "set-property", "name": name, **({} if value is None else {"value": value})}
+        for name, value in values.items()
+    ]
+
+
 def without_text_index(column: str) -> list[Change]:
-    names = (f"text.{column}.{setting}" for setting in ("analyzer", "k1", "b"))
-    return [{"op": "set-property", "name": name} for name in names]
+    return properties({f"text.{column}.{setting}": None for setting in ("analyzer", "k1", "b")})
 
 
 def _declared(column: Column, kind: str | pa.DataType | Vector) -> Change:

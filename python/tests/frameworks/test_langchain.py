@@ -64,6 +64,11 @@ def test_retrievers_by_keywords_and_hybrid(db, name):
     assert ids("texts 12", mode="keyword", operator="phrase") == ["12"]
     assert ids("7", mode="hybrid", exact=True) == [*dict.fromkeys(["7", *ids("7")])][:4]
     assert ids("7", mode="hybrid", alpha=1) == ids("7")
+    assert ids("7", mode="hybrid", k=2, offset=2) == ids("7", mode="hybrid")[2:]
+    assert ids("xyzzy", mode="hybrid", max_distance=0.001) == []
+    assert store.similarity_search_with_score(
+        "7", mode="hybrid", group_by="metadata.year"
+    ) == store.similarity_search_with_score("7", mode="hybrid")
     with pytest.raises(vicinal.InvalidInputError, match="no fixed scale"):
         store.similarity_search_with_relevance_scores("7", mode="hybrid")
     with pytest.raises(vicinal.InvalidInputError, match="has 'english'"):
@@ -89,6 +94,29 @@ def test_the_indexing_api(db, name):
     for documents in (DOCUMENTS, DOCUMENTS[:3]):
         index(documents, records, store, cleanup="full", key_encoder="sha256")
         assert db[name].count() == len(documents)
+
+
+@pytest.mark.parametrize("key", [["tenant", "id"], ["id", "tenant"]])
+def test_a_collection_that_is_keyed_by_tenant_takes_plain_ids(db, name, key):
+    types = {"tenant": "string", "id": "string", "text": "string", "metadata": "json"}
+    notes = db.create_collection(
+        name, vectors={"v": 8}, types=types, key=key, partition_key="tenant", shards=3
+    )
+    store, records = VicinalVectorStore(EMBEDDING, name, database=db), InMemoryRecordManager("n")
+    documents = [Document(f"text {n}", metadata={"tenant": "ab"[n % 2]}) for n in range(6)]
+    for some in (documents, documents[:3]):
+        index(some, records, store, cleanup="full", key_encoder="sha256")
+        assert notes.count() == len(some)
+
+    [made] = store.add_documents([Document("pump", metadata={"tenant": "a"})])
+    assert store.similarity_search("pump", 1, filter={"tenant": "a"})[0].id == made
+    twins = store.add_texts(["x", "y"], [{"tenant": "a"}, {"tenant": "b"}], ids=["7", "7"])
+    with pytest.raises(vicinal.InvalidInputError, match="pass one of these as the id"):
+        store.delete(["7"])
+    store.delete([twins[0], "absent"])
+    assert [each.page_content for each in store.get_by_ids(["7", "absent"])] == ["y"]
+    with pytest.raises(vicinal.InvalidInputError, match=r"lacks the metadata \['tenant'\]"):
+        store.add_texts(["z"])
 
 
 def test_the_example_of_the_manual(node):

@@ -243,3 +243,22 @@ def test_text_search_and_hybrid_modes(db, name, monkeypatch, id_characters):
     fused = found("hybrid", sparse_top_k=3, hybrid_top_k=9)
     ranks = {"n7": 1, **{key: rank for rank, key in enumerate(nearest, 1)}}
     assert fused == pytest.approx({key: 1 / (60 + rank) for key, rank in ranks.items()})
+
+
+def test_nodes_go_to_their_tenants_in_a_collection_that_is_keyed_by_tenant(db, name):
+    columns = ["tenant", "id", "text", "ref_doc_id", "_node_type", "_node_content"]
+    types = dict.fromkeys(columns, "string")
+    db.create_collection(
+        name, vectors={"v": 8}, types=types, key=["tenant", "id"], partition_key="tenant"
+    )
+    store = VicinalVectorStore(name, database=db)
+    nodes = [
+        TextNode(id_=f"n{n}", text=f"text {n}", metadata={"tenant": "ab"[n % 2]}) for n in range(4)
+    ]
+    index = VectorStoreIndex.from_vector_store(store, MODEL)
+    index.insert_nodes(nodes)
+    store.delete_nodes(["n0"])
+
+    own = MetadataFilters(filters=[MetadataFilter(key="tenant", value="a")])
+    assert [hit.text for hit in index.as_retriever(filters=own).retrieve(QUERY)] == ["text 2"]
+    assert [node.text for node in store.get_nodes(["n3"])] == ["text 3"]
