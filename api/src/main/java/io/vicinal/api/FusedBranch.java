@@ -40,6 +40,12 @@ public record FusedBranch(
           vectorField,
           "maxDistance is " + maxDistance.get() + "; expected a finite number, at most 3.4e38");
     }
+    if (query instanceof MatchQuery && maxDistance.orElse(0f) > 0) {
+      throw refused(
+          vectorField,
+          "maxDistance is %s, which every keyword match is within; expected a negated score, as in -%s"
+              .formatted(maxDistance.get(), maxDistance.get()));
+    }
   }
 
   /** A branch whose candidates may be at any distance. */

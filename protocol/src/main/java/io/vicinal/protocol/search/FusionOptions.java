@@ -49,6 +49,12 @@ public record FusionOptions(
     checkWeight("vector", vectorWeight);
     checkDistance("text", textMaxDistance);
     checkDistance("vector", vectorMaxDistance);
+    if (textMaxDistance != null && textMaxDistance > 0) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "the largest text distance is %s; expected a negated BM25 score, as in -%s"
+              .formatted(textMaxDistance, textMaxDistance));
+    }
     if (candidates != null && (candidates < 1 || candidates > MAX_CANDIDATES)) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,

@@ -11,6 +11,7 @@ import io.vicinal.api.FusedNeighbor;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.Fusion;
 import io.vicinal.api.IdType;
+import io.vicinal.api.MatchQuery;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
@@ -118,6 +119,8 @@ class FusedDocumentTest {
         "{'branches': [{'field': 'w', 'vector': ['x']}], 'k': 5}", "branch 0", "component 0", "x");
     refuses("{'branches': [{'field': 'w', 'vector': [1]}], 'k': 5}", "1 branches", "2..16");
     refuses("{" + BRANCHES + ", 'k': 5, 'groupSize': 2}", "without the key 'groupBy'");
+    assertThatThrownBy(() -> FusedBranch.of("body", MatchQuery.of("whale"), 1).within(2))
+        .hasMessageContaining("expected a negated score, as in -2.0");
     refuses("{" + BRANCHES + ", 'k': 5, 'textMaxDistance': -1}", "'maxDistance' in each branch");
     refuses(
         "{" + BRANCHES + ", 'k': 5, 'groupBy': 'id', 'groupSize': 100, 'candidates': 501}",
