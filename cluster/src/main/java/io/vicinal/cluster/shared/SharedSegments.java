@@ -142,7 +142,12 @@ public final class SharedSegments implements AutoCloseable {
             disk.directory(),
             collections.clock().nanoTime());
     SharedStore store =
-        new SharedStore(objects, cluster.directories(), generation::requireCurrent, backing.keys());
+        new SharedStore(
+            objects,
+            cluster.directories(),
+            generation::requireCurrent,
+            this::hasEvictedFiles,
+            backing.keys());
     lifecycle.sharing().useStore(store::requireOwned);
     VersionStore stored = new VersionStore(store);
     Census withVersions = stored.pinning(census);
@@ -158,6 +163,11 @@ public final class SharedSegments implements AutoCloseable {
             backing,
             () -> lifecycle.peers().features().require(Feature.SHARED_SEGMENTS, "an upload"),
             strayUses::incrementAndGet));
+  }
+
+  private boolean hasEvictedFiles() {
+    return collections.shards().stream()
+        .anyMatch(shard -> shard.engine().maintenance().copies().areEvicted());
   }
 
   static ThreadPoolExecutor pool(int threads, String name) {

@@ -26,6 +26,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -40,6 +41,7 @@ final class SharedStore {
   private final SegmentStore objects;
   private final Supplier<Set<UUID>> cluster;
   private final Runnable requireCurrent;
+  private final BooleanSupplier hasEvictedFiles;
   private final StoreKeys storeKeys;
   private final LongAdder uploaded = new LongAdder();
   private final LongAdder downloaded = new LongAdder();
@@ -49,13 +51,16 @@ final class SharedStore {
    *
    * @param cluster see {@link StoreOwner}
    * @param requireCurrent see {@link StoreGeneration#requireCurrent}
+   * @param hasEvictedFiles whether records of this node are only in the store
    */
   SharedStore(
       SegmentStore objects,
       Supplier<Set<UUID>> cluster,
       Runnable requireCurrent,
+      BooleanSupplier hasEvictedFiles,
       StoreKeys storeKeys) {
     this.requireCurrent = requireCurrent;
+    this.hasEvictedFiles = hasEvictedFiles;
     this.objects = objects;
     this.cluster = cluster;
     this.storeKeys = storeKeys;
@@ -69,7 +74,7 @@ final class SharedStore {
    */
   void requireOwned() {
     requireCurrent.run();
-    if (!new StoreOwner(objects, cluster.get()).renew()) {
+    if (!new StoreOwner(objects, cluster.get()).renew(this::requireNotReplaced)) {
       throw new VicinalException(
           ErrorCode.DIRECTORY_IN_USE,
           objects.location()
@@ -77,6 +82,18 @@ final class SharedStore {
               + " stop this one. A standby has no shared collections until it is promoted. Any"
               + " other cluster needs a shared.location of its own; delete the owner.json there"
               + " only if its owner is gone for good");
+    }
+  }
+
+  /** Uploads to an empty store in place of the right one would divide the records between two. */
+  private void requireNotReplaced() {
+    if (hasEvictedFiles.getAsBoolean() && objects.list(JobFolder.ALL).isEmpty()) {
+      throw new VicinalException(
+          ErrorCode.UNAVAILABLE,
+          objects.location()
+              + " is empty, but this node has evicted files to its store; check shared.location, and"
+              + " put the objects back. If they are lost, drop the shared collections that need"
+              + " them");
     }
   }
 

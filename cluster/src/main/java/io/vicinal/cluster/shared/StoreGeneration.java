@@ -82,10 +82,11 @@ final class StoreGeneration {
     if (stored > metadata.storeGeneration()) {
       throw new VicinalException(
           ErrorCode.DIRECTORY_IN_USE,
-          ("%s was used by a later state of this cluster: it has generation %d, and these disks have"
-                  + " generation %d. If this cluster is a copy, give it a copy of the objects at a"
-                  + " shared.location of its own. If its disks were restored and the other cluster is"
-                  + " gone, delete %s there; the nodes then delete the objects of all later writes")
+          ("%s was used by a later state of this cluster: it has generation %d, and these disks"
+                  + " have generation %d. To get the latest records, promote the store's versions on"
+                  + " an empty cluster. To go on with these disks, give them a store that no other"
+                  + " cluster uses, such as a copy of this one, and delete %s there. The nodes then"
+                  + " delete the objects of all later writes in that store")
               .formatted(objects.location(), stored, metadata.storeGeneration(), KEY));
     }
   }

@@ -43,6 +43,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -270,6 +271,7 @@ class EvictionIT extends EvictingCluster {
 
     assertThat(Points.all(copy.collection(NAME))).isEqualTo(model);
     SharedSegments shared = copy.admin().shared();
+    await().atMost(PATIENCE).until(() -> shared.statistics().evictedBytes() > 0);
     for (ThrowingCallable change :
         List.<ThrowingCallable>of(
             shared::purgeOtherShards, () -> shared.versions().publish(NAME, Duration.ZERO))) {
@@ -280,6 +282,24 @@ class EvictionIT extends EvictingCluster {
     await()
         .atMost(PATIENCE)
         .until(() -> shared.purgeOtherShards() && storedFolders().equals(early));
+  }
+
+  @Test
+  void aNodeWithEvictedFilesUploadsNothingToAnEmptyStoreInPlaceOfItsOwn() throws IOException {
+    start(List.of("a"), 0);
+    loadAlone();
+    await().atMost(PATIENCE).until(() -> isEvicted("a"));
+    Path away = Files.move(bucket, folder.resolve("away"));
+    Files.createDirectory(bucket);
+    notes("a").upsert(records(ROWS, ROWS + 10, "later"));
+
+    assertThatThrownBy(
+            () -> cluster().node("a").admin().shared().versions().publish(NAME, Duration.ZERO))
+        .hasMessageContaining("is empty, but this node has evicted files");
+    assertThat(store.list("")).isEmpty();
+
+    Files.move(away, bucket, StandardCopyOption.ATOMIC_MOVE);
+    assertThat(Points.all(notes("a"))).isEqualTo(model);
   }
 
   @Test

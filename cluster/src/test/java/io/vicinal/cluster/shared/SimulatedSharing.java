@@ -154,7 +154,8 @@ public final class SimulatedSharing {
     private Replica(LocalShard shard, BackedDisk disk) {
       MemoryStore way = new MemoryStore(objects, this::request);
       SharedStore store =
-          new SharedStore(way, () -> CLUSTER, () -> {}, new StoreKeys(way, Encryption.NONE));
+          new SharedStore(
+              way, () -> CLUSTER, () -> {}, () -> false, new StoreKeys(way, Encryption.NONE));
       this.ledger =
           new LedgerLog(
               shard,

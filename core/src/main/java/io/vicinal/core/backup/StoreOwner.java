@@ -44,7 +44,15 @@ public record StoreOwner(ObjectStore store, Set<UUID> cluster) {
 
   /** Returns false if it belongs to another. Otherwise records the present nodes as its owner. */
   public boolean renew() {
+    return renew(() -> {});
+  }
+
+  /** As above, with a check that may keep it from taking a store without an owner. */
+  public boolean renew(Runnable beforeTaking) {
     Set<UUID> owner = read();
+    if (owner.isEmpty()) {
+      beforeTaking.run();
+    }
     if (isAnother(owner)) {
       return false;
     }

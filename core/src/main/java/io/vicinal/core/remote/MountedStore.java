@@ -155,7 +155,8 @@ final class MountedStore implements SegmentStore {
   private void requireRoot() {
     if (!Files.isDirectory(root)) {
       throw new VicinalException(
-          ErrorCode.UNAVAILABLE, root + " is not a folder; mount its volume, or create the folder");
+          ErrorCode.UNAVAILABLE,
+          root + " is not a folder; mount its volume, or create the folder if this is a new store");
     }
   }
 
