@@ -43,7 +43,7 @@ public record FusedBranch(
     if (query instanceof MatchQuery && maxDistance.orElse(0f) > 0) {
       throw refused(
           vectorField,
-          "maxDistance is %s, which every keyword match is within; expected a negated score, as in -%s"
+          "maxDistance is %s; expected a negated BM25 score, as in -%s"
               .formatted(maxDistance.get(), maxDistance.get()));
     }
   }

@@ -33,6 +33,7 @@ final class TidyRules {
           Map.entry(
               "EngineOptions", "options of an engine, each with a method that changes it alone"),
           Map.entry("FusedDocument", "the body of a request, whose keys are its parameters"),
+          Map.entry("FusedRequest", "a search, with a method for each component that changes it"),
           Map.entry("JobDocument", "the body of an answer, whose keys are its parameters"),
           Map.entry("ModelChangeRequest", "the body of a request, whose keys are its parameters"),
           Map.entry("ScanDocument", "the body of a request, whose keys are its parameters"),

@@ -91,9 +91,9 @@ final class SharedStore {
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,
           objects.location()
-              + " is empty, but this node has evicted files to its store; check shared.location, and"
-              + " put the objects back. If they are lost, drop the shared collections that need"
-              + " them");
+              + " is empty, but this node has evicted files to its store; check shared.location,"
+              + " and put the objects back. If they are lost, drop the shared collections that"
+              + " need them");
     }
   }
 

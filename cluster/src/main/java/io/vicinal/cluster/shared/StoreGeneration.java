@@ -83,10 +83,10 @@ final class StoreGeneration {
       throw new VicinalException(
           ErrorCode.DIRECTORY_IN_USE,
           ("%s was used by a later state of this cluster: it has generation %d, and these disks"
-                  + " have generation %d. To get the latest records, promote the store's versions on"
-                  + " an empty cluster. To go on with these disks, give them a store that no other"
-                  + " cluster uses, such as a copy of this one, and delete %s there. The nodes then"
-                  + " delete the objects of all later writes in that store")
+                  + " have generation %d. To get the latest records, promote the store's versions"
+                  + " on an empty cluster. To go on with these disks, give them a store that no"
+                  + " other cluster uses, such as a copy of this one, and delete %s there. The"
+                  + " nodes then delete the objects of all later writes in that store")
               .formatted(objects.location(), stored, metadata.storeGeneration(), KEY));
     }
   }

@@ -236,9 +236,9 @@ class EvictionIT extends EvictingCluster {
     loadAlone();
     await().atMost(PATIENCE).until(() -> isEvicted("a"));
     cluster().stop("a");
-    Path home = Files.createDirectories(folder.resolve("copy").resolve("a")).getParent();
+    Path home = folder.resolve("copy");
     SegmentStore disk = SegmentStore.of(folder.resolve("a"));
-    SegmentStore copied = SegmentStore.of(home.resolve("a"));
+    SegmentStore copied = SegmentStore.of(Files.createDirectories(home.resolve("a")));
     disk.list("").forEach(file -> copied.put(file.key(), disk.get(file.key()).orElseThrow()));
     Set<JobFolder> early = storedFolders();
     Set<UUID> replaced = Set.of(UUID.randomUUID());

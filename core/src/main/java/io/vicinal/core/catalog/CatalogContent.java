@@ -26,24 +26,27 @@ import java.util.stream.Stream;
  * @param keys of those who may use them
  * @param nodes of the cluster, if they are others than at first
  * @param externals federations and attached directories
- * @param nextId larger than the number of every collection there ever was
+ * @param counters the numbers that only rise
  * @param position of the last log entry whose effect is in here
  * @param aliases other names of collections, each with the name of its collection
- * @param storeGeneration how often the cluster has renewed its claim on the store of shared
- *     segments
  */
 record CatalogContent(
     List<CatalogEntry> entries,
     List<ApiKey> keys,
     List<ClusterNode> nodes,
     List<ExternalEntry> externals,
-    long nextId,
+    Counters counters,
     LogPosition position,
-    Map<String, String> aliases,
-    long storeGeneration) {
+    Map<String, String> aliases) {
   static final CatalogContent EMPTY =
       new CatalogContent(
-          List.of(), List.of(), List.of(), List.of(), 1, LogPosition.START, Map.of(), 0);
+          List.of(),
+          List.of(),
+          List.of(),
+          List.of(),
+          new Counters(1, 0),
+          LogPosition.START,
+          Map.of());
 
   /** The first version with API keys; those before are of {@link SpecJson}. */
   private static final int WITH_KEYS = 4;
@@ -91,6 +94,8 @@ record CatalogContent(
   private static final String ALIASES = "aliases";
   private static final String STORE_GENERATION = "storeGeneration";
 
+  record Counters(long nextId, long storeGeneration) {}
+
   /** Copies the lists. Aliases go with their collections. */
   CatalogContent {
     entries = List.copyOf(entries);
@@ -102,34 +107,45 @@ record CatalogContent(
     aliases = Collections.unmodifiableMap(kept);
   }
 
+  /** Larger than the number of every collection there ever was. */
+  long nextId() {
+    return counters.nextId();
+  }
+
+  /** How often the cluster has renewed its claim on the store of shared segments. */
+  long storeGeneration() {
+    return counters.storeGeneration();
+  }
+
   CatalogContent withEntries(List<CatalogEntry> others, LogPosition logEntry) {
-    return new CatalogContent(
-        others, keys, nodes, externals, nextId, logEntry, aliases, storeGeneration);
+    return new CatalogContent(others, keys, nodes, externals, counters, logEntry, aliases);
   }
 
   CatalogContent withKeys(List<ApiKey> others, LogPosition logEntry) {
-    return new CatalogContent(
-        entries, others, nodes, externals, nextId, logEntry, aliases, storeGeneration);
+    return new CatalogContent(entries, others, nodes, externals, counters, logEntry, aliases);
   }
 
   CatalogContent withNodes(List<ClusterNode> others, LogPosition logEntry) {
-    return new CatalogContent(
-        entries, keys, others, externals, nextId, logEntry, aliases, storeGeneration);
+    return new CatalogContent(entries, keys, others, externals, counters, logEntry, aliases);
   }
 
   CatalogContent withExternals(List<ExternalEntry> others, LogPosition logEntry) {
-    return new CatalogContent(
-        entries, keys, nodes, others, nextId, logEntry, aliases, storeGeneration);
+    return new CatalogContent(entries, keys, nodes, others, counters, logEntry, aliases);
   }
 
   CatalogContent withAliases(Map<String, String> others, LogPosition logEntry) {
-    return new CatalogContent(
-        entries, keys, nodes, externals, nextId, logEntry, others, storeGeneration);
+    return new CatalogContent(entries, keys, nodes, externals, counters, logEntry, others);
   }
 
   CatalogContent withNextStoreGeneration(LogPosition logEntry) {
     return new CatalogContent(
-        entries, keys, nodes, externals, nextId, logEntry, aliases, storeGeneration + 1);
+        entries,
+        keys,
+        nodes,
+        externals,
+        new Counters(nextId(), storeGeneration() + 1),
+        logEntry,
+        aliases);
   }
 
   /** The same where numbers up to one are used up. */
@@ -139,16 +155,15 @@ record CatalogContent(
         keys,
         nodes,
         externals,
-        Math.max(nextId, id + 1),
+        new Counters(Math.max(nextId(), id + 1), storeGeneration()),
         position,
-        aliases,
-        storeGeneration);
+        aliases);
   }
 
   ObjectNode toJson() {
     ObjectNode json = ChecksummedJson.create();
     json.put("formatVersion", version());
-    json.put("nextCollectionId", nextId);
+    json.put("nextCollectionId", nextId());
     json.put("sequenceNumber", position.sequenceNumber());
     json.put("term", position.term());
     ArrayNode list = json.putArray("collections");
@@ -173,8 +188,8 @@ record CatalogContent(
     if (!aliases.isEmpty()) {
       aliases.forEach(json.putObject(ALIASES)::put);
     }
-    if (storeGeneration > 0) {
-      json.put(STORE_GENERATION, storeGeneration);
+    if (storeGeneration() > 0) {
+      json.put(STORE_GENERATION, storeGeneration());
     }
     return json;
   }
@@ -189,7 +204,7 @@ record CatalogContent(
 
   /** The oldest that all of it can be written in: what needs no newer release goes without. */
   private int version() {
-    if (storeGeneration > 0) {
+    if (storeGeneration() > 0) {
       return WITH_STORE_GENERATION;
     }
     if (entries.stream().anyMatch(entry -> entry.schemas().hasEvolved() || entry.isDropped())
@@ -261,10 +276,9 @@ record CatalogContent(
         keys,
         ClusterNode.read(json.node().path(NODES)),
         ExternalEntry.readAll(json),
-        json.number("nextCollectionId"),
+        new Counters(json.number("nextCollectionId"), json.numberOr(STORE_GENERATION, 0)),
         position,
-        json.findObject(ALIASES).map(StoredJson::texts).orElse(Map.of()),
-        json.numberOr(STORE_GENERATION, 0));
+        json.findObject(ALIASES).map(StoredJson::texts).orElse(Map.of()));
   }
 
   private static CatalogEntry readEntry(StoredJson entry, String location) {

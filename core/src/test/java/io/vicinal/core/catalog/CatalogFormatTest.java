@@ -120,6 +120,7 @@ class CatalogFormatTest {
     catalog.setApiKeys(List.of(KEY), POSITION);
     catalog.setNodes(NODES, catalog.entries(), POSITION);
     catalog.setExternals(List.of(FEDERATION, ATTACHMENT), POSITION);
+    catalog.raiseStoreGeneration(POSITION);
     JsonNode json = ChecksummedJson.read(directory, "catalog.json");
     assertThat(PAGE.rowsUnder("field"))
         .extracting(row -> row.get(0).replace("`", ""))

@@ -120,7 +120,7 @@ class FusedDocumentTest {
     refuses("{'branches': [{'field': 'w', 'vector': [1]}], 'k': 5}", "1 branches", "2..16");
     refuses("{" + BRANCHES + ", 'k': 5, 'groupSize': 2}", "without the key 'groupBy'");
     assertThatThrownBy(() -> FusedBranch.of("body", MatchQuery.of("whale"), 1).within(2))
-        .hasMessageContaining("expected a negated score, as in -2.0");
+        .hasMessageContaining("expected a negated BM25 score, as in -2.0");
     refuses("{" + BRANCHES + ", 'k': 5, 'textMaxDistance': -1}", "'maxDistance' in each branch");
     refuses(
         "{" + BRANCHES + ", 'k': 5, 'groupBy': 'id', 'groupSize': 100, 'candidates': 501}",

@@ -151,7 +151,7 @@ final class BulkClient {
         parts.add(stage(rows, staging, collection.allocator()));
       }
     }
-    long other = (first + BLOCK_ROWS * random.nextInt(1, BLOCKS)) % (BLOCKS * BLOCK_ROWS);
+    long other = (first + BLOCK_ROWS * random.nextLong(1, BLOCKS)) % (BLOCKS * BLOCK_ROWS);
     VectorRecord old = expected.get(RecordId.of(other + random.nextInt(BLOCK_ROWS)));
     if (old != null) {
       Map<String, Object> text = Map.of("text", "patched after " + commits);
