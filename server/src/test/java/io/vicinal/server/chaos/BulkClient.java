@@ -77,7 +77,7 @@ final class BulkClient {
   private static final PartOwner OWNER = new PartOwner("bulk");
 
   private final List<RemoteCollection> collections;
-  private final SharedFolder store;
+  private final TrialStore store;
   private final Random random;
   private final Map<RecordId, VectorRecord> expected = new TreeMap<>();
   private Optional<WriterClaim> claim = Optional.empty();
@@ -88,7 +88,7 @@ final class BulkClient {
   /** Staged parts, and the records that their commit leaves. */
   private record Load(List<StagedPart> parts, List<VectorRecord> records) {}
 
-  BulkClient(List<VectorCollection> collections, SharedFolder store, Random random) {
+  BulkClient(List<VectorCollection> collections, TrialStore store, Random random) {
     this.collections = collections.stream().map(RemoteCollection.class::cast).toList();
     this.store = store;
     this.random = random;

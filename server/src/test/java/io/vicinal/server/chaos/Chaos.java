@@ -1,5 +1,6 @@
 package io.vicinal.server.chaos;
 
+import io.vicinal.testkit.Minio;
 import io.vicinal.testkit.Seed;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -16,11 +17,13 @@ import java.util.Set;
  * nodes.
  */
 final class Chaos {
+  private static final int S3_ARGUMENT = 7;
+
   private Chaos() {}
 
   /**
    * Takes the command, its minutes or histories, an empty directory, the nodes, the faults, how
-   * many histories run abreast, and the name of a {@link Hosting}.
+   * many histories run abreast, the name of a {@link Hosting}, and optionally "s3".
    */
   public static void main(String[] arguments) throws IOException {
     PrintStream output = System.out;
@@ -34,6 +37,11 @@ final class Chaos {
       errors.println("bin/torture: " + e.getMessage());
       System.exit(2);
       return;
+    }
+    if (List.of(arguments).indexOf("s3") == S3_ARGUMENT) {
+      plan = plan.onS3();
+      // The namespaces reach no registry.
+      Path unused = Minio.install();
     }
     if (plan.hosting() == Hosting.HOSTS && !Namespaces.areEntered()) {
       System.exit(Namespaces.trial(arguments).inheritIO().start().onExit().join().exitValue());

@@ -63,6 +63,10 @@ final class Clients implements AutoCloseable {
   private static final long PROBE_PAUSE_MILLIS = 1000;
   private static final long RARE_PAUSE_MILLIS = 500;
   private static final long BULK_PAUSE_MILLIS = 2000;
+
+  /** A load should meet most faults. */
+  private static final int MOST_BULK_SLOWDOWN = 5;
+
   private static final long VALUES = 1L << 32;
 
   private final int lanes;
@@ -164,11 +168,11 @@ final class Clients implements AutoCloseable {
     bulk = cluster.store().map(store -> beginSharing(store, members.get(0), random));
   }
 
-  private BulkClient beginSharing(SharedFolder store, Member through, SplittableRandom random) {
+  private BulkClient beginSharing(TrialStore store, Member through, SplittableRandom random) {
     BulkClient client =
         new BulkClient(
             create(BulkClient.COLLECTION, through), store, new Random(random.nextLong()));
-    live(client::call, BULK_PAUSE_MILLIS);
+    repeat(client::call, Math.min(slowdown, MOST_BULK_SLOWDOWN) * BULK_PAUSE_MILLIS);
     Random own = new Random(random.nextLong());
     repeat(() -> flush(shared.get(own.nextInt(shared.size()))), RARE_PAUSE_MILLIS);
     return client;

@@ -44,7 +44,7 @@ final class Cluster implements AutoCloseable {
   private final List<Volume> volumes = new ArrayList<>();
   private final VolumeRestore restore = new VolumeRestore();
   private Optional<Balancer> balancer = Optional.empty();
-  private Optional<SharedFolder> store = Optional.empty();
+  private Optional<TrialStore> store = Optional.empty();
 
   private Cluster(Network network) {
     this.network = network;
@@ -65,7 +65,7 @@ final class Cluster implements AutoCloseable {
                 : new RelayNetwork(plan.nodes()));
     try {
       if (plan.isShared()) {
-        cluster.store = Optional.of(SharedFolder.create(folder));
+        cluster.store = Optional.of(new TrialStore(linkToStore(plan, folder.toAbsolutePath())));
       }
       for (int node = 0; node < plan.nodes(); node++) {
         cluster.add(plan, node, folder.resolve(Network.name(node)));
@@ -92,6 +92,13 @@ final class Cluster implements AutoCloseable {
     }
   }
 
+  private static StoreLink linkToStore(TrialPlan plan, Path folder) throws IOException {
+    return plan.isOnS3()
+        ? StoreLink.S3.start(
+            folder, plan.hosting() == Hosting.HOSTS ? HostNetwork.ROUTER : "127.0.0.1")
+        : StoreLink.Mount.create(folder);
+  }
+
   private void add(TrialPlan plan, int node, Path home) throws IOException {
     living.add(node);
     if (plan.hosting() == Hosting.ONE_PROCESS) {
@@ -105,7 +112,7 @@ final class Cluster implements AutoCloseable {
       process.set("encryption.key", "file:" + process.keyFile());
     }
     if (store.isPresent()) {
-      process.set("shared.location", store.get().location());
+      store.get().link().nodeOptions().forEach(process::set);
       process.set("shared.cache-size", BulkClient.CACHE_SIZE);
       process.set("shared.version-interval", "3s");
       process.set("shared.version-retention", "5s");
@@ -144,7 +151,7 @@ final class Cluster implements AutoCloseable {
   }
 
   /** Where the nodes share their segments, if they do. */
-  Optional<SharedFolder> store() {
+  Optional<TrialStore> store() {
     return store;
   }
 
@@ -218,7 +225,7 @@ final class Cluster implements AutoCloseable {
       }
       case KEY_ROTATION -> KeyRotation.rotate(processes, random);
       case SCHEMA_CHANGE -> columns.makeRound(members().get(random.nextInt(living.size())));
-      case STORE_OUTAGE -> unmountStore();
+      case STORE_OUTAGE -> cutOffStore();
       case DAMAGED_OBJECT -> store.orElseThrow().damageObject(random);
       case MEMORY_FULL -> Ballast.fill(members().get(0), random);
       case SLOW_FSYNC -> machines(fault).forEach(machine -> machine.delaySyncs(SYNC_DELAY));
@@ -244,8 +251,8 @@ final class Cluster implements AutoCloseable {
     network.cut(others, some);
   }
 
-  private void unmountStore() throws IOException {
-    store.orElseThrow().unmount();
+  private void cutOffStore() throws IOException {
+    store.orElseThrow().link().cut();
     await("a transfer fails")
         .atMost(START)
         .ignoreExceptionsInstanceOf(IOException.class)
@@ -313,7 +320,7 @@ final class Cluster implements AutoCloseable {
         }
       }
       case MEMORY_FULL -> Ballast.drop(members().get(0));
-      case STORE_OUTAGE -> store.orElseThrow().mount();
+      case STORE_OUTAGE -> store.orElseThrow().link().restore();
       case ROLLING_RESTART,
           DAMAGED_OBJECT,
           FLIPPED_BIT,
@@ -377,6 +384,9 @@ final class Cluster implements AutoCloseable {
     members.forEach(Member::close);
     balancer.ifPresent(Balancer::close);
     network.close();
+    if (store.isPresent()) {
+      store.get().close();
+    }
     for (Volume volume : volumes) {
       volume.close();
     }

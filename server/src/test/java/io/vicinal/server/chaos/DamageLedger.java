@@ -132,6 +132,8 @@ final class DamageLedger {
         FileDamage.candidates(node.data(), target).stream()
             .filter(file -> !metadataLogs.contains(file.getParent()))
             .filter(file -> file.toFile().lastModified() < newest)
+            // A node writes a missing reference anew, without taking that for damage.
+            .filter(file -> isFlip || !file.toString().endsWith(".ref"))
             .toList();
     if (files.isEmpty()) {
       return Optional.empty();

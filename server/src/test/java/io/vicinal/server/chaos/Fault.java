@@ -69,9 +69,9 @@ record Fault(Kind kind, List<Integer> nodes, Duration length, boolean patient) {
     KEY_ROTATION,
     /** Columns are added, renamed, widened and dropped. */
     SCHEMA_CHANGE,
-    /** The {@link SharedFolder} is not mounted on any node. */
+    /** The {@link TrialStore} cannot be reached by any node. */
     STORE_OUTAGE,
-    /** An object of the {@link SharedFolder} is deleted, or a bit changes in it. */
+    /** An object of the {@link TrialStore} is deleted, or a bit changes in it. */
     DAMAGED_OBJECT,
     /** Two nodes cannot reach each other, and both reach all others. */
     BROKEN_LINK,

@@ -45,13 +45,13 @@ import org.awaitility.core.ThrowingRunnable;
 final class StoreAudit {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
-  private final SharedFolder store;
+  private final TrialStore store;
   private final Set<UUID> published = new HashSet<>();
 
   /** The newest manifest of a replica, and the UUIDs of its segments. */
   private record Replica(Manifest manifest, List<UUID> segments) {}
 
-  StoreAudit(SharedFolder store) {
+  StoreAudit(TrialStore store) {
     this.store = store;
   }
 

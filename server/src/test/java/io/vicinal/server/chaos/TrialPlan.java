@@ -12,6 +12,7 @@ import java.util.List;
  * @param time the least
  * @param faults the fewest
  * @param histories what is asked of the calls around each fault
+ * @param isOnS3 whether the store of shared collections is MinIO, and not a folder
  */
 record TrialPlan(
     int nodes,
@@ -19,7 +20,8 @@ record TrialPlan(
     List<Fault.Kind> kinds,
     Duration time,
     long faults,
-    Histories histories) {
+    Histories histories,
+    boolean isOnS3) {
   /** 200 faults an hour. A slow machine takes longer rather than meet fewer. */
   private static final Duration PACE = Duration.ofSeconds(18);
 
@@ -45,12 +47,13 @@ record TrialPlan(
   static TrialPlan chaos(int nodes, List<Fault.Kind> kinds, Duration time) {
     Duration pace = kinds.stream().anyMatch(Fault.Kind::isDamage) ? PACE_WITH_DAMAGE : PACE;
     return new TrialPlan(
-        nodes, Hosting.PROCESSES, kinds, time, time.dividedBy(pace), new Histories(1, 0, 0));
+        nodes, Hosting.PROCESSES, kinds, time, time.dividedBy(pace), new Histories(1, 0, 0), false);
   }
 
   /** The same on separate hosts, with each kind at least once. With no time, it is a sample. */
   static TrialPlan hosts(int nodes, List<Fault.Kind> kinds, Duration time) {
-    return new TrialPlan(nodes, Hosting.HOSTS, kinds, time, kinds.size(), new Histories(1, 0, 0));
+    return new TrialPlan(
+        nodes, Hosting.HOSTS, kinds, time, kinds.size(), new Histories(1, 0, 0), false);
   }
 
   /**
@@ -62,13 +65,18 @@ record TrialPlan(
     int abreast = Math.min(atOnce, count);
     int faults = (count + abreast - 1) / abreast;
     Histories histories = new Histories(abreast, HISTORY_CALLS, LEAST_RATE);
-    return new TrialPlan(nodes, hosting, kinds, Duration.ZERO, faults, histories);
+    return new TrialPlan(nodes, hosting, kinds, Duration.ZERO, faults, histories, false);
   }
 
   /** The same for a test, which says how fast its machine was and does not depend on it. */
   TrialPlan atAnyRate() {
     Histories any = new Histories(histories.abreast(), histories.calls(), 0);
-    return new TrialPlan(nodes, hosting, kinds, time, faults, any);
+    return new TrialPlan(nodes, hosting, kinds, time, faults, any, isOnS3);
+  }
+
+  /** The same with MinIO as its store. */
+  TrialPlan onS3() {
+    return new TrialPlan(nodes, hosting, kinds, time, faults, histories, true);
   }
 
   /** A sample on hosts only reports how long things took. */

@@ -37,7 +37,7 @@ final class VolumeRestore {
   private long nextId = BalancedWriters.RECORDS;
 
   /** Copies the directories in this order, restores them, and checks the result. */
-  void run(List<ProcessMember> nodes, Optional<SharedFolder> store) throws IOException {
+  void run(List<ProcessMember> nodes, Optional<TrialStore> store) throws IOException {
     durable.addAll(write(nodes.get(0)));
     nodes.get(0).copyData();
     for (ProcessMember node : nodes.subList(1, nodes.size())) {
@@ -56,9 +56,7 @@ final class VolumeRestore {
     for (ProcessMember node : nodes) {
       node.restoreData();
     }
-    if (store.isPresent()) {
-      store.get().admitOlderDisks();
-    }
+    store.ifPresent(TrialStore::admitOlderDisks);
     for (ProcessMember node : nodes.subList(0, nodes.size() - 1)) {
       node.start();
     }
