@@ -95,6 +95,22 @@
       <artifactId>vicinal-server</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For a node whose store is MinIO. The server does not pass them on. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>url-connection-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>apache5-client</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.vicinal</groupId>
       <artifactId>vicinal-test-kit</artifactId>

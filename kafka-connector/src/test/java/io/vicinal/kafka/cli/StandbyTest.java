@@ -23,16 +23,18 @@ import io.vicinal.server.Node;
 import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.Setting;
 import io.vicinal.server.config.Settings;
+import io.vicinal.testkit.Minio;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,15 +51,29 @@ class StandbyTest {
   private final Path folder;
   private final Books books;
   private final Map<String, String> topic = new HashMap<>();
+  private Map<String, String> store = Map.of();
 
-  StandbyTest(Platform platform, @TempDir Path folder) throws IOException {
+  StandbyTest(Platform platform, @TempDir Path folder) {
     this.folder = folder;
     this.books = platform.topic(3);
-    Files.createDirectory(folder.resolve("store"));
   }
 
   @Test
   void thePromotedCollectionEndsEqualToTheTopic() throws IOException {
+    store = Map.of("shared.location", "file:" + Files.createDirectory(folder.resolve("store")));
+    loseAndPromote();
+  }
+
+  @Test
+  @Tag("slow") // The test above differs only in its store.
+  void theSameHoldsWithMinio() throws IOException {
+    try (Minio minio = Minio.start(folder.resolve("store"))) {
+      store = minio.sharingOptions(minio.address());
+      loseAndPromote();
+    }
+  }
+
+  private void loseAndPromote() throws IOException {
     String name = books.name();
     try (Node second = start("second");
         RemoteDatabase other = RemoteDatabase.connect(second.flightUri())) {
@@ -99,17 +115,16 @@ class StandbyTest {
   }
 
   private Node start(String name) {
-    List<Setting> settings =
-        Stream.of(
-                "data.directory=" + folder.resolve(name),
-                "rest.port=0",
-                "flight.port=0",
-                "search.warm-up=0s",
-                "shared.location=file:" + folder.resolve("store"),
-                "shared.version-interval=24h")
-            .map(each -> each.split("=", 2))
-            .map(each -> new Setting(each[0], each[1], "the test"))
-            .toList();
+    Map<String, String> options = new HashMap<>(store);
+    options.putAll(
+        Map.of(
+            "data.directory", "" + folder.resolve(name),
+            "rest.port", "0",
+            "flight.port", "0",
+            "search.warm-up", "0s",
+            "shared.version-interval", "24h"));
+    List<Setting> settings = new ArrayList<>();
+    options.forEach((key, value) -> settings.add(new Setting(key, value, "the test")));
     return Node.start(NodeConfiguration.of(Settings.of(settings)));
   }
 
