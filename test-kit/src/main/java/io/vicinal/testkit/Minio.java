@@ -3,6 +3,7 @@ package io.vicinal.testkit;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -59,7 +60,8 @@ public final class Minio implements AutoCloseable {
         Files.writeString(
             folder.resolve("credentials"),
             "[default]%naws_access_key_id=%s%naws_secret_access_key=%s%n".formatted(KEY, SECRET));
-    InetSocketAddress address = new InetSocketAddress("127.0.0.1", TestPorts.reserve());
+    InetSocketAddress address =
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), TestPorts.reserve());
     ProcessBuilder server =
         new ProcessBuilder("" + install(), "server", "--address", hostAndPort(address), "" + data);
     server
@@ -124,7 +126,7 @@ public final class Minio implements AutoCloseable {
   }
 
   private static String hostAndPort(InetSocketAddress address) {
-    return address.getHostString() + ":" + address.getPort();
+    return address.getAddress().getHostAddress() + ":" + address.getPort();
   }
 
   @Override
