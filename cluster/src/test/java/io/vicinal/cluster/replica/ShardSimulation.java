@@ -427,7 +427,7 @@ final class ShardSimulation implements AutoCloseable {
       for (SimulatedNode node : nodes) {
         // Operations of a disk may still fail, once each.
         attempt(() -> start(node));
-        attempt(() -> node.source().ifPresent(source -> node.bringState(source, now())));
+        attempt(() -> bringStateFromAnybody(node));
         if (leader().isEmpty()) {
           group.elect(node.log());
         }
@@ -440,6 +440,18 @@ final class ShardSimulation implements AutoCloseable {
         nodes.forEach(node -> attempt(() -> healSharing(node)));
       }
       settle(new SplittableRandom(round));
+    }
+  }
+
+  /**
+   * As a node does, it asks the other members if the one that has told it to copy cannot answer.
+   */
+  private void bringStateFromAnybody(SimulatedNode node) {
+    node.source().ifPresent(source -> node.bringState(source, now()));
+    for (int other = 0; other < nodes.size() && node.source().isPresent(); other++) {
+      if (!nodes.get(other).equals(node)) {
+        node.bringState(NODES.get(other), now());
+      }
     }
   }
 
