@@ -151,6 +151,8 @@ final class VersionPublisher {
       CatalogEntry entry, VersionStore.Listing listing, HeldShards shards, Duration keep) {
     return Optional.ofNullable(last)
         .filter(known -> known.positions().equals(positions(shards)))
+        // The versions before one of the future would not expire.
+        .filter(known -> !known.origin().times().publishedAt().isAfter(now()))
         .filter(
             known -> known.origin().schemas().current().isIdenticalTo(entry.schemas().current()))
         .filter(

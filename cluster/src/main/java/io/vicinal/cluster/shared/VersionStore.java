@@ -179,14 +179,31 @@ final class VersionStore {
     for (int i = all.indexOf(latest.orElseThrow()) - 1; i >= 0; i--) {
       Optional<VersionOrigin> older = usable(listing, all.get(i));
       boolean isRetained = now.isBefore(replacedAt.plus(retention));
+      Instant successorAt = replacedAt;
+      Optional<VersionOrigin.Times> times =
+          older.map(each -> believed(each.times(), successorAt, now));
       if (older.isEmpty()
           || present.get().state().isPurgedSince(older.get().state())
-          || (!isRetained && !now.isBefore(older.get().times().keepUntil()))) {
+          || (!isRetained && !now.isBefore(times.orElseThrow().keepUntil()))) {
         expired.add(0, all.get(i));
       }
-      replacedAt = older.map(each -> each.times().publishedAt()).orElse(replacedAt);
+      replacedAt = times.map(VersionOrigin.Times::publishedAt).orElse(replacedAt);
     }
     delete(listing, expired);
+  }
+
+  /**
+   * The times of a version. A clock that was ahead may have written times of the future, which
+   * would keep the version until then. Such a version counts as published together with its
+   * successor.
+   */
+  private static VersionOrigin.Times believed(
+      VersionOrigin.Times written, Instant successorAt, Instant now) {
+    if (!written.publishedAt().isAfter(now)) {
+      return written;
+    }
+    Duration lease = Duration.between(written.publishedAt(), written.keepUntil());
+    return new VersionOrigin.Times(successorAt, successorAt, successorAt.plus(lease));
   }
 
   /** Deletes versions in their order, each with its manifest first. */

@@ -63,6 +63,7 @@ abstract class SharingCluster {
   final Map<RecordId, VectorRecord> model = new TreeMap<>();
   final AtomicLong skipped = new AtomicLong();
   final List<TestCluster> started = new ArrayList<>();
+  volatile Duration clockShift = Duration.ZERO;
   Encryption encryption = Encryption.NONE;
   OptionalLong cacheBytes = OptionalLong.empty();
   SharedLocation.VersionTimes times = SharedLocation.VersionTimes.ON_REQUEST;
@@ -105,7 +106,7 @@ abstract class SharingCluster {
             new TimeSource() {
               @Override
               public Instant instant() {
-                return Instant.now();
+                return Instant.now().plus(clockShift);
               }
 
               @Override

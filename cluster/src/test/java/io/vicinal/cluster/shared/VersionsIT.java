@@ -122,6 +122,26 @@ class VersionsIT extends EvictingCluster {
   }
 
   @Test
+  void versionsOfAClockThatWasAheadExpireAfterTheirLeases() {
+    start(List.of("a"), 0);
+    cluster().node("a").createCollection(new CollectionSpec(NAME, shared(SCHEMA), 1));
+    clockShift = Duration.ofDays(365);
+    notes("a").upsert(records(0, 10, "leased"));
+    VersionFolder leased = versions("a").publish(NAME, Duration.ofHours(1));
+    notes("a").upsert(records(0, 10, "unleased"));
+    VersionFolder unleased = versions("a").publish(NAME, Duration.ZERO);
+
+    clockShift = Duration.ZERO;
+    VersionFolder present = versions("a").publish(NAME, Duration.ZERO);
+
+    assertThat(present).isNotEqualTo(unleased);
+    assertThat(published()).containsExactly(leased, present);
+    clockShift = Duration.ofHours(2);
+    assertThat(versions("a").publish(NAME, Duration.ZERO)).isEqualTo(present);
+    assertThat(published()).containsExactly(present);
+  }
+
+  @Test
   @Tag("slow") // It waits for three intervals, of at least a second each.
   void versionsAtAnIntervalHaveEachCommitWholeWithItsWritersPosition() throws IOException {
     times = new SharedLocation.VersionTimes(Duration.ofMillis(1), Duration.ofHours(1));
