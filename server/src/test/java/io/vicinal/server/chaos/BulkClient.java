@@ -9,6 +9,7 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.Condition;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IdType;
 import io.vicinal.api.IndexType;
 import io.vicinal.api.Metric;
@@ -111,7 +112,9 @@ final class BulkClient {
       requireExpected(ids, anyNode().get(ids, Projection.ALL));
       search();
     } catch (VicinalException e) {
-      if (!Clients.isOfFault(e)) {
+      // The fault memory-full leaves a node no room to stage a segment.
+      boolean lacksRoom = pending.isEmpty() && e.code() == ErrorCode.TOO_LARGE;
+      if (!lacksRoom && !Clients.isOfFault(e)) {
         throw e;
       }
     }
