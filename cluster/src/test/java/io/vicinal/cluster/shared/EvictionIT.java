@@ -24,7 +24,6 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.Points;
 import io.vicinal.cluster.ShardedDatabase;
-import io.vicinal.cluster.TestCluster;
 import io.vicinal.cluster.membership.Membership;
 import io.vicinal.cluster.recover.ClusterRecovery;
 import io.vicinal.cluster.replica.LocalShard;
@@ -259,15 +258,7 @@ class EvictionIT extends EvictingCluster {
     cluster().close();
     Set<JobFolder> all = storedFolders();
 
-    started.add(
-        new TestCluster(
-            home,
-            options(),
-            0,
-            List.of("a"),
-            (node, logs) -> logs,
-            node -> Optional.of(new SharedLocation(store, home.resolve(node), cacheBytes))));
-    ShardedDatabase copy = started.get(1).node("a");
+    ShardedDatabase copy = startBeside(home);
 
     assertThat(Points.all(copy.collection(NAME))).isEqualTo(model);
     SharedSegments shared = copy.admin().shared();

@@ -14,6 +14,7 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.cluster.Points;
 import io.vicinal.cluster.ShardedCollection;
+import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.TestCluster;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.replica.LocalShard;
@@ -91,6 +92,20 @@ abstract class SharingCluster {
     started.add(
         new TestCluster(folder, options(), replicas, nodes, (node, logs) -> logs, this::location));
     nodes.forEach(node -> awaitFormatVersion(cluster().node(node)));
+  }
+
+  /** Starts a standalone node beside the cluster, on the same store, with its files in home/a. */
+  ShardedDatabase startBeside(Path home) {
+    TestCluster other =
+        new TestCluster(
+            home,
+            options(),
+            0,
+            List.of("a"),
+            (node, logs) -> logs,
+            node -> Optional.of(new SharedLocation(store, home.resolve(node), cacheBytes)));
+    started.add(other);
+    return other.node("a");
   }
 
   Optional<SharedLocation> location(String node) {

@@ -351,16 +351,7 @@ class VersionsIT extends EvictingCluster {
   }
 
   private ShardedDatabase startOther() throws IOException {
-    Path home = Files.createDirectory(folder.resolve("other"));
-    started.add(
-        new TestCluster(
-            home,
-            options(),
-            0,
-            List.of("a"),
-            (node, logs) -> logs,
-            node -> Optional.of(new SharedLocation(store, home.resolve(node), cacheBytes))));
-    ShardedDatabase other = started.get(1).node("a");
+    ShardedDatabase other = startBeside(Files.createDirectory(folder.resolve("other")));
     SharingFixture.awaitFormatVersion(other);
     return other;
   }
