@@ -1,6 +1,7 @@
 """Turns the queries of a hybrid search into the keys of its request."""
 
 from collections.abc import Mapping
+from functools import cached_property
 
 from vicinal import _json
 from vicinal._connection import Connection
@@ -55,12 +56,15 @@ class HybridSearch:
         for model in self._models:
             model.require_unchanged()
 
+    @cached_property
+    def _definition(self) -> Definition:
+        return Definition.fetch(self._connection, self._collection)
+
     def _resolved(self, column: str, query: Query) -> Query:
         """A text is matched in a column with a text index, and embedded for any other."""
         if not isinstance(query, str):
             return query
-        definition = Definition.fetch(self._connection, self._collection)
-        if f"text.{column}.analyzer" in definition.properties:
+        if f"text.{column}.analyzer" in self._definition.properties:
             return Match(query)
         self._models.append(FieldModel(self._connection, self._collection, column))
         return self._models[-1].embed([query])[0]
