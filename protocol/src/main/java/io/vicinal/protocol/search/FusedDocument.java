@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param constant that of rrf; 60 if absent
  * @param k number of neighbours wanted
  * @param offset how many better neighbours are left out before the k; 0 if absent. A page that ends
- *     beyond the default of the candidates needs that key
+ *     beyond the first 100 results also needs the key {@code candidates}
  * @param filter a condition in SQL, for every branch; none if absent
  * @param mode of every branch; approximate if absent
  * @param fields what is returned of each neighbour, only the id if absent
