@@ -44,6 +44,12 @@ final class Adopter {
   /** Those of them that had waited for too long when they were last observed. */
   private Set<UUID> overdue = Set.of();
 
+  /** The overdue segments whose records have not yet been looked for in the live segments. */
+  private final Set<UUID> unexamined = ConcurrentHashMap.newKeySet();
+
+  /** The live segments that this replica has, and must adopt again to use all their records. */
+  private final Set<UUID> partlyUsed = ConcurrentHashMap.newKeySet();
+
   Adopter(LedgerLog ledger, ObjectHealth health, TimeSource clock) {
     this.health = health;
     this.ledger = ledger;
@@ -71,6 +77,9 @@ final class Adopter {
     }
     adopted.addAll(sealed);
     adopted.retainAll(live);
+    overdue.stream().filter(uuid -> !before.contains(uuid)).forEach(unexamined::add);
+    unexamined.retainAll(overdue);
+    partlyUsed.retainAll(live);
   }
 
   /** The segments that have waited for too long, unless a download is about to replace them. */
@@ -78,14 +87,20 @@ final class Adopter {
     return now - downloadedAt < DOWNLOADING.toNanos() ? Set.of() : overdue;
   }
 
+  /** Whether {@link #adoptAll} has work to do. */
+  boolean isDue() {
+    return !due().isEmpty() || !unexamined.isEmpty();
+  }
+
   /** The segments to adopt, the oldest first, so that none takes rows back from a later merge. */
-  List<SharedSegment> due() {
+  private List<SharedSegment> due() {
     SharedLedger known = ledger.applied();
     long purge = ledger.shard().engine().maintenance().purge().lastEntry();
     return known.segments().stream()
         // Until the store has followed a purge, earlier segments may have the purged values.
         .filter(each -> known.purged() >= purge || each.position() >= purge)
-        .filter(each -> !adopted.contains(each.uuid()) && !health.isDamaged(each))
+        .filter(each -> !adopted.contains(each.uuid()) || partlyUsed.contains(each.uuid()))
+        .filter(each -> !health.isDamaged(each))
         .toList();
   }
 
@@ -110,11 +125,24 @@ final class Adopter {
     if (failure != null) {
       throw failure;
     }
+    examineOverdue();
+  }
+
+  /**
+   * Two leaders may have published the same records in different segments. If the later segment is
+   * retired, a replica that has adopted both keeps those records outside the ledger.
+   */
+  private void examineOverdue() {
+    Set<UUID> holders = Set.copyOf(unexamined);
+    partlyUsed.addAll(ledger.exchange().findPartlyUsed(ledger.applied().uuids(), holders));
+    unexamined.removeAll(holders);
   }
 
   private void adopt(SharedSegment segment, SharedStore store) {
     SegmentExchange exchange = ledger.exchange();
-    if (!isWanted(segment) || exchange.sealed().contains(segment.uuid())) {
+    boolean isPresent =
+        exchange.sealed().contains(segment.uuid()) && !partlyUsed.contains(segment.uuid());
+    if (isPresent || !isWanted(segment)) {
       return;
     }
     try {
@@ -124,6 +152,7 @@ final class Adopter {
           exchange,
           () -> downloadedAt = clock.nanoTime());
       adopted.add(segment.uuid());
+      partlyUsed.remove(segment.uuid());
       health.foundSound(segment);
     } catch (DamagedFileException e) {
       // The objects of a retired segment may be deleted during a download.

@@ -110,7 +110,7 @@ final class ShardSharing {
       published = null;
       sweptChange = -1;
     }
-    boolean isDue = leads ? isPublicationDue(now) : follows && !adopter.due().isEmpty();
+    boolean isDue = leads ? isPublicationDue(now) : follows && adopter.isDue();
     if (!isDue && referrer.filter(Referrer::isDue).isEmpty()) {
       failure = Optional.empty();
     } else if (!isFailing() || now - failedAt >= pause || hasNewPurge()) {

@@ -24,9 +24,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 
 /** Makes collections shared, and looks into their replicas. */
 public final class SharingFixture {
@@ -53,15 +51,10 @@ public final class SharingFixture {
         .toList();
   }
 
-  /**
-   * Whether a replica has only live segments. A follower that has all live segments may also keep
-   * rows in one that a former leader has published.
-   */
+  /** Whether a replica has only live segments. */
   static boolean followsLedger(LocalShard replica) {
     SegmentExchange exchange = replica.engine().maintenance().exchange();
-    Set<UUID> live = exchange.ledger().uuids();
-    Set<UUID> sealed = exchange.sealed();
-    return live.containsAll(sealed) || (!replica.isLeader() && sealed.containsAll(live));
+    return exchange.ledger().uuids().containsAll(exchange.sealed());
   }
 
   /** Reads a version as a standby does, with a cache in a folder. */

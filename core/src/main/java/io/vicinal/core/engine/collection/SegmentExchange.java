@@ -5,6 +5,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.SharingRules;
 import io.vicinal.core.engine.Lifetime;
 import io.vicinal.core.engine.merge.Compactor;
+import io.vicinal.core.engine.merge.DeletedTwins;
 import io.vicinal.core.engine.snapshot.Checkpoints;
 import io.vicinal.core.engine.view.CheckpointState;
 import io.vicinal.core.engine.view.Delegation;
@@ -154,6 +155,32 @@ public final class SegmentExchange {
         .map(SegmentView::segment)
         .filter(SealedSegment.class::isInstance)
         .map(SealedSegment.class::cast);
+  }
+
+  /**
+   * Returns those of some live segments that this replica has, but whose records it keeps partly in
+   * one of some other segments. It may read evicted rows.
+   */
+  public Set<UUID> findPartlyUsed(Set<UUID> live, Set<UUID> holders) {
+    try (EngineView view = state.acquire()) {
+      List<SegmentView> found =
+          DeletedTwins.find(named(view, live), named(view, holders), this::requireTransferWanted);
+      return found.stream().flatMap(each -> uuid(each).stream()).collect(Collectors.toSet());
+    }
+  }
+
+  private static List<SegmentView> named(EngineView view, Set<UUID> uuids) {
+    return SegmentView.as(
+        view.segments().stream()
+            .filter(each -> uuid(each).filter(uuids::contains).isPresent())
+            .toList(),
+        view.schema());
+  }
+
+  private static Optional<UUID> uuid(SegmentView view) {
+    return view.segment().stored() instanceof SealedSegment sealed
+        ? Optional.of(sealed.descriptor().uuid())
+        : Optional.empty();
   }
 
   /** Leaves merges to the leader, except those of the segments with some UUIDs. */

@@ -116,6 +116,15 @@ final class Adoption {
     return after;
   }
 
+  /** Whether two rows of one schema have the same id, sequence number and values. */
+  static boolean areTwins(StoredRow one, StoredRow other) {
+    return sequenceNumber(one) == sequenceNumber(other) && one.isSameRecord(other);
+  }
+
+  private static long sequenceNumber(StoredRow stored) {
+    return SegmentSchema.sequenceNumbers(stored.columns()).get(stored.row());
+  }
+
   /** Finds the live row that equals another. Most twins follow the twin of the row before. */
   private static final class TwinFinder {
     private final List<SegmentView> sources;
@@ -154,17 +163,12 @@ final class Adoption {
       if (otherRow < 0 || otherRow >= view.rows().count() || !view.isLive(otherRow)) {
         return false;
       }
-      StoredRow candidate = rows.read(view.rows(), otherRow);
-      if (sequenceNumber(candidate) != sequenceNumber(wanted) || !candidate.isSameRecord(wanted)) {
+      if (!areTwins(rows.read(view.rows(), otherRow), wanted)) {
         return false;
       }
       source = otherSource;
       row = otherRow;
       return true;
-    }
-
-    private static long sequenceNumber(StoredRow stored) {
-      return SegmentSchema.sequenceNumbers(stored.columns()).get(stored.row());
     }
   }
 }

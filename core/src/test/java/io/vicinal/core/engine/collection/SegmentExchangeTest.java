@@ -89,6 +89,33 @@ class SegmentExchangeTest {
   }
 
   @Test
+  void aSecondAdoptionTakesRecordsBackFromTheSegmentOfAnotherLeader() {
+    exchange(follower).delegateAllBut(Set.of());
+    upsert(0, 10);
+    upsert(10, 12);
+    leader.checkpoint();
+    Uploaded whole = upload().get(0);
+    Set<UUID> live = Set.of(whole.segment().uuid());
+    adopt(whole);
+    upsert(0, 1);
+    follower.checkpoint();
+    assertThat(partlyUsed(live)).as("after an upsert").isEmpty();
+
+    leader.close();
+    leader = open(FaultyDirectory.create());
+    EngineFixture.apply(leader, 1, log.get(0), allocator);
+    leader.checkpoint();
+    adopt(upload().get(0));
+    assertThat(partlyUsed(live)).isEqualTo(live);
+
+    adopt(whole);
+
+    assertThat(partlyUsed(live)).isEmpty();
+    assertThat(exchange(follower).sealed()).hasSize(2).containsAll(live);
+    assertRecords();
+  }
+
+  @Test
   void aFollowerLeavesListsAndMergesToTheLeaderUntilItKeepsItsSegments() {
     exchange(follower).delegateAllBut(Set.of());
     for (int i = 0; i < 9; i++) {
@@ -333,6 +360,12 @@ class SegmentExchangeTest {
       all.add(new Uploaded(offer.uploadedBy(new UUID(0, 1)), files));
     }
     return all;
+  }
+
+  private Set<UUID> partlyUsed(Set<UUID> live) {
+    Set<UUID> others = new HashSet<>(exchange(follower).sealed());
+    others.removeAll(live);
+    return exchange(follower).findPartlyUsed(live, others);
   }
 
   private boolean adopt(Uploaded uploaded) {
