@@ -113,7 +113,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** Gives a node another view of its directory for its next start. */
-  void mount(String node, StorageDirectory disk) {
+  public void mount(String node, StorageDirectory disk) {
     disks.put(node, disk);
   }
 

@@ -7,6 +7,7 @@ import io.vicinal.api.internal.address.LastWrite;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaRef;
 import io.vicinal.api.internal.schema.SchemaVersion;
+import io.vicinal.cluster.disk.WriteThrottle;
 import io.vicinal.cluster.node.Futures;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.peer.DigestStep;
@@ -16,6 +17,8 @@ import io.vicinal.cluster.raft.Applied;
 import io.vicinal.cluster.raft.HistoryConflict;
 import io.vicinal.cluster.raft.ReplicatedLog;
 import io.vicinal.cluster.raft.ReplicatedLogs;
+import io.vicinal.cluster.raft.entry.EntryHeader;
+import io.vicinal.cluster.raft.entry.EntryType;
 import io.vicinal.cluster.search.ReplicaSearches;
 import io.vicinal.cluster.shard.Freeze;
 import io.vicinal.cluster.shard.ReadPoint;
@@ -38,6 +41,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.arrow.memory.BufferAllocator;
@@ -69,6 +73,9 @@ public abstract sealed class LocalShard implements ServedShard
   private final ReplicaSearches searches;
   private final ShardLeader asLeader;
   private final ShardPurge purge;
+  private final WriteThrottle throttle;
+  private final Executor resumer;
+  private volatile boolean isThrottled;
   private volatile ObservedEntries observed = new ObservedEntries();
   private volatile @Nullable CloseReason ending;
   private volatile boolean continues;
@@ -94,8 +101,9 @@ public abstract sealed class LocalShard implements ServedShard
     this.mark = replica.mark();
     this.initialized = context.begun();
     this.readiness = readiness;
-    this.writes =
-        new GroupCommit(name, log, context.budget(), engine.admission()::turn, context.openers());
+    this.throttle = context.disk().throttle();
+    this.resumer = context.openers();
+    this.writes = new GroupCommit(name, log, context.budget(), engine.admission()::turn, resumer);
     this.searches = new ReplicaSearches(context.cache(), node, log);
     SegmentAdmission room = context.room().counting(engine);
     this.asLeader =
@@ -388,7 +396,23 @@ public abstract sealed class LocalShard implements ServedShard
 
   /** Does what only the leader of the log can, if this node is that. */
   public CompletableFuture<Applied> answer(PeerRequest request) {
-    return asLeader.answer(request);
+    CompletableFuture<Applied> answer = asLeader.answer(request);
+    return isThrottled && bringsRecords(request)
+        ? throttle.delay(answer, request.body().remaining(), resumer)
+        : answer;
+  }
+
+  private static boolean bringsRecords(PeerRequest request) {
+    return switch (request.kind()) {
+      case WRITE, WRITE_ALL, WRITE_CONDITIONALLY, COMMIT -> true;
+      case STEP -> EntryHeader.of(request.body()).type() == EntryType.STAGE;
+      default -> false;
+    };
+  }
+
+  /** Says whether the writers of this shard pass the node's {@link WriteThrottle}. */
+  public void throttleWrites(boolean isThrottled) {
+    this.isThrottled = isThrottled;
   }
 
   @Override

@@ -33,6 +33,9 @@ final class ShardSharing {
 
   private static final Duration LONGEST_RETRY = Duration.ofMinutes(1);
 
+  /** A leader throttles its writers once its uploads are so far behind. */
+  static final Duration LONGEST_LAG = Duration.ofMinutes(1);
+
   private final LocalShard shard;
   private final LedgerLog ledger;
   private final SegmentExchange exchange;
@@ -55,6 +58,9 @@ final class ShardSharing {
   /** What the last complete publication has covered; null unless this replica led since. */
   private volatile @Nullable Published published;
 
+  /** The start of the last round of uploads that has ended, or a later time without any due. */
+  private volatile long uploadedAt;
+
   private long sweptChange = -1;
   private long sweptPurge;
   private volatile Leftovers leftovers = Leftovers.NONE;
@@ -75,6 +81,7 @@ final class ShardSharing {
     this.sweeps = new SweepSchedule(clock.nanoTime());
     this.clock = clock;
     this.trim = new LogTrim(shard);
+    this.uploadedAt = clock.nanoTime();
   }
 
   /** Whether the last transfer has failed. */
@@ -103,6 +110,7 @@ final class ShardSharing {
       // A new replica must copy a state, because the folder of a replayed upload may be gone.
       trim.advance(ledger.applied().firstUpload(), now);
     }
+    throttleIfLagging(leads, now);
     if (isRunning || !shard.isReady()) {
       return;
     }
@@ -118,6 +126,15 @@ final class ShardSharing {
       Runnable work = leads ? this::publish : () -> adopter.adoptAll(required(access).store());
       transfers.execute(() -> transfer(isDue ? work : () -> {}));
     }
+  }
+
+  private void throttleIfLagging(boolean leads, long now) {
+    Published last = published;
+    boolean isCurrent = last != null && last.manifest() == exchange.manifestVersion();
+    if (!leads || !exchange.isShared() || isCurrent) {
+      uploadedAt = now;
+    }
+    shard.throttleWrites(now - uploadedAt > LONGEST_LAG.toNanos());
   }
 
   private static <T> T required(Optional<T> partOfStore) {
@@ -204,12 +221,14 @@ final class ShardSharing {
   private void publish() {
     // Before the offers, which are all clean if the purge has rewritten the segments by now.
     Published before = present(ledger.applied());
+    long begun = clock.nanoTime();
     List<Offer> offers = before.isShared() ? exchange.offers() : List.of();
     // Neither a purge nor the room in the store may depend on an upload that keeps failing.
     if (isFailing()) {
       clean(offers, before);
     }
     boolean isComplete = required(publisher).upload(offers);
+    uploadedAt = begun;
     // The leader's own references would keep what it has just retired.
     exchange.deleteSuperseded();
     clean(offers, before);

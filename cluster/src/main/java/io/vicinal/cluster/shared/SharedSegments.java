@@ -81,6 +81,7 @@ public final class SharedSegments implements AutoCloseable {
    * @param failingShards its replicas whose last upload or download has failed
    * @param versionLag the longest time for which writes may have missed the versions that it
    *     publishes
+   * @param writePauses the sum of the pauses of writes, for uploads that lagged
    */
   public record Statistics(
       long uploadedBytes,
@@ -89,8 +90,10 @@ public final class SharedSegments implements AutoCloseable {
       long localBytes,
       long evictedBytes,
       long failingShards,
-      Duration versionLag) {
-    public static final Statistics NONE = new Statistics(0, 0, 0, 0, 0, 0, Duration.ZERO);
+      Duration versionLag,
+      Duration writePauses) {
+    public static final Statistics NONE =
+        new Statistics(0, 0, 0, 0, 0, 0, Duration.ZERO, Duration.ZERO);
   }
 
   /**
@@ -206,6 +209,7 @@ public final class SharedSegments implements AutoCloseable {
   /** The counters of this node. */
   public Statistics statistics() {
     long failing = replicas.values().stream().filter(ShardSharing::isFailing).count();
+    Duration pauses = collections.disk().throttle().paused();
     return parts
         .map(
             some ->
@@ -216,8 +220,9 @@ public final class SharedSegments implements AutoCloseable {
                     some.cache().use().localBytes(),
                     some.cache().use().evictedBytes(),
                     failing,
-                    versions.lag()))
-        .orElse(new Statistics(0, 0, 0, 0, 0, failing, Duration.ZERO));
+                    versions.lag(),
+                    pauses))
+        .orElse(new Statistics(0, 0, 0, 0, 0, failing, Duration.ZERO, pauses));
   }
 
   /**

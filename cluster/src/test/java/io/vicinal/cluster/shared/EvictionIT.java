@@ -1,6 +1,7 @@
 package io.vicinal.cluster.shared;
 
 import static io.vicinal.cluster.TestCluster.PATIENCE;
+import static io.vicinal.cluster.shared.SharingFixture.shared;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -35,6 +36,8 @@ import io.vicinal.core.directory.VersionFolder;
 import io.vicinal.core.encryption.TestKeys;
 import io.vicinal.core.engine.collection.LocalCopies;
 import io.vicinal.core.engine.collection.SegmentExchange;
+import io.vicinal.core.io.FileSystemDirectory;
+import io.vicinal.core.io.SmallDisk;
 import io.vicinal.core.remote.SegmentStore;
 import io.vicinal.core.shared.JobFolder;
 import io.vicinal.core.shared.SharedLedger;
@@ -115,6 +118,32 @@ class EvictionIT extends EvictingCluster {
     assertRecords();
     assertSearches();
     assertThat(cluster().node(node).status().damagedReplicas()).isEmpty();
+  }
+
+  @Test
+  void anOutagePacesTheWritersOfANodeWithLittleRoomUntilTheUploadsHaveCaughtUp() {
+    start(List.of("a"), 0);
+    SmallDisk disk = new SmallDisk(FileSystemDirectory.open(folder.resolve("a")), 256 << 20);
+    cluster().stop("a");
+    cluster().mount("a", disk);
+    cluster().start("a");
+    cluster().node("a").createCollection(new CollectionSpec(NAME, shared(schema(), "true"), 1));
+    assertThat(isPaced()).isFalse();
+
+    way("a").refuseAll();
+    shard("a").flush();
+    awaitSkipping(ShardSharing.LONGEST_LAG, this::isPaced);
+    way("a").before((verb, key) -> {});
+    awaitSkipping(ShardSharing.RETRY, () -> !isPaced());
+
+    assertThat(Points.all(notes("a"))).isEqualTo(model);
+  }
+
+  /** The write is larger than a burst at the rate that a disk of 256 MiB allows. */
+  private boolean isPaced() {
+    Duration before = statistics("a").writePauses();
+    notes("a").upsert(records(0, 1800, "note"));
+    return !statistics("a").writePauses().equals(before);
   }
 
   @Test

@@ -250,6 +250,11 @@ public final class NodeMetrics {
         .help("Replicas on this node whose last upload or download of shared segments has failed.")
         .callback(gauge -> gauge.call((double) shared.get().failingShards()))
         .register(registry);
+    CounterWithCallback.builder()
+        .name("vicinal_shared_write_pause_seconds_total")
+        .help("Time for which this node has delayed writes because its uploads lagged.")
+        .callback(counter -> counter.call(shared.get().writePauses().toMillis() / 1000.0))
+        .register(registry);
     GaugeWithCallback.builder()
         .name("vicinal_shared_version_lag_seconds")
         .help(
