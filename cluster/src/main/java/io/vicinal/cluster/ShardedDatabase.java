@@ -40,7 +40,7 @@ import io.vicinal.cluster.rebalance.Rebalancer;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.replica.ShardContext;
 import io.vicinal.cluster.scrub.Scrub;
-import io.vicinal.cluster.shared.SharedLocation;
+import io.vicinal.cluster.shared.store.SharedLocation;
 import io.vicinal.core.backup.Backup;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.catalog.CatalogEntry;

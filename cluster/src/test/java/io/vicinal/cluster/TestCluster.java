@@ -9,7 +9,7 @@ import io.vicinal.cluster.node.Futures;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.raft.LogMember;
 import io.vicinal.cluster.raft.ReplicatedLogs;
-import io.vicinal.cluster.shared.SharedLocation;
+import io.vicinal.cluster.shared.store.SharedLocation;
 import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.StorageDirectory;

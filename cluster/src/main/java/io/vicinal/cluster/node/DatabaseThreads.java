@@ -187,4 +187,13 @@ public final class DatabaseThreads implements AutoCloseable {
   public static ThreadFactory named(String purpose) {
     return EngineThreads.daemons("vicinal-shard-" + purpose);
   }
+
+  /** A pool of at most so many threads, which end when they have been idle for a minute. */
+  public static ThreadPoolExecutor onDemand(int threads, String name) {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            threads, threads, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), named(name));
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
 }

@@ -2,6 +2,14 @@ package io.vicinal.cluster.shared;
 
 import io.vicinal.cluster.metadata.MetadataLog;
 import io.vicinal.cluster.placement.Placement;
+import io.vicinal.cluster.shared.census.Census;
+import io.vicinal.cluster.shared.census.Leftovers;
+import io.vicinal.cluster.shared.census.SweepSchedule;
+import io.vicinal.cluster.shared.store.SharedStore;
+import io.vicinal.cluster.shared.store.StoredObjects;
+import io.vicinal.cluster.shared.version.FormerVersions;
+import io.vicinal.cluster.shared.version.VersionPublisher;
+import io.vicinal.cluster.shared.version.VersionStore;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.engine.TimeSource;
 import io.vicinal.core.shared.JobFolder;

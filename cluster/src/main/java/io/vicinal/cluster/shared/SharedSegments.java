@@ -9,6 +9,20 @@ import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.replica.StateOffers;
+import io.vicinal.cluster.shared.census.Census;
+import io.vicinal.cluster.shared.census.ClusterCensus;
+import io.vicinal.cluster.shared.census.Leftovers;
+import io.vicinal.cluster.shared.census.LocalCensus;
+import io.vicinal.cluster.shared.replica.FileCache;
+import io.vicinal.cluster.shared.replica.LedgerLog;
+import io.vicinal.cluster.shared.replica.NodeSharing;
+import io.vicinal.cluster.shared.replica.ShardSharing;
+import io.vicinal.cluster.shared.store.BackedDisk;
+import io.vicinal.cluster.shared.store.SharedLocation;
+import io.vicinal.cluster.shared.store.SharedStore;
+import io.vicinal.cluster.shared.store.StoreGeneration;
+import io.vicinal.cluster.shared.version.SharedVersions;
+import io.vicinal.cluster.shared.version.VersionStore;
 import io.vicinal.core.encryption.KeyEncryptionKey;
 import io.vicinal.core.remote.SegmentStore;
 import java.nio.ByteBuffer;
@@ -20,9 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -43,13 +55,13 @@ public final class SharedSegments implements AutoCloseable {
   private final Optional<Parts> parts;
   private final SharedVersions versions;
   private final Map<LocalShard, ShardSharing> replicas = new ConcurrentHashMap<>();
-  private final ThreadPoolExecutor transfers = pool(THREADS, "share");
+  private final ThreadPoolExecutor transfers = DatabaseThreads.onDemand(THREADS, "share");
 
   /** Apart from the transfers, which may wait for the room that an eviction makes. */
-  private final ThreadPoolExecutor evictions = pool(1, "evict");
+  private final ThreadPoolExecutor evictions = DatabaseThreads.onDemand(1, "evict");
 
   /** Apart from the transfers, which may take longer than the interval of the renewals. */
-  private final ThreadPoolExecutor renewals = pool(1, "renew");
+  private final ThreadPoolExecutor renewals = DatabaseThreads.onDemand(1, "renew");
 
   /**
    * Counts the uses of the store that no replica here may answer for: a shared replica has left the
@@ -171,19 +183,6 @@ public final class SharedSegments implements AutoCloseable {
   private boolean hasEvictedFiles() {
     return collections.shards().stream()
         .anyMatch(shard -> shard.engine().maintenance().copies().areEvicted());
-  }
-
-  static ThreadPoolExecutor pool(int threads, String name) {
-    ThreadPoolExecutor pool =
-        new ThreadPoolExecutor(
-            threads,
-            threads,
-            1,
-            TimeUnit.MINUTES,
-            new LinkedBlockingQueue<>(),
-            DatabaseThreads.named(name));
-    pool.allowCoreThreadTimeOut(true);
-    return pool;
   }
 
   /** Wraps the data keys in the store with another key; fails if the store cannot be reached. */

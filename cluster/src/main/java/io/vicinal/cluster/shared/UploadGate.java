@@ -1,6 +1,8 @@
 package io.vicinal.cluster.shared;
 
 import io.vicinal.api.StagedPart;
+import io.vicinal.cluster.shared.store.BackedDisk;
+import io.vicinal.cluster.shared.store.SharedStore;
 import io.vicinal.cluster.transaction.StoreUploads;
 import io.vicinal.core.directory.DirectoryPaths;
 import io.vicinal.core.io.StorageDirectory;

@@ -28,6 +28,8 @@ import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.membership.Membership;
 import io.vicinal.cluster.recover.ClusterRecovery;
 import io.vicinal.cluster.replica.LocalShard;
+import io.vicinal.cluster.shared.replica.ShardSharing;
+import io.vicinal.cluster.shared.store.StoreGeneration;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.backup.Compression;
 import io.vicinal.core.backup.Progress;

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /** One node's way to a store, on which a test can fail or hold each request. */
-final class FaultyStore implements SegmentStore {
+public final class FaultyStore implements SegmentStore {
   private final SegmentStore store;
   private volatile BiConsumer<String, String> before = (verb, key) -> {};
 
@@ -32,7 +32,7 @@ final class FaultyStore implements SegmentStore {
         });
   }
 
-  static VicinalException down() {
+  public static VicinalException down() {
     return new VicinalException(ErrorCode.UNAVAILABLE, "the store is down");
   }
 

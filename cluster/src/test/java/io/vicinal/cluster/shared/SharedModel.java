@@ -12,6 +12,7 @@ import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.TestCluster;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.replica.LocalShard;
+import io.vicinal.cluster.shared.store.SharedLocation;
 import io.vicinal.core.directory.VersionFolder;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.remote.SegmentStore;

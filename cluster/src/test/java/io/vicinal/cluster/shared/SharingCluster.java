@@ -18,6 +18,8 @@ import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.TestCluster;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.replica.LocalShard;
+import io.vicinal.cluster.shared.replica.ShardSharing;
+import io.vicinal.cluster.shared.store.SharedLocation;
 import io.vicinal.core.backup.Progress;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.engine.TimeSource;

@@ -27,6 +27,7 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.Points;
+import io.vicinal.cluster.shared.replica.ShardSharing;
 import io.vicinal.cluster.transaction.StoreUploads;
 import io.vicinal.core.bulk.ShardRows;
 import io.vicinal.core.engine.memory.DatabaseMemory;

@@ -5,7 +5,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.raft.LogMember;
 import io.vicinal.cluster.rebalance.BalancePolicy;
-import io.vicinal.cluster.shared.SharedLocation;
+import io.vicinal.cluster.shared.store.SharedLocation;
 import io.vicinal.core.backup.Compression;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.encryption.KeyEncryptionKey;
