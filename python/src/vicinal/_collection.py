@@ -484,15 +484,25 @@ class Collection:
         self._change(_schema_changes.of_each("make-nullable", columns))
 
     def set_text_index(
-        self, column: str, analyzer: str | None, *, k1: float | None = None, b: float | None = None
+        self,
+        column: str,
+        analyzer: str | None,
+        *,
+        k1: float | None = None,
+        b: float | None = None,
+        normalization: str | None = None,
     ) -> None:
-        """Indexes a string column for `Match` queries, as with ``"english"``; None ends that."""
+        """Indexes a string column for `Match` queries, as with ``"english"``; None ends that.
+
+        With ``normalization="unaccent"``, a word is found with and without its accents.
+        """
         if analyzer is None:
             self._change(_schema_changes.without_text_index(column))
             return
         # The node checks the key "text" of a definition, and stores any property.
         present = self._action("describe-collection")["collection"]
-        index = _json.request({"analyzer": analyzer, "k1": k1, "b": b})
+        settings = {"analyzer": analyzer, "k1": k1, "b": b, "normalization": normalization}
+        index = _json.request(settings)
         alteration = {"from": present, "to": {**present, "text": {column: index}}}
         self._connection.action("alter-collection", Effect.UNREPEATABLE, **alteration)
 

@@ -18,6 +18,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.model.ModelChange;
 import io.vicinal.api.internal.rules.AnalyzerSupport;
 import io.vicinal.api.internal.rules.ChunkDigest;
+import io.vicinal.api.internal.rules.TextDefaults;
 import io.vicinal.api.internal.schema.RestoredExpiry;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaVersion;
@@ -157,7 +158,7 @@ public final class EmbeddedDatabase implements VectorDatabase {
     spec.checkNew();
     requireOneShard(spec);
     requireNew(spec.name());
-    return add(catalog.prepare(UUID.randomUUID(), ChunkDigest.addedTo(spec)));
+    return add(catalog.prepare(UUID.randomUUID(), TextDefaults.addedTo(ChunkDigest.addedTo(spec))));
   }
 
   private static void requireOneShard(CollectionSpec spec) {
@@ -370,7 +371,7 @@ public final class EmbeddedDatabase implements VectorDatabase {
   private synchronized EmbeddedCollection alter(String name, UnaryOperator<SchemaVersion> change) {
     OpenCollection open = changeable(name);
     SchemaHistory schemas = open.entry().schemas();
-    SchemaVersion next = change.apply(schemas.current());
+    SchemaVersion next = change.apply(schemas.current()).withTextDefaults(schemas.current());
     if (next.isIdenticalTo(schemas.current())) {
       return open.collection();
     }

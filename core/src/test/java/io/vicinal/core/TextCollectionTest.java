@@ -371,6 +371,42 @@ class TextCollectionTest {
   }
 
   @Test
+  void aNewIndexNormalizesAndIsBuiltAgainForAnotherNormalization() {
+    String text = "The conﬁguration of Mu\u0308ller";
+    try (EmbeddedDatabase database = EmbeddedDatabase.open(folder, DatabaseOptions.DEFAULT)) {
+      EmbeddedCollection notes =
+          database.createCollection(CollectionSpec.of("notes", PLAIN.withTextField(BODY)));
+      notes.upsert(List.of(note(1, text)));
+      notes.flush();
+      notes.upsert(List.of(note(2, text), note(3, "Muller")));
+    }
+    try (EmbeddedDatabase database = EmbeddedDatabase.open(folder, DatabaseOptions.DEFAULT)) {
+      MatchQuery query = new MatchQuery("Müller configuration", MatchQuery.Operator.ALL);
+      assertThat(find(database.collection("notes"), "body", query)).containsExactly(1L, 2L);
+      assertThat(highlights(database.collection("notes"), query))
+          .containsExactly(new Highlight(4, 16), new Highlight(20, 27));
+      assertThat(matching(database, "müller")).containsExactly(1L, 2L);
+
+      setProperty(database, "text.body.normalization", "unaccent");
+      assertThat(matching(database, "müller")).containsExactly(1L, 2L, 3L);
+      setProperty(database, "text.body.normalization", "none");
+      assertThat(matching(database, "müller")).isEmpty();
+      setProperty(database, "text.body.normalization", "nfc");
+      assertThatThrownBy(() -> matching(database, "müller"))
+          .hasMessageContainingAll("'body'", "'nfc'", "none, unicode or unaccent");
+    }
+  }
+
+  /** The ids that a filter selects, which must be those that a search finds. */
+  private static List<Long> matching(VectorDatabase database, String word) {
+    VectorCollection notes = database.collection("notes");
+    List<Long> ids =
+        scan(notes, ScanRequest.ALL.where(FilterParser.parse("body MATCH '" + word + "'")));
+    assertThat(find(notes, "body", MatchQuery.of(word))).hasSameElementsAs(ids);
+    return ids;
+  }
+
+  @Test
   void saysWhyAColumnCannotBeMatched() {
     try (EmbeddedDatabase database = EmbeddedDatabase.open(folder, DatabaseOptions.DEFAULT)) {
       database.createCollection(CollectionSpec.of("notes", PLAIN)).upsert(List.of(note(1, "cat")));

@@ -11,6 +11,7 @@ import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.ChunkDigest;
+import io.vicinal.api.internal.rules.TextDefaults;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import java.util.List;
@@ -40,7 +41,7 @@ public final class ExactDatabase implements VectorDatabase {
   @Override
   public synchronized ExactCollection createCollection(CollectionSpec declared) {
     requireOpen();
-    CollectionSpec spec = ChunkDigest.addedTo(declared);
+    CollectionSpec spec = TextDefaults.addedTo(ChunkDigest.addedTo(declared));
     spec.checkNew();
     if (collections.containsKey(spec.name())) {
       throw new VicinalException(
@@ -96,7 +97,8 @@ public final class ExactDatabase implements VectorDatabase {
   }
 
   private ExactCollection alter(
-      ExactCollection present, SchemaVersion next, List<SchemaChange> changes) {
+      ExactCollection present, SchemaVersion wanted, List<SchemaChange> changes) {
+    SchemaVersion next = wanted.withTextDefaults(present.version());
     if (!next.isIdenticalTo(present.version())) {
       collections.put(present.name(), present.successor(present.name(), next, changes));
     }

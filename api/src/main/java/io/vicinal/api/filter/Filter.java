@@ -2,6 +2,7 @@ package io.vicinal.api.filter;
 
 import io.vicinal.api.MatchQuery;
 import io.vicinal.api.TextAnalyzer;
+import io.vicinal.api.TextNormalization;
 import io.vicinal.api.internal.text.LikeMatcher;
 import java.util.List;
 import java.util.Optional;
@@ -124,12 +125,22 @@ public sealed interface Filter {
    *
    * @param field a column with a text index
    * @param analyzer that of the index, which a binding sets; empty before
+   * @param normalization that of the index, which a binding sets too
    */
-  record Match(FieldReference field, MatchQuery query, Optional<TextAnalyzer> analyzer)
+  record Match(
+      FieldReference field,
+      MatchQuery query,
+      Optional<TextAnalyzer> analyzer,
+      Optional<TextNormalization> normalization)
       implements Filter {
     /** Ignores whether the query asks for highlights. */
     public Match {
       query = query.plain();
+    }
+
+    /** A condition without a normalization. */
+    public Match(FieldReference field, MatchQuery query, Optional<TextAnalyzer> analyzer) {
+      this(field, query, analyzer, Optional.empty());
     }
 
     /** A condition that is not bound. */

@@ -7,6 +7,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IdType;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.TableColumn;
+import io.vicinal.api.TextField;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.Filter.Operator;
@@ -201,8 +202,9 @@ public final class FilterBinding {
     if (!field.path().isEmpty()) {
       throw mismatch(field, type, "MATCH at a path", "a string column with a text index");
     }
+    TextField index = schema.textField(field.name());
     return new Filter.Match(
-        field, filter.query(), Optional.of(schema.textField(field.name()).analyzer()));
+        field, filter.query(), Optional.of(index.analyzer()), index.normalization());
   }
 
   private Filter arrayContains(Filter.ArrayContains filter) {

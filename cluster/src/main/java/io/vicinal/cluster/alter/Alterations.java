@@ -7,6 +7,8 @@ import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.StagedName;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.AnalyzerSupport;
+import io.vicinal.api.internal.rules.TextDefaults;
+import io.vicinal.api.internal.rules.TextProperties;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.collection.CollectionLayout;
 import io.vicinal.cluster.collection.CollectionLifecycle;
@@ -38,7 +40,7 @@ public record Alterations(CollectionLifecycle lifecycle, SplitCoordinator splits
         from -> {
           SchemaVersion to = wanted.apply(from);
           lifecycle.sharing().checkChange(name, from.schema(), to.schema());
-          return to;
+          return lifecycle.normalizesNewTexts() ? to.withTextDefaults(from) : to;
         };
     if (!lifecycle.peers().features().allows(Feature.SCHEMA_IDS)
         && !latest(name).schemas().hasEvolved()) {
@@ -72,6 +74,7 @@ public record Alterations(CollectionLifecycle lifecycle, SplitCoordinator splits
     SchemaVersion to = change.apply(from);
     if (!to.continues(from)
         || !EmbeddingSource.allIn(to.schema()).isEmpty()
+        || TextProperties.normalizes(to.schema())
         || SpecJson.needsIndexTypes(to.schema())) {
       lifecycle.peers().features().require(Feature.SCHEMA_IDS, "this change of columns");
       throw new VicinalException(
@@ -83,7 +86,9 @@ public record Alterations(CollectionLifecycle lifecycle, SplitCoordinator splits
 
   /** See {@link io.vicinal.api.VectorDatabase#revertAlteration}. */
   public void revert(String name, CollectionSchema altered, CollectionSchema before) {
-    splits.alter(name, entry -> SplitAlteration.reverting(entry.spec(), altered, before));
+    CollectionSchema stored =
+        lifecycle.normalizesNewTexts() ? TextDefaults.addedTo(altered, before) : altered;
+    splits.alter(name, entry -> SplitAlteration.reverting(entry.spec(), stored, before));
   }
 
   /** See {@link io.vicinal.api.VectorDatabase#renameCollection}. */

@@ -7,6 +7,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.address.DroppedName;
+import io.vicinal.api.internal.rules.TextDefaults;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.leader.ReadBarrier;
 import io.vicinal.cluster.membership.ClusterNodes;
@@ -16,6 +17,7 @@ import io.vicinal.cluster.membership.Zones;
 import io.vicinal.cluster.metadata.Aliases;
 import io.vicinal.cluster.metadata.MetadataLog;
 import io.vicinal.cluster.node.DatabaseThreads;
+import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.placement.Placement;
 import io.vicinal.cluster.placement.ReplicaPlacement;
@@ -120,7 +122,12 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
   public CollectionLayout create(CollectionSpec spec) {
     // This may wait for an object store, and so holds no monitor.
     sharing.checkNew(spec.name(), spec.schema());
-    return createChecked(spec);
+    return createChecked(normalizesNewTexts() ? TextDefaults.addedTo(spec) : spec);
+  }
+
+  /** Whether new text indexes get the default normalization, which older nodes would ignore. */
+  public boolean normalizesNewTexts() {
+    return peers().features().isInUse(Feature.TEXT_NORMALIZATION);
   }
 
   private synchronized CollectionLayout createChecked(CollectionSpec spec) {

@@ -108,7 +108,10 @@ public enum Feature {
   RECALL_TIMES(17),
 
   /** Entries change the ledger of a shard's segments in an object store. */
-  SHARED_SEGMENTS(17);
+  SHARED_SEGMENTS(17),
+
+  /** A text index normalizes its characters. */
+  TEXT_NORMALIZATION(17);
 
   /** The newest format version that this release supports. */
   public static final int NEWEST_VERSION = newest().version();

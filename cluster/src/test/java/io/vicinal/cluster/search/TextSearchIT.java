@@ -86,7 +86,8 @@ class TextSearchIT {
       }
       assertThat(one.search(SearchRequest.nearest("body", MatchQuery.of("cat"), 20)).neighbors())
           .hasSize(20);
-      Filter cats = FilterParser.parse("body MATCH 'cats'");
+      Filter cats = FilterParser.parse("body MATCH 'ｃａｔｓ'");
+      assertThat(one.count(Optional.of(cats))).as("in full-width letters").isPositive();
       assertThat(eight.deleteWhere(cats).deleted()).isEqualTo(one.count(Optional.of(cats)));
     }
   }

@@ -1,6 +1,6 @@
 package io.vicinal.core.analysis;
 
-import io.vicinal.api.TextAnalyzer;
+import io.vicinal.api.internal.rules.TextAnalysis;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -48,8 +48,9 @@ public final class Tokens {
   }
 
   /** Gives a sink the tokens of a text, and says how many they are. */
-  public static int split(TextAnalyzer analyzer, String text, Sink sink) {
-    try (TokenStream stream = Analyzers.of(analyzer).tokenStream("", text)) {
+  public static int split(TextAnalysis analysis, String text, Sink sink) {
+    String normalized = NormalizedText.of(text, analysis).text();
+    try (TokenStream stream = Analyzers.of(analysis.analyzer()).tokenStream("", normalized)) {
       TermToBytesRefAttribute term = stream.getAttribute(TermToBytesRefAttribute.class);
       PositionIncrementAttribute step = stream.addAttribute(PositionIncrementAttribute.class);
       stream.reset();
@@ -67,8 +68,10 @@ public final class Tokens {
   }
 
   /** Gives a visitor the same tokens as {@link #split}, until it wants no more. */
-  public static void visit(TextAnalyzer analyzer, String text, Visitor visitor) {
-    try (TokenStream stream = Analyzers.of(analyzer).tokenStream("", text)) {
+  public static void visit(TextAnalysis analysis, String text, Visitor visitor) {
+    NormalizedText normalized = NormalizedText.of(text, analysis);
+    try (TokenStream stream =
+        Analyzers.of(analysis.analyzer()).tokenStream("", normalized.text())) {
       TermToBytesRefAttribute term = stream.getAttribute(TermToBytesRefAttribute.class);
       PositionIncrementAttribute step = stream.addAttribute(PositionIncrementAttribute.class);
       OffsetAttribute place = stream.addAttribute(OffsetAttribute.class);
@@ -78,7 +81,12 @@ public final class Tokens {
         position += step.getPositionIncrement();
         BytesRef bytes = term.getBytesRef();
         ByteBuffer buffer = ByteBuffer.wrap(bytes.bytes, bytes.offset, length(bytes));
-        wantsMore = visitor.visit(buffer, position, place.startOffset(), place.endOffset());
+        wantsMore =
+            visitor.visit(
+                buffer,
+                position,
+                normalized.start(place.startOffset()),
+                normalized.end(place.endOffset()));
       }
       stream.end();
     } catch (IOException e) {

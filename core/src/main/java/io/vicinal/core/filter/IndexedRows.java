@@ -1,6 +1,7 @@
 package io.vicinal.core.filter;
 
 import io.vicinal.api.TextField;
+import io.vicinal.api.internal.rules.TextAnalysis;
 import io.vicinal.core.attribute.AttributeIndexes;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.rows.Rows;
@@ -32,7 +33,7 @@ record IndexedRows(
                             .textIndexes()
                             .coveringIfAtHand(
                                 name,
-                                StringColumn.of(rows, field.name(), field.analyzer()),
+                                StringColumn.of(rows, field.name(), TextAnalysis.of(field)),
                                 budget)));
   }
 

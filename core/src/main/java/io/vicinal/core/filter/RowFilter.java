@@ -124,7 +124,8 @@ public final class RowFilter {
       testedForNull.add(isNull.field().name());
     } else if (part instanceof Filter.Match match) {
       TextField field = TextField.of(match.field().name(), match.analyzer().orElseThrow());
-      QueryTerms terms = QueryTerms.of(match.query(), field);
+      QueryTerms terms =
+          QueryTerms.of(match.query(), match.normalization().map(field::with).orElse(field));
       RequestMeter.current().take(terms.memoryBytes());
       matchers.put(match, new TextMatcher(terms));
     }

@@ -310,12 +310,12 @@ public final class SegmentFiles {
     Map<TextIndexes.Key, StoredIndex<TextColumn, TextIndex>> texts = new LinkedHashMap<>();
     for (Attribute column : textColumns()) {
       metadata(column)
-          .flatMap(TextFormat::analyzer)
-          .map(analyzer -> StringColumn.of(rows, column.name(), analyzer))
+          .flatMap(TextFormat::analysis)
+          .map(analysis -> StringColumn.of(rows, column.name(), analysis))
           .ifPresent(
               strings ->
                   texts.put(
-                      new TextIndexes.Key(column.name(), strings.analyzer()),
+                      new TextIndexes.Key(column.name(), strings.analysis()),
                       new StoredIndex<>(
                           IndexFormats.TEXT, strings, input(column, inputs), row -> row)));
     }

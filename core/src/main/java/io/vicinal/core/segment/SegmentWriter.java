@@ -214,7 +214,7 @@ public final class SegmentWriter {
 
   private void writeText(
       Rows rows, TextIndexes.Key key, List<IndexPart<TextIndex>> parts, Outputs outputs) {
-    TextColumn column = StringColumn.of(rows, key.column(), key.analyzer());
+    TextColumn column = StringColumn.of(rows, key.column(), key.analysis());
     IndexOutput output = outputs.of(schema.attribute(key.column()));
     if (parts.isEmpty()) {
       IndexFormats.TEXT.write(column, options, output);

@@ -2,7 +2,7 @@ package io.vicinal.core.segment;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.vicinal.api.TextAnalyzer;
+import io.vicinal.api.internal.rules.TextAnalysis;
 import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.text.TextColumn;
@@ -13,9 +13,9 @@ public final class StringColumn {
   private StringColumn() {}
 
   /** Those of rows that stay alive while the column is used. They are verified as they are read. */
-  public static TextColumn of(Rows rows, String name, TextAnalyzer analyzer) {
+  public static TextColumn of(Rows rows, String name, TextAnalysis analysis) {
     return new TextColumn(
-        analyzer,
+        analysis,
         rows.count(),
         (from, visitor) -> {
           int rowGroup = from < rows.count() ? rows.rowGroupOf(from) : rows.rowGroups().size();

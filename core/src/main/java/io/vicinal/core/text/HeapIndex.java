@@ -118,7 +118,7 @@ final class HeapIndex {
   }
 
   private TextIndex invert(TextColumn texts, int firstRow, RequestMeter meter) {
-    Inverter inverter = new Inverter(texts.analyzer());
+    Inverter inverter = new Inverter(texts.analysis());
     int[] lengths = new int[Math.min(texts.count() - firstRow, 1 + (int) runBytes / Long.BYTES)];
     AtomicInteger rows = new AtomicInteger(lengths.length);
     texts

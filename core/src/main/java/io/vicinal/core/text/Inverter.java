@@ -1,6 +1,6 @@
 package io.vicinal.core.text;
 
-import io.vicinal.api.TextAnalyzer;
+import io.vicinal.api.internal.rules.TextAnalysis;
 import io.vicinal.core.analysis.Tokens;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class Inverter {
   private static final int FIRST_SLOTS = 256;
 
-  private final TextAnalyzer analyzer;
+  private final TextAnalysis analysis;
 
   /** With open addressing, and at most half full. */
   private @Nullable TokenList[] table = new TokenList[FIRST_SLOTS];
@@ -23,14 +23,14 @@ final class Inverter {
   private int terms;
   private long bytes;
 
-  Inverter(TextAnalyzer analyzer) {
-    this.analyzer = analyzer;
+  Inverter(TextAnalysis analysis) {
+    this.analysis = analysis;
   }
 
   /** Adds a row after all others, and says how many tokens it has. */
   int add(int row, String text) {
     return Tokens.split(
-        analyzer,
+        analysis,
         text,
         (term, from, to, position) -> {
           TokenList list = list(term, from, to);

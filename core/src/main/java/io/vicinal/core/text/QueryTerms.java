@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.MatchQuery;
 import io.vicinal.api.TextField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.TextAnalysis;
 import io.vicinal.core.analysis.Tokens;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ public record QueryTerms(
     Map<ByteBuffer, QueryTerm> terms = new LinkedHashMap<>();
     int tokens =
         Tokens.split(
-            field.analyzer(),
+            TextAnalysis.of(field),
             query.text(),
             (bytes, from, to, position) -> {
               byte[] term = Arrays.copyOfRange(bytes, from, to);
@@ -86,7 +87,7 @@ public record QueryTerms(
 
   private static String settings(TextField field) {
     // By their bits, since releases of Java print a double differently.
-    return field.analyzer().label()
+    return TextAnalysis.of(field).label()
         + " "
         + Double.toHexString(field.k1())
         + " "

@@ -1,13 +1,13 @@
 package io.vicinal.core.text;
 
-import io.vicinal.api.TextAnalyzer;
+import io.vicinal.api.internal.rules.TextAnalysis;
 
 /**
  * Gives a text index the strings of a segment's rows.
  *
  * @param count of the rows
  */
-public record TextColumn(TextAnalyzer analyzer, int count, Strings strings) {
+public record TextColumn(TextAnalysis analysis, int count, Strings strings) {
   /** Takes strings. */
   @FunctionalInterface
   public interface Visitor {

@@ -1,8 +1,7 @@
 package io.vicinal.core.text;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.vicinal.api.TextAnalyzer;
-import io.vicinal.api.internal.rules.TextProperties;
+import io.vicinal.api.internal.rules.TextAnalysis;
 import io.vicinal.core.analysis.Tokens;
 import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.IndexFault;
@@ -53,16 +52,16 @@ public final class TextFormat implements IndexFormat<TextColumn, TextIndex> {
     return List.of(TERMS, POSITIONS);
   }
 
-  /** The analyzer of an index; empty if this release would give its rows other terms. */
-  public static Optional<TextAnalyzer> analyzer(StoredJson metadata) {
-    return TextProperties.analyzer(metadata.text(ANALYZER))
+  /** The analysis of an index; empty if this release would give its rows other terms. */
+  public static Optional<TextAnalysis> analysis(StoredJson metadata) {
+    return TextAnalysis.find(metadata.text(ANALYZER))
         .filter(each -> metadata.integer(REVISION) == Tokens.REVISION);
   }
 
   @Override
   public TextIndex write(TextColumn column, BuildOptions options, IndexOutput output) {
     int[] lengths = new int[column.count()];
-    Inverter inverter = new Inverter(column.analyzer());
+    Inverter inverter = new Inverter(column.analysis());
     try (SpilledRuns runs = new SpilledRuns(output)) {
       column
           .strings()
@@ -82,7 +81,7 @@ public final class TextFormat implements IndexFormat<TextColumn, TextIndex> {
     }
   }
 
-  /** The parts have the analyzer of the column. */
+  /** The parts have the analysis of the column. */
   @Override
   public TextIndex merge(
       List<IndexPart<TextIndex>> parts,
@@ -108,7 +107,7 @@ public final class TextFormat implements IndexFormat<TextColumn, TextIndex> {
     output.metadata(
         JsonNodeFactory.instance
             .objectNode()
-            .put(ANALYZER, column.analyzer().label())
+            .put(ANALYZER, column.analysis().label())
             .put(REVISION, Tokens.REVISION));
     return open(column, output.written());
   }

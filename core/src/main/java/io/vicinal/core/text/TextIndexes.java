@@ -2,8 +2,8 @@ package io.vicinal.core.text;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
-import io.vicinal.api.TextAnalyzer;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.TextAnalysis;
 import io.vicinal.api.internal.rules.TextProperties;
 import io.vicinal.core.memory.MemoryBudget;
 import java.util.List;
@@ -25,19 +25,19 @@ public final class TextIndexes {
   private volatile boolean closed;
 
   /** Names an index. */
-  public record Key(String column, TextAnalyzer analyzer) {
+  public record Key(String column, TextAnalysis analysis) {
     /** The indexes that a schema declares. */
     public static List<Key> of(CollectionSchema schema) {
       return TextProperties.declared(schema).stream()
           .flatMap(
               name ->
-                  TextProperties.analyzer(schema, name).map(each -> new Key(name, each)).stream())
+                  TextProperties.analysis(schema, name).map(each -> new Key(name, each)).stream())
           .toList();
     }
 
     /** The same index on a column of another name. */
     public Key named(String other) {
-      return new Key(other, analyzer);
+      return new Key(other, analysis);
     }
   }
 
@@ -81,7 +81,7 @@ public final class TextIndexes {
    * @throws VicinalException {@link ErrorCode#OVERLOADED} if a sealed segment has no room for that
    */
   public List<TextIndex> covering(String name, TextColumn column, MemoryBudget budget) {
-    Key key = new Key(name, column.analyzer());
+    Key key = new Key(name, column.analysis());
     if (stores(key)) {
       return List.of(stored(key).orElseThrow());
     }
@@ -99,7 +99,7 @@ public final class TextIndexes {
    */
   public Optional<List<TextIndex>> coveringIfAtHand(
       String name, TextColumn column, MemoryBudget budget) {
-    return isGrowing || unindexed(new Key(name, column.analyzer()), column.count()) == 0
+    return isGrowing || unindexed(new Key(name, column.analysis()), column.count()) == 0
         ? Optional.of(covering(name, column, budget))
         : Optional.empty();
   }

@@ -3,6 +3,7 @@ package io.vicinal.core.text;
 import io.vicinal.api.Highlight;
 import io.vicinal.api.MatchQuery.Operator;
 import io.vicinal.api.internal.request.RequestMeter;
+import io.vicinal.api.internal.rules.TextAnalysis;
 import io.vicinal.core.analysis.Tokens;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -93,7 +94,7 @@ public final class TextMatcher {
       if (numbers.isEmpty()) {
         return false;
       }
-      Tokens.visit(query.field().analyzer(), text, this);
+      Tokens.visit(TextAnalysis.of(query.field()), text, this);
       return missing <= 0;
     }
 

@@ -9,7 +9,7 @@ import java.util.List;
  * Holds what BM25 needs to know of some live rows for one query. Those of segments and shards add
  * up to those of the collection.
  *
- * @param settings the analyzer, k1 and b that they are for
+ * @param settings the analysis, k1 and b that they are for
  * @param documents the rows that have a token
  * @param tokens of all these rows
  * @param frequencies for each of the query's {@linkplain QueryTerms terms}, the rows that have it

@@ -75,7 +75,7 @@ final class TextVerification {
             (row, text) -> {
               if (row % stride == 0) {
                 Tokens.split(
-                    column.analyzer(),
+                    column.analysis(),
                     text,
                     (term, from, to, position) ->
                         subtract(Arrays.copyOfRange(term, from, to), row, position));

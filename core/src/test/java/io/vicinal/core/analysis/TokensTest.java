@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.TextAnalyzer;
+import io.vicinal.api.TextNormalization;
+import io.vicinal.api.internal.rules.TextAnalysis;
 import io.vicinal.core.io.GoldenFile;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +23,7 @@ class TokensTest {
   private static List<String> tokens(TextAnalyzer analyzer, String text) {
     List<String> tokens = new ArrayList<>();
     Tokens.split(
-        analyzer,
+        new TextAnalysis(analyzer, TextNormalization.NONE),
         text,
         (bytes, from, to, position) ->
             tokens.add(position + ":" + new String(bytes, from, to - from, UTF_8)));

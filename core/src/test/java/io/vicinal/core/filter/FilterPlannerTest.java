@@ -19,6 +19,7 @@ import io.vicinal.api.filter.FieldReference;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterBinding;
 import io.vicinal.api.filter.FilterParser;
+import io.vicinal.api.internal.rules.TextAnalysis;
 import io.vicinal.core.attribute.AttributeIndexes;
 import io.vicinal.core.attribute.KeyRanges;
 import io.vicinal.core.filter.FilterPlanner.Plan;
@@ -269,7 +270,7 @@ class FilterPlannerTest {
     }
 
     IndexedRows indexed() {
-      TextColumn body = StringColumn.of(rows, BODY.name(), BODY.analyzer());
+      TextColumn body = StringColumn.of(rows, BODY.name(), TextAnalysis.of(BODY));
       return new IndexedRows(
           rows, indexes, field -> Optional.of(texts.covering(BODY.name(), body, budget)));
     }

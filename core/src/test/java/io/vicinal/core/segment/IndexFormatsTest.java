@@ -14,6 +14,7 @@ import io.vicinal.api.TextAnalyzer;
 import io.vicinal.api.TextField;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.internal.rules.TextAnalysis;
 import io.vicinal.core.attribute.AttributeColumns;
 import io.vicinal.core.attribute.IndexedField;
 import io.vicinal.core.attribute.KeyRanges;
@@ -147,7 +148,7 @@ class IndexFormatsTest {
     @Override
     TextColumn column(int[] values) {
       return new TextColumn(
-          field.analyzer(),
+          TextAnalysis.of(field),
           values.length,
           (from, visitor) ->
               IntStream.range(from, values.length)

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import io.vicinal.api.MatchQuery;
 import io.vicinal.api.TextAnalyzer;
 import io.vicinal.api.TextField;
+import io.vicinal.api.TextNormalization;
+import io.vicinal.api.internal.rules.TextAnalysis;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.IndexOutput;
@@ -46,7 +48,7 @@ class TextFormatTest {
 
   private static TextColumn column(List<String> texts) {
     return new TextColumn(
-        TextAnalyzer.ENGLISH,
+        new TextAnalysis(TextAnalyzer.ENGLISH, TextNormalization.NONE),
         texts.size(),
         (from, visitor) -> {
           int row = from;

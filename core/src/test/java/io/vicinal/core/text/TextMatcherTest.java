@@ -9,6 +9,8 @@ import io.vicinal.api.MatchQuery.Operator;
 import io.vicinal.api.OffsetUnit;
 import io.vicinal.api.TextAnalyzer;
 import io.vicinal.api.TextField;
+import io.vicinal.api.TextNormalization;
+import io.vicinal.api.internal.rules.TextAnalysis;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.testkit.Seed;
 import java.io.IOException;
@@ -101,7 +103,7 @@ class TextMatcherTest {
     List<String> texts = Stream.generate(() -> words(20)).limit(30).toList();
     TextColumn column =
         new TextColumn(
-            analyzer,
+            new TextAnalysis(analyzer, TextNormalization.NONE),
             texts.size(),
             (from, visitor) -> {
               int row = from;

@@ -6,6 +6,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.TextDefaults;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.table.definition.Declaration;
@@ -35,6 +36,13 @@ record DirectoryDefinition(String path, Dataset<Row> rows, Map<String, String> p
 
   /** Keeps the key and the properties that still fit, as an overwrite of a table does. */
   CollectionSpec replacing(Optional<CollectionSpec> earlier) {
+    CollectionSpec spec = declared(earlier);
+    return earlier
+        .map(former -> spec.withSchema(TextDefaults.addedTo(spec.schema(), former.schema())))
+        .orElseGet(() -> TextDefaults.addedTo(spec));
+  }
+
+  private CollectionSpec declared(Optional<CollectionSpec> earlier) {
     StructType columns = rows.schema().asNullable();
     Dimensions dimensions = Dimensions.in(rows);
     if (earlier.isEmpty()) {

@@ -4,6 +4,7 @@ import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CommitMode;
+import io.vicinal.api.internal.rules.TextDefaults;
 import io.vicinal.spark.checkpoint.CheckpointFiles;
 import io.vicinal.spark.checkpoint.SyncCheckpoint;
 import io.vicinal.spark.directory.SyncCommit;
@@ -75,7 +76,7 @@ public final class DirectorySync implements SyncRun.Steps<SyncedDirectory> {
   }
 
   private SyncOutcome create() {
-    CollectionSpec spec = source.wanted(NAME, options).create();
+    CollectionSpec spec = TextDefaults.addedTo(source.wanted(NAME, options).create());
     source.warnOfArrays(directory.toString(), spec.schema(), List.of());
     return load(spec, Optional.empty(), null);
   }
@@ -129,7 +130,8 @@ public final class DirectorySync implements SyncRun.Steps<SyncedDirectory> {
       target.requireSettingsIn(present, spec.schema());
     }
     source.warnOfArrays(directory.toString(), spec.schema(), present.layout().order());
-    return load(spec, Optional.of(target), reason);
+    CollectionSchema schema = TextDefaults.addedTo(spec.schema(), present);
+    return load(spec.withSchema(schema), Optional.of(target), reason);
   }
 
   private SyncOutcome load(

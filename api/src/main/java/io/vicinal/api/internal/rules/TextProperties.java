@@ -8,6 +8,7 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.TextAnalyzer;
 import io.vicinal.api.TextField;
+import io.vicinal.api.TextNormalization;
 import io.vicinal.api.VicinalException;
 import java.util.HashMap;
 import java.util.List;
@@ -25,8 +26,10 @@ public final class TextProperties {
   private static final String ANALYZER = "analyzer";
   private static final String K1 = "k1";
   private static final String B = "b";
+  private static final String NORMALIZATION = "normalization";
 
-  private static final Pattern NAME = Pattern.compile("(?s)text\\..+\\.(analyzer|k1|b)");
+  private static final Pattern NAME =
+      Pattern.compile("(?s)text\\..+\\.(analyzer|k1|b|normalization)");
 
   private TextProperties() {}
 
@@ -60,7 +63,12 @@ public final class TextProperties {
 
   /** The names of the properties that may describe the index of a column. */
   public static List<String> names(String column) {
-    return Stream.of(ANALYZER, K1, B).map(setting -> name(column, setting)).toList();
+    return Stream.of(ANALYZER, K1, B, NORMALIZATION).map(setting -> name(column, setting)).toList();
+  }
+
+  /** The name of the property that has the normalization of a column. */
+  static String normalization(String column) {
+    return name(column, NORMALIZATION);
   }
 
   private static String name(String column, String setting) {
@@ -79,6 +87,7 @@ public final class TextProperties {
     if (field.b() != TextField.DEFAULT_B) {
       properties.put(name(field.name(), B), Double.toString(field.b()));
     }
+    field.normalization().ifPresent(it -> properties.put(normalization(field.name()), it.label()));
     return properties;
   }
 
@@ -91,17 +100,32 @@ public final class TextProperties {
         .toList();
   }
 
-  /** The analyzer that a column is indexed with, whatever its k1 and b are. */
+  /** The analyzer that a column names, whatever its other settings are. */
   public static Optional<TextAnalyzer> analyzer(CollectionSchema schema, String column) {
     String label = schema.layout().properties().get(name(column, ANALYZER));
-    return label == null || schema.findAttribute(column).filter(TextProperties::isText).isEmpty()
+    return schema.findAttribute(column).filter(TextProperties::isText).isEmpty()
         ? Optional.empty()
-        : analyzer(label);
+        : Stream.of(TextAnalyzer.values()).filter(each -> each.label().equals(label)).findAny();
   }
 
-  /** The analyzer of a {@linkplain TextAnalyzer#label label}, if this release has it. */
-  public static Optional<TextAnalyzer> analyzer(String label) {
-    return Stream.of(TextAnalyzer.values()).filter(each -> each.label().equals(label)).findAny();
+  /** The analysis that a column is indexed with, whatever its k1 and b are. */
+  public static Optional<TextAnalysis> analysis(CollectionSchema schema, String column) {
+    String label =
+        schema
+            .layout()
+            .properties()
+            .getOrDefault(normalization(column), TextNormalization.NONE.label());
+    Optional<TextNormalization> normalization =
+        Stream.of(TextNormalization.values()).filter(each -> each.label().equals(label)).findAny();
+    return analyzer(schema, column)
+        .flatMap(analyzer -> normalization.map(each -> new TextAnalysis(analyzer, each)));
+  }
+
+  /** Whether an index has other terms than an earlier release would give it. */
+  public static boolean normalizes(CollectionSchema schema) {
+    return declared(schema).stream()
+        .flatMap(column -> analysis(schema, column).stream())
+        .anyMatch(each -> each.normalization() != TextNormalization.NONE);
   }
 
   /** See {@link CollectionSchema#textField}. */
@@ -121,7 +145,8 @@ public final class TextProperties {
           column,
           TextAnalyzer.of(label),
           number(properties.get(name(column, K1)), TextField.DEFAULT_K1),
-          number(properties.get(name(column, B)), TextField.DEFAULT_B));
+          number(properties.get(name(column, B)), TextField.DEFAULT_B),
+          Optional.ofNullable(properties.get(normalization(column))).map(TextNormalization::of));
     } catch (VicinalException e) {
       throw new VicinalException(
           e.code(),

@@ -78,8 +78,8 @@ public final class FilterMapping {
     FieldReference renamed = renamed(field);
     isExact =
         isExact
-            && TextProperties.analyzer(earlier, field.name())
-                .equals(TextProperties.analyzer(names.source().schema(), renamed.name()));
+            && TextProperties.analysis(earlier, field.name())
+                .equals(TextProperties.analysis(names.source().schema(), renamed.name()));
     return renamed;
   }
 

@@ -18,6 +18,7 @@ import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.api.internal.rules.PurgeRules;
 import io.vicinal.api.internal.rules.SourceProperties;
+import io.vicinal.api.internal.rules.TextDefaults;
 import io.vicinal.api.internal.rules.TextProperties;
 import io.vicinal.api.internal.rules.TombstoneRules;
 import java.util.HashMap;
@@ -227,6 +228,14 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
       }
     }
     return withProperties(properties);
+  }
+
+  /** This version with {@link TextDefaults} for the indexes that differ from an earlier one's. */
+  public SchemaVersion withTextDefaults(SchemaVersion earlier) {
+    CollectionSchema completed =
+        TextDefaults.addedTo(
+            schema, earlier.schema, column -> nameIn(earlier.schema, earlier.ids, column));
+    return completed.equals(schema) ? this : earlier.successor(completed, ids, origin);
   }
 
   /** Whether it equals another; see {@link CollectionSchema#isIdenticalTo}. */

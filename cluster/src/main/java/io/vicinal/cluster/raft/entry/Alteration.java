@@ -3,6 +3,7 @@ package io.vicinal.cluster.raft.entry;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.TextProperties;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.peer.Feature;
 import io.vicinal.core.catalog.Catalog;
@@ -25,11 +26,16 @@ public record Alteration(long collection, SchemaVersion from, SchemaVersion to) 
     ObjectNode json = JsonPart.create().put("id", collection);
     SchemaJson.write(from, json.putObject("from"));
     SchemaJson.write(to, json.putObject("to"));
-    Feature feature =
-        EmbeddingSource.allIn(to.schema()).isEmpty()
-            ? Feature.SCHEMA_IDS
-            : Feature.EMBEDDING_SOURCES;
-    return JsonPart.entry(feature, EntryType.ALTER_COLLECTION, json);
+    return JsonPart.entry(feature(), EntryType.ALTER_COLLECTION, json);
+  }
+
+  private Feature feature() {
+    if (TextProperties.normalizes(to.schema())) {
+      return Feature.TEXT_NORMALIZATION;
+    }
+    return EmbeddingSource.allIn(to.schema()).isEmpty()
+        ? Feature.SCHEMA_IDS
+        : Feature.EMBEDDING_SOURCES;
   }
 
   /** The inverse of {@link #entry}. */

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.EmbeddingSource;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.TextProperties;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.peer.Feature;
 import io.vicinal.core.access.ApiKey;
@@ -67,6 +68,9 @@ public final class MetadataEntries {
     private int version() {
       if (!EmbeddingSource.allIn(spec.schema()).isEmpty()) {
         return Feature.EMBEDDING_SOURCES.version();
+      }
+      if (TextProperties.normalizes(spec.schema())) {
+        return Feature.TEXT_NORMALIZATION.version();
       }
       if (retention.isPresent()) {
         return Feature.RETENTION.version();

@@ -4,6 +4,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.SegmentStatistics;
 import io.vicinal.api.TextField;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.internal.rules.TextAnalysis;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.rows.Rows;
@@ -71,7 +72,7 @@ public record SegmentView(
    * @param budget what an index that the segment does not store is charged to
    */
   public List<TextIndex> text(TextField field, MemoryBudget budget) {
-    TextColumn column = StringColumn.of(rows, field.name(), field.analyzer());
+    TextColumn column = StringColumn.of(rows, field.name(), TextAnalysis.of(field));
     return segment
         .storedName(field.name())
         .map(name -> segment.textIndexes().covering(name, column, budget))
@@ -93,7 +94,7 @@ public record SegmentView(
             name ->
                 segment
                     .textIndexes()
-                    .unindexed(new TextIndexes.Key(name, field.analyzer()), rows.count()))
+                    .unindexed(new TextIndexes.Key(name, TextAnalysis.of(field)), rows.count()))
         .orElse(0);
   }
 
