@@ -19,6 +19,7 @@ import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.replica.ShardContext;
 import io.vicinal.cluster.replica.ShardLocation;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.cluster.write.WriteThrottle;
 import io.vicinal.core.bulk.SegmentUpload;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.UnopenedCollection;
@@ -257,6 +258,11 @@ public final class OpenCollections {
 
   public DiskGuard disk() {
     return context.disk();
+  }
+
+  /** Slows the writes to the shards of this node whose uploads lag. */
+  public WriteThrottle throttle() {
+    return context.throttle();
   }
 
   public MemoryBudget budget() {

@@ -41,7 +41,6 @@ public final class DiskGuard implements LogDisk {
   private final long startedAt;
   private final DiskReserve reserve;
   private final PeerDisks others;
-  private final WriteThrottle throttle;
   private volatile DiskLevels levels;
   private volatile long missingReserve;
   private long lowRounds;
@@ -62,7 +61,6 @@ public final class DiskGuard implements LogDisk {
     this.startedAt = clock.getAsLong();
     this.reserve = new DiskReserve(home);
     this.others = new PeerDisks(self, clock);
-    this.throttle = new WriteThrottle(() -> freeBytes() - requiredBytes(), clock);
     this.levels = new DiskLevels(0, 0);
   }
 
@@ -123,6 +121,11 @@ public final class DiskGuard implements LogDisk {
     return levels.headroom() + missingReserve + unsealedBytes.getAsLong();
   }
 
+  /** The bytes of new data that this node takes before it is short. */
+  public long room() {
+    return freeBytes() - requiredBytes();
+  }
+
   /** Whether this node lacks the room for new data. */
   public boolean isShort() {
     return freeBytes() < requiredBytes();
@@ -148,11 +151,6 @@ public final class DiskGuard implements LogDisk {
   /** Whether the disk has room to seal all records. */
   public boolean canSeal() {
     return freeBytes() >= levels.forFiles() + unsealedBytes.getAsLong();
-  }
-
-  /** Slows the writers whose records cannot leave this disk for now. */
-  public WriteThrottle throttle() {
-    return throttle;
   }
 
   /** What this node knows of the disks of the others. */

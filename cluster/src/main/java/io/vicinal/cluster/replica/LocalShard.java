@@ -7,7 +7,6 @@ import io.vicinal.api.internal.address.LastWrite;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaRef;
 import io.vicinal.api.internal.schema.SchemaVersion;
-import io.vicinal.cluster.disk.WriteThrottle;
 import io.vicinal.cluster.node.Futures;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.peer.DigestStep;
@@ -27,6 +26,7 @@ import io.vicinal.cluster.shard.ServedShard;
 import io.vicinal.cluster.snapshot.SnapshotParticipant;
 import io.vicinal.cluster.transaction.SegmentAdmission;
 import io.vicinal.cluster.write.GroupCommit;
+import io.vicinal.cluster.write.WriteThrottle;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.CloseReason;
 import io.vicinal.core.engine.FutureValue;
@@ -101,7 +101,7 @@ public abstract sealed class LocalShard implements ServedShard
     this.mark = replica.mark();
     this.initialized = context.begun();
     this.readiness = readiness;
-    this.throttle = context.disk().throttle();
+    this.throttle = context.throttle();
     this.resumer = context.openers();
     this.writes = new GroupCommit(name, log, context.budget(), engine.admission()::turn, resumer);
     this.searches = new ReplicaSearches(context.cache(), node, log);
@@ -396,10 +396,15 @@ public abstract sealed class LocalShard implements ServedShard
 
   /** Does what only the leader of the log can, if this node is that. */
   public CompletableFuture<Applied> answer(PeerRequest request) {
-    CompletableFuture<Applied> answer = asLeader.answer(request);
-    return isThrottled && bringsRecords(request)
-        ? throttle.delay(answer, request.body().remaining(), resumer)
-        : answer;
+    if (!isThrottled || !bringsRecords(request)) {
+      return asLeader.answer(request);
+    }
+    return throttle.during(
+        name,
+        request.body().remaining(),
+        () -> asLeader.onlyDeletes(request),
+        () -> asLeader.answer(request),
+        resumer);
   }
 
   private static boolean bringsRecords(PeerRequest request) {

@@ -10,6 +10,7 @@ import io.vicinal.cluster.search.SearchCache;
 import io.vicinal.cluster.search.remote.PeerLoads;
 import io.vicinal.cluster.transaction.SegmentAdmission;
 import io.vicinal.cluster.write.WriteBudget;
+import io.vicinal.cluster.write.WriteThrottle;
 import io.vicinal.core.engine.collection.EngineOptions;
 import io.vicinal.core.engine.memory.DatabaseMemory;
 import io.vicinal.core.index.IndexRevision;
@@ -26,6 +27,7 @@ import java.util.function.IntSupplier;
  * @param memory of every engine, and of batches on their way into one
  * @param budget of writes that are not in an engine yet
  * @param forwarded of writes that wait for the leader of their log
+ * @param throttle slows the writes to shards whose uploads lag
  * @param searchers the threads that help callers to search
  * @param openers where shards are opened and closed beside each other
  * @param membership who this node is
@@ -44,6 +46,7 @@ public record ShardContext(
     DatabaseMemory memory,
     WriteBudget budget,
     WriteBudget forwarded,
+    WriteThrottle throttle,
     Executor searchers,
     Executor openers,
     Membership membership,
@@ -84,6 +87,7 @@ public record ShardContext(
         memory,
         new WriteBudget(options.maxWriteBytes(), options.budget()),
         new WriteBudget(options.maxWriteBytes(), options.budget()),
+        new WriteThrottle(node.guard()::room, options.maxWriteBytes() / 4, System::nanoTime),
         threads.searchers(),
         threads.openers(),
         membership,

@@ -179,6 +179,22 @@ record ShardLeader(
     }
   }
 
+  /** Whether a request is a write that does nothing but delete. */
+  boolean onlyDeletes(PeerRequest request) {
+    return switch (request.kind()) {
+      case WRITE_ALL ->
+          LogEntry.decode(request.body(), name).parts().stream().allMatch(this::onlyDeletes);
+      case WRITE, WRITE_CONDITIONALLY, COMMIT -> onlyDeletes(request.body());
+      default -> false;
+    };
+  }
+
+  private boolean onlyDeletes(ByteBuffer batch) {
+    int schemaId = EntryBatchFormat.schemaId(batch, name);
+    awaitSchema(schemaId);
+    return engine.admission().onlyDeletes(batch, schemaId);
+  }
+
   private void checkDisk(ByteBuffer batch, int schemaId) {
     disk.refusal(name, log)
         .ifPresent(refusal -> engine.admission().requireOnlyDeletes(batch, schemaId, refusal));

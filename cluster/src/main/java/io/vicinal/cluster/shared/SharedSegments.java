@@ -25,6 +25,7 @@ import io.vicinal.cluster.shared.version.SharedVersions;
 import io.vicinal.cluster.shared.version.VersionStore;
 import io.vicinal.core.encryption.KeyEncryptionKey;
 import io.vicinal.core.remote.SegmentStore;
+import io.vicinal.core.shared.JobFolder;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -143,7 +145,7 @@ public final class SharedSegments implements AutoCloseable {
                 some ->
                     new SharedVersions.Parts(
                         some.access(), some.versions(), offers, some.backing())),
-            shard -> Optional.ofNullable(replicas.get(shard)).flatMap(ShardSharing::failure));
+            shard -> Optional.ofNullable(replicas.get(shard)).flatMap(ShardSharing::uploadFailure));
   }
 
   private Parts connect(
@@ -161,7 +163,7 @@ public final class SharedSegments implements AutoCloseable {
             objects,
             cluster.directories(),
             generation::requireCurrent,
-            this::hasEvictedFiles,
+            this::evictedFolders,
             backing.keys());
     lifecycle.sharing().useStore(store::requireOwned);
     VersionStore stored = new VersionStore(store);
@@ -180,9 +182,18 @@ public final class SharedSegments implements AutoCloseable {
             strayUses::incrementAndGet));
   }
 
-  private boolean hasEvictedFiles() {
+  private Set<JobFolder> evictedFolders() {
     return collections.shards().stream()
-        .anyMatch(shard -> shard.engine().maintenance().copies().areEvicted());
+        .filter(SharedSegments::usesStore)
+        .flatMap(shard -> shard.engine().maintenance().copies().list().stream())
+        .filter(copy -> !copy.evicted().isEmpty())
+        .map(copy -> copy.reference().folder())
+        .collect(Collectors.toSet());
+  }
+
+  private static boolean usesStore(LocalShard shard) {
+    return shard.engine().maintenance().exchange().isInUse()
+        || shard.engine().maintenance().copies().areEvicted();
   }
 
   /** Wraps the data keys in the store with another key; fails if the store cannot be reached. */
@@ -208,7 +219,7 @@ public final class SharedSegments implements AutoCloseable {
   /** The counters of this node. */
   public Statistics statistics() {
     long failing = replicas.values().stream().filter(ShardSharing::isFailing).count();
-    Duration pauses = collections.disk().throttle().paused();
+    Duration pauses = collections.throttle().paused();
     return parts
         .map(
             some ->
@@ -274,9 +285,7 @@ public final class SharedSegments implements AutoCloseable {
     }
     for (LocalShard shard : shards) {
       try {
-        if (replicas.containsKey(shard)
-            || shard.engine().maintenance().exchange().isInUse()
-            || shard.engine().maintenance().copies().areEvicted()) {
+        if (replicas.containsKey(shard) || usesStore(shard)) {
           replicas.computeIfAbsent(shard, this::sharingOf).advance(transfers);
         }
       } catch (RuntimeException e) {

@@ -19,6 +19,7 @@ import io.vicinal.cluster.shared.SimulatedSharing;
 import io.vicinal.cluster.shared.store.BackedDisk;
 import io.vicinal.cluster.transaction.SegmentAdmission;
 import io.vicinal.cluster.write.WriteBudget;
+import io.vicinal.cluster.write.WriteThrottle;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.UnopenedCollection;
 import io.vicinal.core.engine.StorageOptions;
@@ -86,6 +87,7 @@ final class SimulatedNode {
                 memory,
                 new WriteBudget(Long.MAX_VALUE, storage.budget()),
                 new WriteBudget(Long.MAX_VALUE, storage.budget()),
+                new WriteThrottle(() -> Long.MAX_VALUE, 0, () -> 0),
                 Runnable::run,
                 Runnable::run,
                 membership,

@@ -52,6 +52,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -146,6 +147,35 @@ class EvictionIT extends EvictingCluster {
     Duration before = statistics("a").writePauses();
     notes("a").upsert(records(0, 1800, "note"));
     return !statistics("a").writePauses().equals(before);
+  }
+
+  @Test
+  void uploadsAndVersionsGoOnWhileTheStoreDeniesDeletes() {
+    start(List.of("a"), 0);
+    loadAlone();
+    await().atMost(PATIENCE).until(() -> isEvicted("a"));
+    Set<JobFolder> first = storedFolders();
+    way("a")
+        .before(
+            (verb, key) -> {
+              if (verb.equals("delete") && JobFolder.ofKey(key).isPresent()) {
+                throw new VicinalException(ErrorCode.STORAGE_FAILURE, "access is denied");
+              }
+            });
+    notes("a").upsert(records(0, ROWS, "second"));
+    assertThatThrownBy(this::purge).hasMessageContaining("access is denied");
+
+    notes("a").upsert(records(ROWS, ROWS + 10, "third"));
+    shard("a").flush();
+    await()
+        .atMost(PATIENCE)
+        .until(() -> exchange("a").ledger().uuids().containsAll(exchange("a").sealed()));
+    cluster().node("a").admin().shared().versions().publish(NAME, Duration.ZERO);
+
+    assertThat(storedFolders()).containsAll(first);
+    way("a").before((verb, key) -> {});
+    awaitSkipping(ShardSharing.RETRY, () -> Collections.disjoint(storedFolders(), first));
+    assertThat(Points.all(notes("a"))).isEqualTo(model);
   }
 
   @Test
@@ -317,9 +347,18 @@ class EvictionIT extends EvictingCluster {
 
     assertThatThrownBy(
             () -> cluster().node("a").admin().shared().versions().publish(NAME, Duration.ZERO))
-        .hasMessageContaining("is empty, but this node has evicted files");
+        .hasMessageContaining("has none of the files that this node has evicted");
     assertThat(store.list("")).isEmpty();
 
+    // As a node of the same cluster without evicted files does.
+    store.put(StoreOwner.KEY, SegmentStore.of(away).get(StoreOwner.KEY).orElseThrow());
+    restart("a");
+    assertThatThrownBy(
+            () -> cluster().node("a").admin().shared().versions().publish(NAME, Duration.ZERO))
+        .hasMessageContaining("has none of the files that this node has evicted");
+    assertThat(storedFolders()).isEmpty();
+
+    store.list("").forEach(each -> store.delete(each.key()));
     Files.move(away, bucket, StandardCopyOption.ATOMIC_MOVE);
     assertThat(Points.all(notes("a"))).isEqualTo(model);
   }

@@ -165,7 +165,7 @@ public final class SimulatedSharing {
       MemoryStore way = new MemoryStore(objects, this::request);
       SharedStore store =
           new SharedStore(
-              way, () -> CLUSTER, () -> {}, () -> false, new StoreKeys(way, Encryption.NONE));
+              way, () -> CLUSTER, () -> {}, Set::of, new StoreKeys(way, Encryption.NONE));
       this.ledger =
           new LedgerLog(
               shard,

@@ -140,9 +140,12 @@ class VersionsIT extends EvictingCluster {
 
     assertThat(present).isNotEqualTo(unleased);
     assertThat(published()).containsExactly(leased, present);
-    clockShift = Duration.ofHours(2);
-    assertThat(versions("a").publish(NAME, Duration.ZERO)).isEqualTo(present);
-    assertThat(published()).containsExactly(present);
+    for (int minutes = 20; minutes <= 80; minutes += 20) {
+      clockShift = Duration.ofMinutes(minutes);
+      notes("a").upsert(records(0, 10, "after " + minutes));
+      present = versions("a").publish(NAME, Duration.ZERO);
+    }
+    assertThat(published()).contains(present).doesNotContain(leased);
   }
 
   @Test

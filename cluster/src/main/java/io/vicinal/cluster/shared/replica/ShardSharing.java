@@ -64,6 +64,14 @@ public final class ShardSharing {
   /** The start of the last round of uploads that has ended, or a later time without any due. */
   private volatile long uploadedAt;
 
+  /** The manifest whose segments that round has uploaded. */
+  private volatile long uploadedManifest = -1;
+
+  /** Whether the present transfer has ended its uploads. */
+  private boolean hasUploaded;
+
+  private volatile boolean hasFailedAfterUploads;
+
   private long sweptChange = -1;
   private long sweptPurge;
   private volatile Leftovers leftovers = Leftovers.NONE;
@@ -92,9 +100,9 @@ public final class ShardSharing {
     return failure.isPresent();
   }
 
-  /** Why the last transfer has failed, if it has. */
-  public Optional<String> failure() {
-    return failure;
+  /** Why the last transfer has failed, unless only its sweep has. */
+  public Optional<String> uploadFailure() {
+    return failure.filter(any -> !hasFailedAfterUploads);
   }
 
   /** Tells the engine what to leave to the leader, and starts the transfer that is due. */
@@ -119,12 +127,14 @@ public final class ShardSharing {
     }
     if (!leads) {
       published = null;
+      uploadedManifest = -1;
+      hasFailedAfterUploads = false;
       sweptChange = -1;
     }
     boolean isDue = leads ? isPublicationDue(now) : follows && adopter.isDue();
     if (!isDue && referrer.filter(Referrer::isDue).isEmpty()) {
       failure = Optional.empty();
-    } else if (!isFailing() || now - failedAt >= pause || hasNewPurge()) {
+    } else if (!isFailing() || now - failedAt >= pause || hasNewPurge() || hasNewSegments()) {
       isRunning = true;
       Runnable work = leads ? this::publish : () -> adopter.adoptAll(required(access).store());
       transfers.execute(() -> transfer(isDue ? work : () -> {}));
@@ -132,9 +142,8 @@ public final class ShardSharing {
   }
 
   private void throttleIfLagging(boolean leads, long now) {
-    Published last = published;
-    boolean isCurrent = last != null && last.manifest() == exchange.manifestVersion();
-    if (!leads || !exchange.isShared() || isCurrent) {
+    boolean isCurrent = uploadedManifest == exchange.manifestVersion();
+    if (!leads || !exchange.isShared() || access.isEmpty() || isCurrent) {
       uploadedAt = now;
     }
     shard.throttleWrites(now - uploadedAt > LONGEST_LAG.toNanos());
@@ -154,6 +163,11 @@ public final class ShardSharing {
     return purge.lastEntry() != failedPurge;
   }
 
+  /** Uploads do not wait for the pause after a sweep that has failed. */
+  private boolean hasNewSegments() {
+    return hasFailedAfterUploads && uploadedManifest != exchange.manifestVersion();
+  }
+
   private boolean isPublicationDue(long now) {
     return exchange.isInUse()
         && (!present(ledger.applied()).equals(published) || sweeps.isDue(now));
@@ -168,12 +182,14 @@ public final class ShardSharing {
 
   private void transfer(Runnable work) {
     long lastPurge = purge.lastEntry();
+    hasUploaded = false;
     try {
       exchange.transfer(() -> andRefer(work));
       failure.ifPresent(any -> logger.info("{} shares its segments again", shard.name()));
       failure = Optional.empty();
     } catch (RuntimeException | Error e) {
       pause = isFailing() ? Math.min(2 * pause, LONGEST_RETRY.toNanos()) : RETRY.toNanos();
+      hasFailedAfterUploads = hasUploaded;
       report(e);
       failedAt = clock.nanoTime();
       failedPurge = lastPurge;
@@ -224,14 +240,8 @@ public final class ShardSharing {
   private void publish() {
     // Before the offers, which are all clean if the purge has rewritten the segments by now.
     Published before = present(ledger.applied());
-    long begun = clock.nanoTime();
     List<Offer> offers = before.isShared() ? exchange.offers() : List.of();
-    // Neither a purge nor the room in the store may depend on an upload that keeps failing.
-    if (isFailing()) {
-      clean(offers, before);
-    }
-    boolean isComplete = required(publisher).upload(offers);
-    uploadedAt = begun;
+    boolean isComplete = upload(offers, before);
     // The leader's own references would keep what it has just retired.
     exchange.deleteSuperseded();
     clean(offers, before);
@@ -243,6 +253,27 @@ public final class ShardSharing {
       published =
           new Published(
               before.manifest(), after, before.purge(), before.isRewritten(), before.isShared());
+    }
+  }
+
+  private boolean upload(List<Offer> offers, Published before) {
+    long begun = clock.nanoTime();
+    try {
+      boolean isComplete = required(publisher).upload(offers);
+      hasUploaded = true;
+      uploadedAt = begun;
+      uploadedManifest = before.manifest();
+      return isComplete;
+    } catch (VicinalException e) {
+      // Neither a purge nor the room in the store may depend on an upload that keeps failing.
+      if (isFailing()) {
+        try {
+          clean(offers, before);
+        } catch (VicinalException later) {
+          e.addSuppressed(later);
+        }
+      }
+      throw e;
     }
   }
 

@@ -2,7 +2,6 @@ package io.vicinal.cluster.shared.store;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.cluster.shared.census.Census;
 import io.vicinal.core.shared.JobFolder;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -16,7 +15,7 @@ import java.util.stream.Stream;
 /**
  * Counts what holds a folder of the store in the memory of this node: an open evicted file, or a
  * reference that is being written. It also remembers the holds that have ended lately, so that a
- * {@link Census} misses none between its two rounds. Thread safe.
+ * census misses none between its two rounds. Thread safe.
  */
 public final class FolderHolds {
   /** A census fails, and is repeated, if more holds than these end during it. */

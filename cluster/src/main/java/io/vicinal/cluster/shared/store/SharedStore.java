@@ -26,7 +26,6 @@ import java.util.UUID;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -41,26 +40,27 @@ public final class SharedStore {
   private final SegmentStore objects;
   private final Supplier<Set<UUID>> cluster;
   private final Runnable requireCurrent;
-  private final BooleanSupplier hasEvictedFiles;
+  private final Supplier<Set<JobFolder>> evicted;
   private final StoreKeys storeKeys;
   private final LongAdder uploaded = new LongAdder();
   private final LongAdder downloaded = new LongAdder();
+  private volatile boolean isRecognized;
 
   /**
    * Sends no request yet.
    *
    * @param cluster see {@link StoreOwner}
    * @param requireCurrent see {@link StoreGeneration#requireCurrent}
-   * @param hasEvictedFiles whether records of this node are only in the store
+   * @param evicted the folders of which this node has evicted files
    */
   public SharedStore(
       SegmentStore objects,
       Supplier<Set<UUID>> cluster,
       Runnable requireCurrent,
-      BooleanSupplier hasEvictedFiles,
+      Supplier<Set<JobFolder>> evicted,
       StoreKeys storeKeys) {
     this.requireCurrent = requireCurrent;
-    this.hasEvictedFiles = hasEvictedFiles;
+    this.evicted = evicted;
     this.objects = objects;
     this.cluster = cluster;
     this.storeKeys = storeKeys;
@@ -83,17 +83,23 @@ public final class SharedStore {
               + " other cluster needs a shared.location of its own; delete the owner.json there"
               + " only if its owner is gone for good");
     }
+    if (!isRecognized) {
+      // A node without evicted files may have made this cluster the owner of the wrong store.
+      requireNotReplaced();
+    }
   }
 
-  /** Uploads to an empty store in place of the right one would divide the records between two. */
+  /** Uploads to another store in place of the right one would divide the records between two. */
   private void requireNotReplaced() {
-    if (hasEvictedFiles.getAsBoolean() && objects.list(JobFolder.ALL).isEmpty()) {
+    Set<JobFolder> needed = evicted.get();
+    isRecognized = needed.isEmpty() || needed.stream().anyMatch(folder -> objects(folder) > 0);
+    if (!isRecognized) {
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,
           objects.location()
-              + " is empty, but this node has evicted files to its store; check shared.location,"
-              + " and put the objects back. If they are lost, drop the shared collections that"
-              + " need them");
+              + " has none of the files that this node has evicted to its store; check"
+              + " shared.location, and put the objects back. If they are lost, drop the shared"
+              + " collections that need them");
     }
   }
 

@@ -7,12 +7,14 @@ import io.vicinal.api.internal.rules.SharingRules;
 import io.vicinal.cluster.metadata.MetadataLog;
 import io.vicinal.cluster.raft.entry.MetadataResult;
 import io.vicinal.core.backup.StoreOwner;
+import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.DiskLevels;
 import io.vicinal.core.io.FormatVersions;
 import io.vicinal.core.io.ObjectStore;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.manifest.ChecksummedJson;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Optional;
@@ -93,15 +95,23 @@ public final class StoreGeneration {
 
   /** The number in the store; 0 if there is none, or if a former owner has written it. */
   private long read() {
-    String location = objects.location(KEY);
-    Optional<StoredJson> json =
-        objects
-            .get(KEY)
-            .map(bytes -> StoredJson.of(ChecksummedJson.decode(bytes, location), location));
+    Optional<StoredJson> json = objects.get(KEY).map(this::decode);
     json.ifPresent(some -> some.requireVersion(VERSIONS));
     return json.filter(some -> !Collections.disjoint(StoreOwner.readNodes(some), cluster.get()))
         .map(some -> some.number(GENERATION))
         .orElse(0L);
+  }
+
+  private StoredJson decode(ByteBuffer bytes) {
+    String location = objects.location(KEY);
+    try {
+      return StoredJson.of(ChecksummedJson.decode(bytes, location), location);
+    } catch (DamagedFileException e) {
+      throw new VicinalException(
+          ErrorCode.DAMAGED_FILE,
+          e.getMessage() + "; delete that object, and the owner of the store writes it anew",
+          e);
+    }
   }
 
   /** Starts a renewal if one is due, and this node leads the catalog. For one thread. */

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -38,6 +39,10 @@ public final class VersionStore {
 
   // No document is ever replaced, so what was read stays true until its version is deleted.
   private final Map<VersionFolder, VersionOrigin> origins = new ConcurrentHashMap<>();
+
+  /** When the versions with a time of the future count as published. */
+  private final Map<VersionFolder, Instant> corrected = new ConcurrentHashMap<>();
+
   private final Map<String, List<JobFolder>> pins = new ConcurrentHashMap<>();
 
   /** The versions and the drafts of one collection, as one listing has found them. */
@@ -177,19 +182,21 @@ public final class VersionStore {
     if (present.isEmpty()) {
       return;
     }
+    corrected.keySet().retainAll(origins.keySet());
     List<VersionFolder> all = listing.all();
     List<VersionFolder> expired = new ArrayList<>();
     Instant replacedAt = present.get().times().publishedAt();
     for (int i = all.indexOf(latest.orElseThrow()) - 1; i >= 0; i--) {
-      Optional<VersionOrigin> older = usable(listing, all.get(i));
+      VersionFolder version = all.get(i);
+      Optional<VersionOrigin> older = usable(listing, version);
       boolean isRetained = now.isBefore(replacedAt.plus(retention));
       Instant successorAt = replacedAt;
       Optional<VersionOrigin.Times> times =
-          older.map(each -> believed(each.times(), successorAt, now));
+          older.map(each -> believed(version, each.times(), successorAt, now));
       if (older.isEmpty()
           || present.get().state().isPurgedSince(older.get().state())
           || (!isRetained && !now.isBefore(times.orElseThrow().keepUntil()))) {
-        expired.add(0, all.get(i));
+        expired.add(0, version);
       }
       replacedAt = times.map(VersionOrigin.Times::publishedAt).orElse(replacedAt);
     }
@@ -198,16 +205,17 @@ public final class VersionStore {
 
   /**
    * The times of a version. A clock that was ahead may have written times of the future, which
-   * would keep the version until then. Such a version counts as published together with its
-   * successor.
+   * would keep the version until then. Such a version counts as published together with the
+   * successor that it has at first, since that successor may expire before it.
    */
-  private static VersionOrigin.Times believed(
-      VersionOrigin.Times written, Instant successorAt, Instant now) {
+  private VersionOrigin.Times believed(
+      VersionFolder version, VersionOrigin.Times written, Instant successorAt, Instant now) {
     if (!written.publishedAt().isAfter(now)) {
       return written;
     }
     Duration lease = Duration.between(written.publishedAt(), written.keepUntil());
-    return new VersionOrigin.Times(successorAt, successorAt, successorAt.plus(lease));
+    Instant at = corrected.merge(version, successorAt, BinaryOperator.minBy(Instant::compareTo));
+    return new VersionOrigin.Times(at, at, at.plus(lease));
   }
 
   /** Deletes versions in their order, each with its manifest first. */

@@ -3,6 +3,7 @@ package io.vicinal.cluster.shared.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.shared.FaultyStore;
 import io.vicinal.core.io.DamagedFileException;
@@ -22,6 +23,16 @@ class CircuitBreakerTest {
         () -> assertThatThrownBy(() -> breaker.call(() -> "sent")).hasMessageContaining("down"));
 
     assertThat(twoAtOnce()).isEqualTo("sent");
+  }
+
+  @Test
+  void aDenialOfAccessCountsAsAnOutage() {
+    VicinalException denial = new VicinalException(ErrorCode.STORAGE_FAILURE, "403 Access Denied");
+
+    assertThatThrownBy(() -> breaker.call(failing(denial)))
+        .hasMessageContaining("Access Denied")
+        .extracting("code")
+        .isEqualTo(ErrorCode.UNAVAILABLE);
   }
 
   @Test

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -130,6 +131,19 @@ public final class WriteAdmission {
           ChangeColumn changes = ChangeColumn.of(batch.changes());
           refuseRows(batch, row -> !changes.isDelete(row), refusal);
         });
+  }
+
+  /** Whether a valid batch in its {@link EntryBatchFormat} does nothing but delete. */
+  public boolean onlyDeletes(ByteBuffer message, int schemaId) {
+    AtomicBoolean isSo = new AtomicBoolean();
+    decoded(
+        message,
+        schemaId,
+        (batch, view) -> {
+          ChangeColumn changes = ChangeColumn.of(batch.changes());
+          isSo.set(IntStream.range(0, batch.changes().getRowCount()).allMatch(changes::isDelete));
+        });
+    return isSo.get();
   }
 
   private void refuseNewRows(EntryBatch batch, VicinalException refusal) {
