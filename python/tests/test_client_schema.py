@@ -219,3 +219,21 @@ def test_a_purge_names_the_snapshots_that_keep_deleted_values(books):
     books.delete([1])
 
     assert books.purge()["snapshots"] == ["before"]
+
+
+def test_an_alias_switches_between_collections_and_leaves_them_when_dropped(db, books):
+    alias = f"{books.name}-alias"
+    empty = db.create_collection(f"{books.name}-empty", vectors={"v": 2})
+    for target in (books, empty):
+        db.set_alias(alias, target.name)
+        assert db.list_aliases()[alias] == target.name
+        assert db.collection(alias).count() == target.count()
+
+    db.drop_alias(alias)
+
+    assert alias not in db.list_aliases()
+    with pytest.raises(vicinal.NotFoundError, match=alias):
+        db.drop_alias(alias)
+    with pytest.raises(vicinal.NotFoundError, match="absent"):
+        db.set_alias(alias, "absent")
+    db.drop_collection(empty.name)

@@ -231,6 +231,22 @@ class Database:
         self._connection.action("rename-collection", Effect.UNREPEATABLE, **body)
         return Collection(self._connection, new_name)
 
+    def list_aliases(self) -> dict[str, str]:
+        """The collection of each alias."""
+        listing = self._connection.action("list-aliases")
+        return {each["alias"]: each["collection"] for each in listing["aliases"]}
+
+    def set_alias(self, alias: str, collection: str) -> None:
+        """Gives a collection a second name, or switches that name to it in one step."""
+        body = {"alias": alias, "collection": collection}
+        result = self._connection.action("set-alias", Effect.UNREPEATABLE, **body)
+        if "warning" in result:
+            _warnings.warn(result["warning"])
+
+    def drop_alias(self, alias: str) -> None:
+        """Removes an alias, and keeps its collection."""
+        self._connection.action("drop-alias", Effect.UNREPEATABLE, alias=alias)
+
     def restore(
         self, snapshot: str, name: str, *, replace: bool = False, expiry: bool = True
     ) -> Collection:

@@ -191,6 +191,9 @@ class AsyncDatabase(_Facade[Database]):
     undrop_collection = _wrapped(write, Database.undrop_collection, _collection)
     delete_dropped = _awaited(write, Database.delete_dropped)
     rename_collection = _wrapped(write, Database.rename_collection, _collection)
+    list_aliases = _awaited(read, Database.list_aliases)
+    set_alias = _awaited(write, Database.set_alias)
+    drop_alias = _awaited(write, Database.drop_alias)
     restore = _wrapped(write, Database.restore, _collection)
 
     async def close(self) -> None:

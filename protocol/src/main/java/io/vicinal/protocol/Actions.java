@@ -17,6 +17,7 @@ import io.vicinal.protocol.collection.CollectionReference;
 import io.vicinal.protocol.collection.CollectionStaging;
 import io.vicinal.protocol.collection.CollectionUuid;
 import io.vicinal.protocol.collection.CompactionDocument;
+import io.vicinal.protocol.collection.AliasDocument;
 import io.vicinal.protocol.collection.DroppedDocument;
 import io.vicinal.protocol.collection.FederationDocument;
 import io.vicinal.protocol.collection.ModelChangeReport;
@@ -64,6 +65,15 @@ public final class Actions {
 
   /** As {@link #DROP_COLLECTION}, whatever the node's retention. */
   public static final String DROP_PERMANENTLY = "drop-permanently";
+
+  /** No body, to an {@link AliasDocument.Listing}. */
+  public static final String LIST_ALIASES = "list-aliases";
+
+  /** An {@link AliasDocument} to itself, perhaps with a warning. */
+  public static final String SET_ALIAS = "set-alias";
+
+  /** An {@link AliasDocument.Name} to the {@link AliasDocument.Listing} that remains. */
+  public static final String DROP_ALIAS = "drop-alias";
 
   /** No body, to a {@link DroppedDocument.Listing}. */
   public static final String LIST_DROPPED = "list-dropped";

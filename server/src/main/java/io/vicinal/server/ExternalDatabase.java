@@ -1,4 +1,5 @@
 package io.vicinal.server;
+import io.vicinal.server.flight.collection.AliasTable;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
@@ -87,6 +88,11 @@ final class ExternalDatabase implements BatchDatabase {
   @Override
   public String resolveLatest(String name) {
     return inner.resolveLatest(name);
+  }
+
+  @Override
+  public AliasTable aliases() {
+    return inner.aliases();
   }
 
   @Override

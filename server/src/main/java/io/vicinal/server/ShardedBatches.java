@@ -1,4 +1,6 @@
 package io.vicinal.server;
+import io.vicinal.server.flight.collection.AliasTable;
+import io.vicinal.server.access.NodeAliases;
 
 import io.vicinal.api.ChangeRange;
 import io.vicinal.api.ChangeSelection;
@@ -112,6 +114,11 @@ final class ShardedBatches implements BatchDatabase {
   @Override
   public EmbeddingCheckpoint embeddingCheckpoint(String collection) {
     return database.admin().embeddingCheckpoint(collection);
+  }
+
+  @Override
+  public AliasTable aliases() {
+    return new NodeAliases(database.admin().aliases(), database::apiKeys);
   }
 
   @Override

@@ -16,6 +16,14 @@ public record AliasDocument(String alias, String collection) {
     collection = Required.present(collection, "collection");
   }
 
+  /** Names an alias. */
+  public record Name(String alias) {
+    /** Refuses a document that lacks the name. */
+    public Name {
+      alias = Required.present(alias, "alias");
+    }
+  }
+
   /** Some aliases, sorted. */
   public record Listing(List<AliasDocument> aliases) {}
 }

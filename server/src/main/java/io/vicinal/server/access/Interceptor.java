@@ -1,4 +1,5 @@
 package io.vicinal.server.access;
+import io.vicinal.server.flight.collection.AliasTable;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorCollection;
@@ -78,6 +79,11 @@ public final class Interceptor implements BatchDatabase {
       caller.require(Role.ADMIN, collection);
     }
     return inner.embeddingCheckpoint(collection);
+  }
+
+  @Override
+  public AliasTable aliases() {
+    return new GuardedAliases(inner.aliases(), caller);
   }
 
   @Override

@@ -1,4 +1,5 @@
 package io.vicinal.server.flight;
+import io.vicinal.protocol.collection.AliasDocument;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -106,6 +107,9 @@ final class FlightActions {
           new ActionType(Actions.UPDATE_SCHEMA, "Adds, drops, renames or widens columns."),
           new ActionType(Actions.CHANGE_MODEL, "Moves a collection to another embedding model."),
           new ActionType(Actions.RENAME_COLLECTION, "Gives a collection another name."),
+          new ActionType(Actions.LIST_ALIASES, "Lists the aliases."),
+          new ActionType(Actions.SET_ALIAS, "Creates an alias, or switches it."),
+          new ActionType(Actions.DROP_ALIAS, "Removes an alias, and keeps its collection."),
           new ActionType(Actions.REVERT_ALTERATION, "Takes unused new columns back."),
           new ActionType(Actions.STAGE_COLLECTION, "Creates a collection to publish later."),
           new ActionType(Actions.PUBLISH_COLLECTION, "Gives a staged collection its name."),
@@ -281,6 +285,9 @@ final class FlightActions {
       case Actions.CHANGE_MODEL ->
           changeModel(CollectionCall.parse(body, ModelChangeRequest.class));
       case Actions.RENAME_COLLECTION -> rename(CollectionCall.parse(body, NewName.class));
+      case Actions.LIST_ALIASES -> batches.aliases().list();
+      case Actions.SET_ALIAS -> setAlias(Json.readRequest(body, AliasDocument.class, "body"));
+      case Actions.DROP_ALIAS -> dropAlias(body);
       case Actions.REVERT_ALTERATION -> revert(alteration(body));
       case Actions.STAGE_COLLECTION -> stage(body);
       case Actions.OPEN_EMBEDDING_CHECKPOINT -> openCheckpoint(body);
@@ -327,6 +334,17 @@ final class FlightActions {
                   + "'; expected one of "
                   + TYPES.stream().map(ActionType::getType).toList());
     };
+  }
+
+  private JsonNode setAlias(AliasDocument alias) {
+    ObjectNode result = (ObjectNode) Json.writeTree(alias);
+    batches.aliases().set(alias).ifPresent(warning -> result.put(WarningHeader.KEY, warning));
+    return result;
+  }
+
+  private AliasDocument.Listing dropAlias(byte[] body) {
+    batches.aliases().drop(Json.readRequest(body, AliasDocument.Name.class, "body").alias());
+    return batches.aliases().list();
   }
 
   private CollectionDescription attach(AttachDocument wanted) {

@@ -1,4 +1,7 @@
 package io.vicinal.server.rest;
+import io.vicinal.server.flight.collection.AliasTable;
+import io.vicinal.server.access.NodeAliases;
+import io.vicinal.server.access.GuardedAliases;
 
 import io.vicinal.cluster.metadata.Aliases;
 import io.vicinal.cluster.metadata.ApiKeys;
@@ -8,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Other names of collections. To change one redirects others, and takes an admin of everything. */
+/** Lists, sets and drops the other names of collections. */
 final class AliasRoutes {
   private static final String ALIASES = "/v1/aliases";
   private static final String ALIAS = "alias";
@@ -28,32 +31,24 @@ final class AliasRoutes {
         Route.delete(ALIASES + "/{" + ALIAS + "}", this::drop));
   }
 
-  private void list(Exchange exchange) {
+  private AliasTable of(Exchange exchange) {
     exchange.allowParameters();
-    exchange.answer(
-        200,
-        new AliasDocument.Listing(
-            aliases.get().list().entrySet().stream()
-                .filter(each -> exchange.caller().may(Role.READ, each.getValue()))
-                .map(each -> new AliasDocument(each.getKey(), each.getValue()))
-                .toList()));
+    return new GuardedAliases(new NodeAliases(aliases.get(), keys), exchange.caller());
+  }
+
+  private void list(Exchange exchange) {
+    exchange.answer(200, of(exchange).list());
   }
 
   private void set(Exchange exchange) {
-    exchange.allowParameters();
-    exchange.caller().requireEverything();
+    AliasTable table = of(exchange);
     AliasDocument wanted = exchange.body(AliasDocument.class);
-    Map<String, String> before = Map.copyOf(aliases.get().list());
-    aliases.get().set(wanted.alias(), wanted.collection());
-    AliasAccess.warn(
-        exchange, keys.get().list(), Map.of(wanted.alias(), wanted.collection()), before);
+    table.set(wanted).ifPresent(exchange::warn);
     exchange.answer(200, wanted);
   }
 
   private void drop(Exchange exchange) {
-    exchange.allowParameters();
-    exchange.caller().requireEverything();
-    aliases.get().drop(exchange.pathParameter(ALIAS));
+    of(exchange).drop(exchange.pathParameter(ALIAS));
     list(exchange);
   }
 }

@@ -1,4 +1,5 @@
 package io.vicinal.server.rest;
+import io.vicinal.server.access.NodeAliases;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
@@ -62,7 +63,7 @@ final class KeyRoutes {
     String key = keys.get().create(wanted.name(), role, wanted.patterns(), limits);
     List<ApiKey> created =
         keys.get().list().stream().filter(each -> each.name().equals(wanted.name())).toList();
-    AliasAccess.warn(exchange, created, aliases.get().list(), Map.of());
+    NodeAliases.warn(created, aliases.get().list(), Map.of()).ifPresent(exchange::warn);
     exchange.answer(201, new CreatedKey(wanted.name(), key));
   }
 

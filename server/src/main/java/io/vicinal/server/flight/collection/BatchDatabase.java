@@ -69,6 +69,12 @@ public interface BatchDatabase {
         "Cannot keep embeddings for '" + collection + "'; expected the database of a node");
   }
 
+  /** The aliases of its collections. */
+  default AliasTable aliases() {
+    throw new VicinalException(
+        ErrorCode.INVALID_ARGUMENT, "Cannot use aliases; expected the database of a node");
+  }
+
   /** What holds the call that this database was opened for to its key. */
   default CallPermit permit() {
     return CallPermit.UNLIMITED;

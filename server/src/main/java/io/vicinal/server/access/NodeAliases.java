@@ -1,4 +1,10 @@
-package io.vicinal.server.rest;
+package io.vicinal.server.access;
+import io.vicinal.server.flight.collection.AliasTable;
+import java.util.function.Supplier;
+import io.vicinal.protocol.collection.AliasDocument;
+import io.vicinal.cluster.metadata.ApiKeys;
+import java.util.Optional;
+import io.vicinal.cluster.metadata.Aliases;
 
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.Role;
@@ -10,16 +16,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of API keys that seem meant for an alias, and cannot use it. Keys are checked against real
- * names, so that switching an alias never widens what a key may read.
+ * Changes the aliases of a node, and warns of API keys that seem meant for an alias but cannot use
+ * it. Keys are checked against real names, so that switching an alias never widens what a key may
+ * read. Thread safe.
  */
-final class AliasAccess {
-  private static final Logger LOG = LoggerFactory.getLogger(AliasAccess.class);
+public record NodeAliases(Aliases aliases, Supplier<ApiKeys> keys) implements AliasTable {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeAliases.class);
 
   /** The warning must fit into a header. */
   private static final int MOST_NAMED = 5;
 
-  private AliasAccess() {}
+  @Override
+  public AliasDocument.Listing list() {
+    return new AliasDocument.Listing(
+        aliases.list().entrySet().stream()
+            .map(each -> new AliasDocument(each.getKey(), each.getValue()))
+            .toList());
+  }
+
+  @Override
+  public Optional<String> set(AliasDocument alias) {
+    Map<String, String> before = Map.copyOf(aliases.list());
+    aliases.set(alias.alias(), alias.collection());
+    return warn(keys.get().list(), Map.of(alias.alias(), alias.collection()), before);
+  }
+
+  @Override
+  public void drop(String alias) {
+    aliases.drop(alias);
+  }
 
   /**
    * Warns of the keys that do not match an alias's collection, but its name or its former one.
@@ -27,8 +52,7 @@ final class AliasAccess {
    * @param aliases each with its collection
    * @param before the aliases before this request
    */
-  static void warn(
-      Exchange exchange,
+  public static Optional<String> warn(
       List<ApiKey> keys,
       Map<String, String> aliases,
       Map<String, String> before) {
@@ -46,14 +70,15 @@ final class AliasAccess {
             }
           });
     }
-    if (!found.isEmpty()) {
+    if (found.isEmpty()) {
+      return Optional.empty();
+    }
       String warning =
           found.stream().limit(MOST_NAMED).collect(Collectors.joining("; "))
               + (found.size() > MOST_NAMED ? "; and " + (found.size() - MOST_NAMED) + " more" : "")
               + ": keys are checked against a collection's own name; create a key whose"
               + " --collection matches that name";
       LOG.warn("{}", warning);
-      exchange.warn(warning);
-    }
+      return Optional.of(warning);
   }
 }

@@ -1,0 +1,31 @@
+package io.vicinal.server.access;
+import io.vicinal.server.flight.collection.AliasTable;
+import java.util.Optional;
+import io.vicinal.core.access.Role;
+import io.vicinal.protocol.collection.AliasDocument;
+
+/**
+ * Shows a caller the aliases of the collections that it may read. A change of an alias redirects
+ * other callers, so it takes an admin of everything. Thread safe.
+ */
+public record GuardedAliases(AliasTable inner, Caller caller) implements AliasTable {
+  @Override
+  public AliasDocument.Listing list() {
+    return new AliasDocument.Listing(
+        inner.list().aliases().stream()
+            .filter(each -> caller.may(Role.READ, each.collection()))
+            .toList());
+  }
+
+  @Override
+  public Optional<String> set(AliasDocument alias) {
+    caller.requireEverything();
+    return inner.set(alias);
+  }
+
+  @Override
+  public void drop(String alias) {
+    caller.requireEverything();
+    inner.drop(alias);
+  }
+}

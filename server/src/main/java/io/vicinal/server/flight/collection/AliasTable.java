@@ -1,0 +1,15 @@
+package io.vicinal.server.flight.collection;
+import java.util.Optional;
+import io.vicinal.protocol.collection.AliasDocument;
+
+/** Lists and changes the aliases of a database. Thread safe. */
+public interface AliasTable {
+  /** The aliases, sorted. */
+  AliasDocument.Listing list();
+
+  /** Creates or switches an alias, and returns a warning if there is one. */
+  Optional<String> set(AliasDocument alias);
+
+  /** Drops an alias, and keeps its collection. */
+  void drop(String alias);
+}
