@@ -40,6 +40,7 @@ class Transaction:
         mode: str,
         keep_for: timedelta,
         models: Mapping[str, str] | None = None,
+        owner: str | None = None,
     ) -> None:
         self._connection = connection
         self._collection = collection
@@ -52,7 +53,8 @@ class Transaction:
             self._claim = {**self._claim_writer(writer), "number": number}
             if properties:  # Older nodes refuse the key.
                 self._claim["properties"] = properties
-        self._owner = f"python-{uuid.uuid4().hex}"
+        # Processes that stage for one commit share an owner.
+        self._owner = owner or f"python-{uuid.uuid4().hex}"
         self._parts: list[str] = []
         self._open = True
         self.result: WriteResult | None = None

@@ -1,27 +1,35 @@
-"""Configures PySpark with the connector for its release.
+"""Connects PySpark to Vicinal, with the connector's jar for its release or without any jar.
 
 spark = vicinal.spark.configure(SparkSession.builder, "grpc://127.0.0.1:8741").getOrCreate()
 spark.table("vec.films")
 import vicinal_spark  # knn_join and the applications, from the jar
+
+vicinal.spark.register(spark)  # the format "vicinal", where no jar can be installed
+vicinal.spark.search(queries, "films", "embedding", uri="grpc://127.0.0.1:8741", k=10)
 """
 
 import atexit
 import os
 import re
 import tempfile
+from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from vicinal._address import DEFAULT_URI, Address, joined
 from vicinal._homes import homes
+from vicinal._inference import names
 from vicinal._local import LocalDatabase
+from vicinal._search import SearchOptions
 from vicinal._spark_launch import extend
+from vicinal._spark_options import Location
+from vicinal._sql import checked_filter
 from vicinal.errors import InvalidInputError
 
 if TYPE_CHECKING:
-    from pyspark.sql import SparkSession
+    from pyspark.sql import DataFrame, SparkSession
 
-__all__ = ["configure", "find_jar"]
+__all__ = ["configure", "find_jar", "register", "search"]
 
 _ARTIFACTS = {
     "3.5": ["vicinal-spark-3.5_2.12"],
@@ -155,3 +163,93 @@ def find_jar(spark_version: str, folder: str | os.PathLike[str] | None = None) -
         " install a release's wheel vicinal_spark_jars, build it with"
         " './mvnw package -DskipTests -Pengines', or pass its file or folder as jar="
     )
+
+
+def register(spark: "SparkSession", *, api_key: str | None = None) -> bool:
+    """Adds a Python data source as the format ``vicinal``, unless the jar provides that format.
+
+    The driver and the executors need this package. Returns whether the data source was added.
+
+    Args:
+        api_key: For reads and writes whose options name no key. By default, the environment
+            variable ``VICINAL_API_KEY``.
+    """
+    _require_python_sources()
+    from vicinal import _spark_source
+
+    is_added = _spark_source.register(spark, _key(api_key))
+    if api_key and not is_added:
+        raise InvalidInputError(
+            "Cannot apply api_key=: the connector's jar provides the format 'vicinal'. Set the"
+            " option 'api-key-file' or 'api-key' of each read and write"
+        )
+    return is_added
+
+
+def search(
+    queries: "DataFrame",
+    collection: str,
+    query_vector: str,
+    target_vector: str | None = None,
+    *,
+    uri: str = DEFAULT_URI,
+    api_key: str | None = None,
+    k: int = 10,
+    filter: str | None = None,
+    within: float | None = None,
+    exact: bool = False,
+    ef: int | None = None,
+    recall_target: float | None = None,
+    left_outer: bool = False,
+    query_columns: Sequence[str] | None = None,
+    columns: Sequence[str] | None = None,
+    prefix: str = "",
+    distance: str = "_distance",
+) -> "DataFrame":
+    """Joins each query with its k nearest records. It needs neither the jar nor `register`.
+
+    The result has the columns of the queries, those of the records, and the distance.
+
+    Args:
+        queries: A batch or streaming DataFrame.
+        query_vector: Its column of floats or doubles. A vector matches nothing if it is null or
+            empty, contains a null, or is zero under the cosine metric.
+        target_vector: The collection's vector column, if it has several.
+        uri: A node, which this process and the executors must reach.
+        api_key: By default, the environment variable ``VICINAL_API_KEY``.
+        filter: A condition in Vicinal's SQL, which applies before neighbors are counted.
+        within: The largest distance.
+        left_outer: Keeps the queries that have no neighbor.
+        query_columns: The queries' columns to return. By default, all but ``query_vector``.
+        columns: The collection's columns to return. By default, all but the vectors.
+        prefix: Is put before the names of the collection's columns.
+        distance: The name of the last column.
+    """
+    _require_python_sources()
+    from vicinal._spark_search import Join, Targets
+
+    location = Location(uri, collection, _key(api_key))
+    targets = Targets.load(location, target_vector, None if columns is None else names(columns))
+    options = SearchOptions(
+        filter=checked_filter(filter),
+        max_distance=within,
+        exact=exact,
+        ef=ef,
+        recall_target=recall_target,
+    )
+    kept = None if query_columns is None else names(query_columns)
+    return Join(targets, k, options, left_outer).plan(queries, query_vector, kept, prefix, distance)
+
+
+def _key(api_key: str | None) -> str | None:
+    return os.environ.get("VICINAL_API_KEY") if api_key is None else api_key
+
+
+def _require_python_sources() -> None:
+    import pyspark
+
+    if [*map(int, pyspark.__version__.split(".")[:2])] < [4, 1]:
+        raise InvalidInputError(
+            f"Cannot work without the jar on PySpark {pyspark.__version__}; expected 4.1 or later."
+            " Install the connector's jar, for example with configure()"
+        )
