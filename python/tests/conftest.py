@@ -1,7 +1,9 @@
 import uuid
 
 import pytest
+import spark_connect
 import vicinal
+import vicinal.spark
 from client_node import Node, Proxy
 
 # These need packages that bin/test lacks: test_client_installed.py runs them.
@@ -39,3 +41,11 @@ def proxy(node):
 def small_batches(monkeypatch):
     monkeypatch.setattr("vicinal._upload.MAX_BATCH_ROWS", 10)
     monkeypatch.setattr("vicinal._search.MAX_BATCH_QUERIES", 10)
+
+
+@pytest.fixture(scope="session")
+def jarless(tmp_path_factory):
+    """A session of Spark Connect, with no jar and no extension."""
+    with spark_connect.session(tmp_path_factory.mktemp("spark")) as spark:
+        assert vicinal.spark.register(spark)
+        yield spark
