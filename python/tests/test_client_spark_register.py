@@ -57,7 +57,8 @@ def test_the_jar_keeps_its_format_and_shows_the_same_table(jarless, node, db, na
     ours = read(jarless, node, name).load()
 
     with session(tmp_path, "--jars", str(find_jar(pyspark.__version__, ROOT))) as spark:
-        assert not register(spark)
+        with pytest.warns(UserWarning, match="ignores the options 'filter'"):
+            assert not register(spark)
         theirs = read(spark, node, name).load()
         assert (theirs.schema, theirs.collect()) == (ours.schema, ours.collect())
         with pytest.raises(vicinal.InvalidInputError, match="jar provides the format"):

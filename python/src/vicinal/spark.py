@@ -24,6 +24,7 @@ from vicinal._search import SearchOptions
 from vicinal._spark_launch import extend
 from vicinal._spark_options import Location
 from vicinal._sql import checked_filter
+from vicinal._warnings import warn
 from vicinal.errors import InvalidInputError
 
 if TYPE_CHECKING:
@@ -182,6 +183,11 @@ def register(spark: "SparkSession", *, api_key: str | None = None) -> bool:
         raise InvalidInputError(
             "Cannot apply api_key=: the connector's jar provides the format 'vicinal'. Set the"
             " option 'api-key-file' or 'api-key' of each read and write"
+        )
+    if not is_added:
+        warn(
+            "The connector's jar provides the format 'vicinal', and ignores the options 'filter'"
+            " and 'columns'. Use where() and select(), which the jar pushes down"
         )
     return is_added
 
