@@ -70,8 +70,15 @@ final class EncryptedHeader {
           location, EncryptedFormat.KEY_OFFSET, "one of " + keys, "data key " + id);
     }
     if (!EncryptedFormat.VERSIONS.contains(version)) {
-      throw new UnsupportedFormatException(
-          location, EncryptedFormat.VERSION_OFFSET, version, EncryptedFormat.VERSIONS);
+      // A later version confirms itself, so that a flipped bit is repaired as damage.
+      throw reserved == ~version
+          ? new UnsupportedFormatException(
+              location, EncryptedFormat.VERSION_OFFSET, version, EncryptedFormat.VERSIONS)
+          : new DamagedFileException(
+              location,
+              EncryptedFormat.VERSION_OFFSET,
+              "version " + EncryptedFormat.VERSIONS.newest(),
+              "version " + version);
     }
     if (reserved != 0) {
       throw new DamagedFileException(
