@@ -402,7 +402,7 @@ public abstract sealed class LocalShard implements ServedShard
     return throttle.during(
         name,
         request.body().remaining(),
-        () -> asLeader.onlyDeletes(request),
+        () -> asLeader.treatment(request),
         () -> asLeader.answer(request),
         resumer);
   }

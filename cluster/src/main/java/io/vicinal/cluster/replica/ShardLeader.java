@@ -18,6 +18,7 @@ import io.vicinal.cluster.shard.Freeze;
 import io.vicinal.cluster.snapshot.SnapshotParticipant;
 import io.vicinal.cluster.transaction.SegmentAdmission;
 import io.vicinal.cluster.write.GroupCommit;
+import io.vicinal.cluster.write.WriteThrottle.Treatment;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.engine.collection.CollectionEngine;
 import io.vicinal.core.engine.write.BatchOutcome;
@@ -179,18 +180,26 @@ record ShardLeader(
     }
   }
 
-  /** Whether a request is a write that does nothing but delete. */
-  boolean onlyDeletes(PeerRequest request) {
-    return switch (request.kind()) {
-      case WRITE_ALL ->
-          LogEntry.decode(request.body(), name).parts().stream().allMatch(this::onlyDeletes);
-      case WRITE, WRITE_CONDITIONALLY, COMMIT -> onlyDeletes(request.body());
-      default -> false;
-    };
+  /** What the throttle may do with a write, or with the step that stages a piece. */
+  Treatment treatment(PeerRequest request) {
+    ByteBuffer body = request.body();
+    if (request.kind() != Kind.STEP) {
+      List<ByteBuffer> batches =
+          request.kind() == Kind.WRITE_ALL ? LogEntry.decode(body, name).parts() : List.of(body);
+      return batches.stream()
+              .allMatch(each -> onlyDeletes(each, EntryBatchFormat.schemaId(each, name)))
+          ? Treatment.EXEMPT
+          : Treatment.REFUSABLE;
+    }
+    Step.Stage stage = (Step.Stage) StepEntries.decode(LogEntry.decode(body, name), name);
+    boolean isBatch = stage.segmentFile().isEmpty() && stage.content().hasRemaining();
+    if (isBatch && onlyDeletes(stage.content(), stage.header().schemaId())) {
+      return Treatment.EXEMPT;
+    }
+    return stage.header().isRegistration() ? Treatment.REFUSABLE : Treatment.PAUSED;
   }
 
-  private boolean onlyDeletes(ByteBuffer batch) {
-    int schemaId = EntryBatchFormat.schemaId(batch, name);
+  private boolean onlyDeletes(ByteBuffer batch, int schemaId) {
     awaitSchema(schemaId);
     return engine.admission().onlyDeletes(batch, schemaId);
   }

@@ -183,7 +183,13 @@ public final class SharedSegments implements AutoCloseable {
   }
 
   private Set<JobFolder> evictedFolders() {
-    return collections.shards().stream()
+    List<LocalShard> shards = collections.shards();
+    // The listing reads the disk. The cache knows of snapshots too, but only a second later.
+    if (parts.filter(some -> some.cache().use().evictedBytes() > 0).isEmpty()
+        && shards.stream().noneMatch(shard -> shard.engine().maintenance().copies().areEvicted())) {
+      return Set.of();
+    }
+    return shards.stream()
         .filter(SharedSegments::usesStore)
         .flatMap(shard -> shard.engine().maintenance().copies().list().stream())
         .filter(copy -> !copy.evicted().isEmpty())

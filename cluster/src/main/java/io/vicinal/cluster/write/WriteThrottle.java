@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -28,8 +27,18 @@ public final class WriteThrottle {
   /** Well below what a client or a peer waits for an answer. */
   static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
 
-  /** What one write may cost, so that a disk which gets room again soon takes writes again. */
-  static final Duration GREATEST_COST = Duration.ofSeconds(30);
+  /** How far ahead writers count at most, so that a disk with new room soon takes writes. */
+  static final Duration GREATEST_DEBT = Duration.ofSeconds(30);
+
+  /** What may happen to a write that comes too early. */
+  public enum Treatment {
+    /** It goes on at once, since it makes room. */
+    EXEMPT,
+    /** It is only paused, since a refusal would waste the earlier pieces of its staged batch. */
+    PAUSED,
+    /** It is paused, or refused if its turn is too far away. */
+    REFUSABLE
+  }
 
   private final LongSupplier room;
   private final long mostPausedBytes;
@@ -57,17 +66,18 @@ public final class WriteThrottle {
   /**
    * Starts a write, and completes when both the write and its pause have ended.
    *
-   * @param isExempt is asked only of a write that would have to wait
+   * @param treatment is asked only of a write that would have to wait
    * @throws VicinalException {@link ErrorCode#OVERLOADED} instead of starting the write
    */
   public <T> CompletableFuture<T> during(
       String shard,
       long bytes,
-      BooleanSupplier isExempt,
+      Supplier<Treatment> treatment,
       Supplier<CompletableFuture<T>> write,
       Executor resumer) {
     long cost = cost(bytes);
-    long pause = isPaused(cost) && isExempt.getAsBoolean() ? 0 : charge(shard, bytes, cost);
+    Treatment chosen = isPaused(cost) ? treatment.get() : Treatment.PAUSED;
+    long pause = chosen == Treatment.EXEMPT ? 0 : charge(shard, bytes, cost, chosen);
     if (pause == 0) {
       return write.get();
     }
@@ -82,7 +92,7 @@ public final class WriteThrottle {
   long cost(long bytes) {
     long left = room.getAsLong();
     double share = left <= 0 ? 0 : (double) bytes / left;
-    return (long) Math.min(GREATEST_COST.toNanos(), share * HORIZON.toNanos());
+    return (long) Math.min(GREATEST_DEBT.toNanos(), share * HORIZON.toNanos());
   }
 
   private synchronized boolean isPaused(long cost) {
@@ -90,19 +100,21 @@ public final class WriteThrottle {
   }
 
   /** Counts a write, and returns the nanoseconds of its pause. {@link #resume} ends a pause. */
-  synchronized long charge(String shard, long bytes, long cost) {
+  synchronized long charge(String shard, long bytes, long cost, Treatment treatment) {
     long now = clock.getAsLong();
     long debt = Math.max(0, paidUntil - now);
     long pause = Math.min(LONGEST_PAUSE.toNanos(), Math.max(0, debt + cost - BURST.toNanos()));
-    if (debt > BURST.plus(LONGEST_PAUSE).toNanos()
-        || (pause > 0 && pausedBytes > 0 && pausedBytes + bytes > mostPausedBytes)) {
+    boolean isTooEarly =
+        debt > BURST.plus(LONGEST_PAUSE).toNanos()
+            || (pause > 0 && pausedBytes > 0 && pausedBytes + bytes > mostPausedBytes);
+    if (isTooEarly && treatment == Treatment.REFUSABLE) {
       throw new VicinalException(
           ErrorCode.OVERLOADED,
           ("Cannot write to %s so fast: its uploads to the store of shared segments lag, and its"
                   + " leader's disk has little room; try again later, and check the store")
               .formatted(shard));
     }
-    paidUntil = now + debt + cost;
+    paidUntil = now + Math.min(GREATEST_DEBT.toNanos(), debt + cost);
     pausedBytes += pause > 0 ? bytes : 0;
     pausedNanos += pause;
     return pause;

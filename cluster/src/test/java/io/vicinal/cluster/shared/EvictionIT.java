@@ -136,6 +136,9 @@ class EvictionIT extends EvictingCluster {
     way("a").refuseAll();
     shard("a").flush();
     awaitSkipping(ShardSharing.LONGEST_LAG, this::isPaced);
+    Duration paused = statistics("a").writePauses();
+    notes("a").delete(LongStream.range(ROWS, ROWS + 3000).mapToObj(RecordId::of).toList());
+    assertThat(statistics("a").writePauses()).as("after deletes").isEqualTo(paused);
     way("a").before((verb, key) -> {});
     awaitSkipping(ShardSharing.RETRY, () -> !isPaced());
 
@@ -343,22 +346,19 @@ class EvictionIT extends EvictingCluster {
     await().atMost(PATIENCE).until(() -> isEvicted("a"));
     Path away = Files.move(bucket, folder.resolve("away"));
     Files.createDirectory(bucket);
-    notes("a").upsert(records(ROWS, ROWS + 10, "later"));
-
-    assertThatThrownBy(
-            () -> cluster().node("a").admin().shared().versions().publish(NAME, Duration.ZERO))
-        .hasMessageContaining("has none of the files that this node has evicted");
-    assertThat(store.list("")).isEmpty();
-
     // As a node of the same cluster without evicted files does.
     store.put(StoreOwner.KEY, SegmentStore.of(away).get(StoreOwner.KEY).orElseThrow());
-    restart("a");
-    assertThatThrownBy(
-            () -> cluster().node("a").admin().shared().versions().publish(NAME, Duration.ZERO))
-        .hasMessageContaining("has none of the files that this node has evicted");
-    assertThat(storedFolders()).isEmpty();
+    notes("a").upsert(records(ROWS, ROWS + 10, "later"));
 
-    store.list("").forEach(each -> store.delete(each.key()));
+    ThrowingCallable publish =
+        () -> cluster().node("a").admin().shared().versions().publish(NAME, Duration.ZERO);
+    assertThatThrownBy(publish)
+        .hasMessageContaining("none of the files that this node has evicted");
+    store.delete(StoreOwner.KEY);
+    assertThatThrownBy(publish)
+        .hasMessageContaining("none of the files that this node has evicted");
+    assertThat(store.list("")).isEmpty();
+
     Files.move(away, bucket, StandardCopyOption.ATOMIC_MOVE);
     assertThat(Points.all(notes("a"))).isEqualTo(model);
   }

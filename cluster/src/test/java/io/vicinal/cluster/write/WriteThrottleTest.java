@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.write.WriteThrottle.Treatment;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,15 +23,15 @@ class WriteThrottleTest {
   private final WriteThrottle throttle = new WriteThrottle(room::get, 3 * MB, now::get);
 
   private long charge(long bytes) {
-    return throttle.charge("shard 0", bytes, throttle.cost(bytes));
+    return throttle.charge("shard 0", bytes, throttle.cost(bytes), Treatment.REFUSABLE);
   }
 
-  private String write(long bytes, boolean isExempt) {
+  private String write(long bytes, Treatment treatment) {
     return throttle
         .during(
             "shard 0",
             bytes,
-            () -> isExempt,
+            () -> treatment,
             () -> CompletableFuture.completedFuture("written"),
             Runnable::run)
         .join();
@@ -86,20 +87,21 @@ class WriteThrottleTest {
   }
 
   @Test
-  void deletesPassAndNoRefusalOutlastsTheShortageForLong() {
+  void deletesAndLaterPiecesPassAndNoRefusalOutlastsTheShortageForLong() {
     room.set(1);
     assertThat(charge(MB)).isEqualTo(WriteThrottle.LONGEST_PAUSE.toNanos());
-    assertThatThrownBy(() -> write(1, false)).hasMessageContaining("so fast");
-    assertThat(write(1, true)).isEqualTo("written");
+    assertThatThrownBy(() -> write(1, Treatment.REFUSABLE)).hasMessageContaining("so fast");
+    assertThat(write(1, Treatment.EXEMPT)).isEqualTo("written");
+    assertThat(throttle.charge("shard 0", MB, throttle.cost(MB), Treatment.PAUSED)).isPositive();
 
     room.set(Long.MAX_VALUE);
-    now.addAndGet(WriteThrottle.GREATEST_COST.toNanos());
+    now.addAndGet(WriteThrottle.GREATEST_DEBT.toNanos());
     assertThat(charge(MB)).isZero();
   }
 
   @Test
   void aPausedWriteKeepsItsResult() {
-    assertThat(write(MB + 1000, false)).isEqualTo("written");
+    assertThat(write(MB + 1000, Treatment.REFUSABLE)).isEqualTo("written");
     assertThat(throttle.paused()).isPositive();
   }
 }

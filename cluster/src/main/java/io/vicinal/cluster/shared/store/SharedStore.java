@@ -44,7 +44,9 @@ public final class SharedStore {
   private final StoreKeys storeKeys;
   private final LongAdder uploaded = new LongAdder();
   private final LongAdder downloaded = new LongAdder();
-  private volatile boolean isRecognized;
+
+  /** The last folder of evicted files that the store was seen to have. */
+  private volatile Optional<JobFolder> landmark = Optional.empty();
 
   /**
    * Sends no request yet.
@@ -83,17 +85,19 @@ public final class SharedStore {
               + " other cluster needs a shared.location of its own; delete the owner.json there"
               + " only if its owner is gone for good");
     }
-    if (!isRecognized) {
-      // A node without evicted files may have made this cluster the owner of the wrong store.
-      requireNotReplaced();
-    }
+    // A node without evicted files may have made this cluster the owner of the wrong store.
+    requireNotReplaced();
   }
 
   /** Uploads to another store in place of the right one would divide the records between two. */
   private void requireNotReplaced() {
+    if (landmark.filter(this::exists).isPresent()) {
+      return;
+    }
     Set<JobFolder> needed = evicted.get();
-    isRecognized = needed.isEmpty() || needed.stream().anyMatch(folder -> objects(folder) > 0);
-    if (!isRecognized) {
+    Optional<JobFolder> found = needed.stream().filter(this::exists).findFirst();
+    landmark = found;
+    if (found.isEmpty() && !needed.isEmpty()) {
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,
           objects.location()
@@ -101,6 +105,10 @@ public final class SharedStore {
               + " shared.location, and put the objects back. If they are lost, drop the shared"
               + " collections that need them");
     }
+  }
+
+  private boolean exists(JobFolder folder) {
+    return objects(folder) > 0;
   }
 
   /** As {@link #requireOwned}, but it does not take a store that has lost its owner. */
