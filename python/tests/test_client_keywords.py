@@ -141,3 +141,21 @@ def test_an_index_is_added_changed_and_dropped(db, name):
 def test_a_wrong_index_is_refused_with_what_would_be_right(db, name, text, message):
     with pytest.raises(vicinal.VicinalError, match=message):
         db.create_collection(name, FRAME, text=text)
+
+
+def test_a_definition_without_a_normalization_stands_for_the_stored_one(db, name):
+    notes = db.create_collection(
+        name, vectors={"v": 2}, types={"body": "string"}, text={"body": "english"}
+    )
+    notes.upsert([{"id": 1, "v": [1, 0], "body": "Her résumé"}])
+    own = notes._action("describe-collection")["collection"]
+    assert own["properties"].pop("text.body.normalization") == "unicode"
+    change = {"op": "set-property", "name": "owner", "value": "ops"}
+
+    db._connection.action("alter-collection", **{"from": own, "to": own})
+    notes._action("update-schema", changes=[change], **{"from": own})
+
+    assert len(notes.search(vicinal.Match("resume"))) == 0
+    notes.set_text_index("body", "english", normalization="unaccent")
+    notes.set_text_index("body", "english", k1=2)
+    assert len(notes.search(vicinal.Match("resume"))) == 1

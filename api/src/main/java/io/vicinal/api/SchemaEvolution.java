@@ -1,5 +1,6 @@
 package io.vicinal.api;
 
+import io.vicinal.api.internal.rules.TextProperties;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -58,7 +59,8 @@ final class SchemaEvolution {
   }
 
   /** A whole schema, unless it lacks a column, a comment or a property of the present one. */
-  static CollectionSchema losingNothing(CollectionSchema next, CollectionSchema present) {
+  static CollectionSchema losingNothing(CollectionSchema given, CollectionSchema present) {
+    CollectionSchema next = TextProperties.asStored(given, present);
     next.checkContinues(present);
     requireKept("the comment on", present.layout().comments(), next.layout().comments());
     requireKept("property", present.layout().properties(), next.layout().properties());

@@ -29,6 +29,7 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.TextAnalyzer;
 import io.vicinal.api.TextField;
+import io.vicinal.api.TextNormalization;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VectorField;
@@ -394,6 +395,19 @@ class TextCollectionTest {
       setProperty(database, "text.body.normalization", "nfc");
       assertThatThrownBy(() -> matching(database, "müller"))
           .hasMessageContainingAll("'body'", "'nfc'", "none, unicode or unaccent");
+    }
+  }
+
+  @Test
+  void aProgramThatKnowsNoNormalizationCanSendItsSchemaAgain() {
+    CollectionSchema own = PLAIN.withTextField(BODY);
+    CollectionSchema wider = own.withAttributes(List.of(new Attribute("year", ScalarType.INT64)));
+    try (EmbeddedDatabase database = EmbeddedDatabase.open(folder, DatabaseOptions.DEFAULT)) {
+      database.createCollection(CollectionSpec.of("notes", own));
+
+      assertThat(database.alterCollection("notes", own).schemaId()).isZero();
+      assertThat(database.alterCollection("notes", wider).schema().textField("body"))
+          .isEqualTo(BODY.with(TextNormalization.UNICODE));
     }
   }
 

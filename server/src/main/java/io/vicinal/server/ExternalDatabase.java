@@ -1,5 +1,4 @@
 package io.vicinal.server;
-import io.vicinal.server.flight.collection.AliasTable;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
@@ -19,6 +18,7 @@ import io.vicinal.core.catalog.AttachmentEntry;
 import io.vicinal.core.catalog.ExternalEntry;
 import io.vicinal.core.catalog.FederationEntry;
 import io.vicinal.server.federation.Federations;
+import io.vicinal.server.flight.collection.AliasTable;
 import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
 import io.vicinal.server.lake.Attachments;

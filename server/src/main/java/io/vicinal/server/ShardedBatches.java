@@ -1,6 +1,4 @@
 package io.vicinal.server;
-import io.vicinal.server.flight.collection.AliasTable;
-import io.vicinal.server.access.NodeAliases;
 
 import io.vicinal.api.ChangeRange;
 import io.vicinal.api.ChangeSelection;
@@ -43,9 +41,11 @@ import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.json.Required;
 import io.vicinal.protocol.transaction.UploadRequest;
 import io.vicinal.protocol.transaction.UploadTicket;
+import io.vicinal.server.access.NodeAliases;
 import io.vicinal.server.backfill.Backfills;
 import io.vicinal.server.backup.ConfiguredStore;
 import io.vicinal.server.backup.PurgeJobs;
+import io.vicinal.server.flight.collection.AliasTable;
 import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
 import io.vicinal.server.flight.scan.BatchSource;

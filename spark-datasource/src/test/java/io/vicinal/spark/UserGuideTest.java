@@ -59,6 +59,7 @@ final class UserGuideTest {
     properties.add("primary-key");
     properties.addAll(List.of("text.COLUMN.analyzer", "text.COLUMN.k1", "text.COLUMN.b"));
     properties.addAll(List.of("chunking.*", "expiry.*"));
+    properties.add("text.COLUMN.normalization");
     properties.add("partition-key");
     properties.add("vector.COLUMN.index");
     properties.add("vector.COLUMN.nullable");

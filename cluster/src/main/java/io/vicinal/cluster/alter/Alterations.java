@@ -7,7 +7,6 @@ import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.StagedName;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.AnalyzerSupport;
-import io.vicinal.api.internal.rules.TextDefaults;
 import io.vicinal.api.internal.rules.TextProperties;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.collection.CollectionLayout;
@@ -86,9 +85,15 @@ public record Alterations(CollectionLifecycle lifecycle, SplitCoordinator splits
 
   /** See {@link io.vicinal.api.VectorDatabase#revertAlteration}. */
   public void revert(String name, CollectionSchema altered, CollectionSchema before) {
-    CollectionSchema stored =
-        lifecycle.normalizesNewTexts() ? TextDefaults.addedTo(altered, before) : altered;
-    splits.alter(name, entry -> SplitAlteration.reverting(entry.spec(), stored, before));
+    splits.alter(
+        name,
+        entry -> {
+          CollectionSchema stored = entry.spec().schema();
+          return SplitAlteration.reverting(
+              entry.spec(),
+              TextProperties.asStored(altered, stored),
+              TextProperties.asStored(before, stored));
+        });
   }
 
   /** See {@link io.vicinal.api.VectorDatabase#renameCollection}. */

@@ -53,7 +53,7 @@ public record Target(
     return new Target(uri, apiKey, collection, null);
   }
 
-  /** Whether a collection or an alias has a name. A node lists no aliases. */
+  /** Whether a collection or an alias has a name. Nodes of earlier releases list no aliases. */
   public static boolean exists(RemoteDatabase database, String name) {
     if (database.collectionNames().contains(name)) {
       return true;

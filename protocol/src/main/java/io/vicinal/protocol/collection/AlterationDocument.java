@@ -6,6 +6,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.TextProperties;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.json.Required;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,8 @@ public record AlterationDocument(@Nullable CollectionDocument from, CollectionDo
     return database.alterCollection(
         to.name(),
         present -> {
-          if (!present.isIdenticalTo(expected) && !present.isIdenticalTo(next)) {
+          if (!present.isIdenticalTo(TextProperties.asStored(expected, present))
+              && !present.isIdenticalTo(TextProperties.asStored(next, present))) {
             throw new VicinalException(
                 ErrorCode.CONDITION_FAILED,
                 "collection '%s' has another definition than 'from'; read it again, and alter that"

@@ -6,6 +6,7 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.rules.TextProperties;
 import io.vicinal.protocol.json.Required;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +60,8 @@ public record SchemaUpdate(
           if (schemaId != null) {
             requireId(name, database.collection(name).schemaId(), schemaId);
           }
-          if (expected != null && !present.isIdenticalTo(expected)) {
+          if (expected != null
+              && !present.isIdenticalTo(TextProperties.asStored(expected, present))) {
             throw outdated(name, "its definition differs from 'from'");
           }
           return wanted;

@@ -1,8 +1,9 @@
 package io.vicinal.server.access;
-import io.vicinal.server.flight.collection.AliasTable;
-import java.util.Optional;
+
 import io.vicinal.core.access.Role;
 import io.vicinal.protocol.collection.AliasDocument;
+import io.vicinal.server.flight.collection.AliasTable;
+import java.util.Optional;
 
 /**
  * Shows a caller the aliases of the collections that it may read. A change of an alias redirects

@@ -1,5 +1,4 @@
 package io.vicinal.server.access;
-import io.vicinal.server.flight.collection.AliasTable;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorCollection;
@@ -8,6 +7,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.backup.EmbeddingCheckpoint;
 import io.vicinal.core.access.Role;
 import io.vicinal.server.flight.call.CallPermit;
+import io.vicinal.server.flight.collection.AliasTable;
 import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
 import io.vicinal.server.metrics.NodeMetrics;

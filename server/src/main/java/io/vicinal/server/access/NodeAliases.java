@@ -1,16 +1,16 @@
 package io.vicinal.server.access;
-import io.vicinal.server.flight.collection.AliasTable;
-import java.util.function.Supplier;
-import io.vicinal.protocol.collection.AliasDocument;
-import io.vicinal.cluster.metadata.ApiKeys;
-import java.util.Optional;
-import io.vicinal.cluster.metadata.Aliases;
 
+import io.vicinal.cluster.metadata.Aliases;
+import io.vicinal.cluster.metadata.ApiKeys;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.Role;
+import io.vicinal.protocol.collection.AliasDocument;
+import io.vicinal.server.flight.collection.AliasTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,9 +53,7 @@ public record NodeAliases(Aliases aliases, Supplier<ApiKeys> keys) implements Al
    * @param before the aliases before this request
    */
   public static Optional<String> warn(
-      List<ApiKey> keys,
-      Map<String, String> aliases,
-      Map<String, String> before) {
+      List<ApiKey> keys, Map<String, String> aliases, Map<String, String> before) {
     List<String> found = new ArrayList<>();
     for (ApiKey key : keys) {
       aliases.forEach(
@@ -73,12 +71,12 @@ public record NodeAliases(Aliases aliases, Supplier<ApiKeys> keys) implements Al
     if (found.isEmpty()) {
       return Optional.empty();
     }
-      String warning =
-          found.stream().limit(MOST_NAMED).collect(Collectors.joining("; "))
-              + (found.size() > MOST_NAMED ? "; and " + (found.size() - MOST_NAMED) + " more" : "")
-              + ": keys are checked against a collection's own name; create a key whose"
-              + " --collection matches that name";
-      LOG.warn("{}", warning);
-      return Optional.of(warning);
+    String warning =
+        found.stream().limit(MOST_NAMED).collect(Collectors.joining("; "))
+            + (found.size() > MOST_NAMED ? "; and " + (found.size() - MOST_NAMED) + " more" : "")
+            + ": keys are checked against a collection's own name; create a key whose"
+            + " --collection matches that name";
+    LOG.warn("{}", warning);
+    return Optional.of(warning);
   }
 }

@@ -1,5 +1,4 @@
 package io.vicinal.server.flight;
-import io.vicinal.protocol.collection.AliasDocument;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -27,6 +26,7 @@ import io.vicinal.protocol.EmbedDocument;
 import io.vicinal.protocol.FacetsDocument;
 import io.vicinal.protocol.backfill.BackfillRequest;
 import io.vicinal.protocol.backfill.FillDocument;
+import io.vicinal.protocol.collection.AliasDocument;
 import io.vicinal.protocol.collection.AlterationDocument;
 import io.vicinal.protocol.collection.AttachDocument;
 import io.vicinal.protocol.collection.AttributeAddition;

@@ -159,6 +159,11 @@ public final class Attachments implements AutoCloseable {
         || (!features.allows(Feature.IVF_CELLS) && DirectoryVersion.mayNeedCells(root))) {
       features.require(Feature.IVF_CELLS, "directory " + location + " with 'ivf-version' 2");
     }
+    if (!features.allows(Feature.TEXT_NORMALIZATION) && DirectoryVersion.normalizesText(root)) {
+      features.require(
+          Feature.TEXT_NORMALIZATION,
+          "directory " + location + " with a text index that normalizes");
+    }
   }
 
   /** The collection of an entry, in its present schema. If no version is open, it waits for one. */

@@ -1,14 +1,12 @@
 package io.vicinal.server.rest;
-import io.vicinal.server.flight.collection.AliasTable;
-import io.vicinal.server.access.NodeAliases;
-import io.vicinal.server.access.GuardedAliases;
 
 import io.vicinal.cluster.metadata.Aliases;
 import io.vicinal.cluster.metadata.ApiKeys;
-import io.vicinal.core.access.Role;
 import io.vicinal.protocol.collection.AliasDocument;
+import io.vicinal.server.access.GuardedAliases;
+import io.vicinal.server.access.NodeAliases;
+import io.vicinal.server.flight.collection.AliasTable;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 
 /** Lists, sets and drops the other names of collections. */
@@ -42,6 +40,7 @@ final class AliasRoutes {
 
   private void set(Exchange exchange) {
     AliasTable table = of(exchange);
+    exchange.caller().requireEverything();
     AliasDocument wanted = exchange.body(AliasDocument.class);
     table.set(wanted).ifPresent(exchange::warn);
     exchange.answer(200, wanted);

@@ -1,5 +1,4 @@
 package io.vicinal.server.rest;
-import io.vicinal.server.access.NodeAliases;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
@@ -16,6 +15,7 @@ import io.vicinal.protocol.access.KeyRotation;
 import io.vicinal.protocol.access.KeyUpdate;
 import io.vicinal.protocol.access.NewKey;
 import io.vicinal.protocol.json.Durations;
+import io.vicinal.server.access.NodeAliases;
 import io.vicinal.server.logging.Redaction;
 import java.time.Instant;
 import java.util.Comparator;

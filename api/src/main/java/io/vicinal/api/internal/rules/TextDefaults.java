@@ -32,8 +32,9 @@ public final class TextDefaults {
   }
 
   /**
-   * A schema that takes the place of another. An index that is dropped loses its normalization,
-   * which clients of earlier releases would leave behind.
+   * A schema that takes the place of another. An index that names no normalization keeps its own.
+   * An index that is dropped loses its normalization, which clients of earlier releases would leave
+   * behind.
    *
    * @param formerName what the former schema calls a column, if it has that column
    */
@@ -49,13 +50,14 @@ public final class TextDefaults {
       Optional<String> before = formerName.apply(column);
       Optional<TextAnalyzer> had = before.flatMap(name -> TextProperties.analyzer(former, name));
       Optional<TextAnalyzer> has = TextProperties.analyzer(next, column);
-      boolean hadNormalization =
+      Optional<String> kept =
           before
+              .filter(any -> had.isPresent())
               .map(TextProperties::normalization)
-              .filter(formerProperties::containsKey)
-              .isPresent();
-      if (has.isPresent() && (hadNormalization || !has.equals(had))) {
-        properties.putIfAbsent(TextProperties.normalization(column), NORMALIZATION.label());
+              .map(formerProperties::get);
+      if (has.isPresent() && (kept.isPresent() || !has.equals(had))) {
+        properties.putIfAbsent(
+            TextProperties.normalization(column), kept.orElse(NORMALIZATION.label()));
       } else if (had.isPresent() && !declared.contains(column)) {
         properties.remove(TextProperties.normalization(column));
       }

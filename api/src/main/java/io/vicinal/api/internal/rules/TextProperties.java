@@ -121,6 +121,21 @@ public final class TextProperties {
         .flatMap(analyzer -> normalization.map(each -> new TextAnalysis(analyzer, each)));
   }
 
+  /**
+   * A caller's schema with the normalizations that {@link TextDefaults} has added to its indexes,
+   * so that it can be compared with the stored schema.
+   */
+  public static CollectionSchema asStored(CollectionSchema given, CollectionSchema stored) {
+    Map<String, String> properties = new HashMap<>(given.layout().properties());
+    for (String column : declared(given)) {
+      String name = normalization(column);
+      if (analyzer(given, column).equals(analyzer(stored, column))) {
+        properties.computeIfAbsent(name, stored.layout().properties()::get);
+      }
+    }
+    return given.withLayout(given.layout().withProperties(properties));
+  }
+
   /** Whether an index has other terms than an earlier release would give it. */
   public static boolean normalizes(CollectionSchema schema) {
     return declared(schema).stream()

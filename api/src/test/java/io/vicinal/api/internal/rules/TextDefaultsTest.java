@@ -11,6 +11,7 @@ import io.vicinal.api.ScalarType;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.TextAnalyzer;
 import io.vicinal.api.TextField;
+import io.vicinal.api.TextNormalization;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import java.util.List;
@@ -65,6 +66,22 @@ class TextDefaultsTest {
 
       assertThat(again.withTextDefaults(from).isIdenticalTo(from)).isTrue();
     }
+  }
+
+  @Test
+  void anIndexKeepsAChosenNormalizationUntilAnotherIsNamed() {
+    SchemaVersion from =
+        SchemaVersion.first(PLAIN.withTextField(BODY.with(TextNormalization.UNACCENT)));
+    CollectionSchema german =
+        from.schema().withTextField(TextField.of("body", TextAnalyzer.GERMAN));
+
+    assertThat(
+            from.continuedAs(german)
+                .withTextDefaults(from)
+                .schema()
+                .textField("body")
+                .normalization())
+        .contains(TextNormalization.UNACCENT);
   }
 
   @Test

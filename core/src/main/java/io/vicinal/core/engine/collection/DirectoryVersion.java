@@ -3,6 +3,7 @@ package io.vicinal.core.engine.collection;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IndexType;
+import io.vicinal.api.internal.rules.TextProperties;
 import io.vicinal.core.bulk.SegmentLayout;
 import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.DirectoryPaths;
@@ -100,6 +101,13 @@ public final class DirectoryVersion implements AutoCloseable {
             manifest ->
                 manifest.segments().isEmpty()
                     || SegmentLayout.needsRanges(manifest.spec().schema()))
+        .isPresent();
+  }
+
+  /** Whether the latest version of a directory has a text index that normalizes. */
+  public static boolean normalizesText(StorageDirectory root) {
+    return latest(root)
+        .filter(versionId -> TextProperties.normalizes(manifest(root, versionId).spec().schema()))
         .isPresent();
   }
 

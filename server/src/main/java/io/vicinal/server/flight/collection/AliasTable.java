@@ -1,6 +1,7 @@
 package io.vicinal.server.flight.collection;
-import java.util.Optional;
+
 import io.vicinal.protocol.collection.AliasDocument;
+import java.util.Optional;
 
 /** Lists and changes the aliases of a database. Thread safe. */
 public interface AliasTable {
