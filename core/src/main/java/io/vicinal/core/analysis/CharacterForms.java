@@ -125,6 +125,9 @@ final class CharacterForms {
       return "'";
     } else if (HYPHEN.matcher(cluster).matches()) {
       return "-";
+    } else if (cluster.equals("ς")) {
+      // The lower case of a final Σ is σ, since the analyzers map one character at a time.
+      return "σ";
     }
     String form = Normalizer.normalize(cluster, Normalizer.Form.NFKC);
     if (form.equals(cluster)

@@ -83,6 +83,7 @@ class NormalizedTextTest {
         "standard+unaccent | in Łódź today | lodz | Łódź",
         "standard+unaccent | Straße 5 | strasse | Straße",
         "standard+unaccent | στην Αθήνα | αθηνα | Αθήνα",
+        "standard+unaccent | η ΟΔΌΣ μας | οδος | ΟΔΌΣ",
         "turkish+unaccent | güzel İstanbul | istanbul | İstanbul"
       })
   void findsWhatLooksAlikeAndPointsIntoTheStoredText(
