@@ -228,6 +228,8 @@ def test_an_alias_switches_between_collections_and_leaves_them_when_dropped(db, 
         db.set_alias(alias, target.name)
         assert db.list_aliases()[alias] == target.name
         assert db.collection(alias).count() == target.count()
+    with pytest.raises(vicinal.NotFoundError, match="is itself an alias"):
+        db.set_alias("second", alias)
 
     db.drop_alias(alias)
 

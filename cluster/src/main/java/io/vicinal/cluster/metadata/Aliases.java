@@ -96,9 +96,12 @@ public final class Aliases {
     }
   }
 
-  private static VicinalException unknown(String collection) {
+  private VicinalException unknown(String collection) {
+    String target = list().get(collection);
     return new VicinalException(
         ErrorCode.UNKNOWN_COLLECTION,
-        "no collection '" + collection + "'; expected the own name of one that exists");
+        target == null
+            ? "no collection '%s'; an alias needs a collection that exists".formatted(collection)
+            : "'%s' is itself an alias; name its collection '%s'".formatted(collection, target));
   }
 }
