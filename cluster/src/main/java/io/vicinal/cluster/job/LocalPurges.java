@@ -28,7 +28,8 @@ public record LocalPurges(
     StateOffers offers,
     SharedSegments shared) {
   private static final String AGAIN = ". Remove the cause, and purge again";
-  private static final String RETRIED = ". It is retried every minute; run it again to wait";
+  private static final String RETRIED =
+      ". The nodes retry the purge every minute; to wait for its end, run it again";
 
   /**
    * The answer to {@link Kind#PURGE_STATE}.

@@ -92,7 +92,7 @@ public final class SharedSegments implements AutoCloseable {
    * @param downloadedBytes those of whole files
    * @param fetchedBytes those of the ranges that reads of evicted files have needed
    * @param localBytes those of the evictable files on the disk
-   * @param failingShards its replicas whose last upload or download has failed
+   * @param failingShards its replicas whose last upload, download or sweep has failed
    * @param versionLag the longest time for which writes may have missed the versions that it
    *     publishes
    * @param writePauses the sum of the pauses of writes, for uploads that lagged

@@ -92,7 +92,7 @@ public final class WriteThrottle {
   long cost(long bytes) {
     long left = room.getAsLong();
     double share = left <= 0 ? 0 : (double) bytes / left;
-    return (long) Math.min(GREATEST_DEBT.toNanos(), share * HORIZON.toNanos());
+    return (long) Math.min((double) GREATEST_DEBT.toNanos(), share * HORIZON.toNanos());
   }
 
   private synchronized boolean isPaused(long cost) {

@@ -247,7 +247,7 @@ public final class NodeMetrics {
         .register(registry);
     GaugeWithCallback.builder()
         .name("vicinal_shared_failing_replicas")
-        .help("Replicas on this node whose last upload or download of shared segments has failed.")
+        .help("Replicas on this node whose last upload, download or delete of objects has failed.")
         .callback(gauge -> gauge.call((double) shared.get().failingShards()))
         .register(registry);
     CounterWithCallback.builder()

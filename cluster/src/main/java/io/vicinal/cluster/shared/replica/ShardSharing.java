@@ -226,7 +226,12 @@ public final class ShardSharing {
       logger.error("{} cannot share its segments, and will try again", shard.name(), cause);
       failure = Optional.of(cause.toString());
     } else {
-      if (!isFailing()) {
+      if (!isFailing() && hasUploaded) {
+        logger.warn(
+            "{} has uploaded its segments, but cannot clean up after them, and will try again: {}",
+            shard.name(),
+            cause.getMessage());
+      } else if (!isFailing()) {
         logger.warn(
             "{} cannot share its segments, and will try again. Until then each replica builds its"
                 + " own: {}",
