@@ -40,6 +40,17 @@ def test_a_new_collection_is_searched_by_terms_phrases_and_in_a_hybrid_search(db
     assert hybrid.to_pandas()["id"].tolist() == [5]
 
 
+def test_finds_misspelled_and_unfinished_words(db, name):
+    notes = db.create_collection(name, FRAME, shards=2, text={"body": "standard"})
+    typed = vicinal.Match("quikc ju", "all", highlight=True, prefix=True, fuzzy=True)
+
+    assert marked(notes.search(typed)) == {4: ["quick", "jumps"]}
+    assert marked(notes.hybrid_search({"body": typed, "vector": [1, 4]}, k=1)) == {
+        4: ["quick", "jumps"]
+    }
+    assert len(notes.search(vicinal.Match("quikc ju"))) == 0
+
+
 def marked(result, column="body"):
     return {
         hit["id"]: [hit[column][each["start"] : each["end"]] for each in hit["_highlights"][column]]

@@ -81,7 +81,8 @@ def properties(values: Mapping[str, str | None]) -> list[Change]:
 
 
 def without_text_index(column: str) -> list[Change]:
-    return properties({f"text.{column}.{setting}": None for setting in ("analyzer", "k1", "b")})
+    settings = ("analyzer", "k1", "b", "statistics")
+    return properties({f"text.{column}.{setting}": None for setting in settings})
 
 
 def _declared(column: Column, kind: str | pa.DataType | Vector) -> Change:

@@ -42,11 +42,15 @@ class Match:
         operator: Whether a record needs any of them, all, or all as a phrase.
         highlight: Adds the column ``_highlights``. Under the name of the text column, it lists
             the ``start`` and ``end`` of each match, as indices of a Python string.
+        prefix: The last word also matches the words that begin with it, as while a user types.
+        fuzzy: Words also match with one or two typing errors. A phrase cannot be fuzzy.
     """
 
     text: str
     operator: Operator = "any"
     highlight: bool = False
+    prefix: bool = False
+    fuzzy: bool = False
 
 
 def query_keys(query: Query) -> dict[str, object]:
@@ -59,7 +63,9 @@ def query_keys(query: Query) -> dict[str, object]:
 def match_options(query: Match) -> dict[str, object]:
     """The keys that say how a text is matched."""
     unit = {"highlight": "code_points"} if query.highlight else {}
-    return {"operator": query.operator, **unit}
+    # Nodes of earlier releases refuse these keys, so they are sent only if they are set.
+    flags = {"prefix": query.prefix, "fuzzy": query.fuzzy}
+    return {"operator": query.operator, **unit, **{key: on for key, on in flags.items() if on}}
 
 
 class SearchOptions(TypedDict, total=False):

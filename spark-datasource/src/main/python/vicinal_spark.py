@@ -53,7 +53,7 @@ _SCORES = {"mean_distance": "meanDistance", "kth_distance": "kthDistance",
 _OPERATORS = {name: name.upper() for name in ("any", "all", "phrase")}
 _FUSIONS = {name: name.upper() for name in ("rrf", "weighted")}
 _OF_TEXTS = ("operator", "fusion", "text_weight", "vector_weight", "candidates", "rrf_constant",
-             "text_max_distance", "vector_max_distance")
+             "text_max_distance", "vector_max_distance", "prefix", "fuzzy")
 
 
 def _searching(function):
@@ -296,6 +296,10 @@ def _matching(jvm, join, query_text, target_text, search):
     texts = jvm.io.vicinal.spark.TextMatch.of(query_text, target_text or query_text)
     operator = _chosen("operator", given.get("operator", "any"), _OPERATORS)
     texts = texts.operator(api.MatchQuery.Operator.valueOf(operator))
+    if given.get("prefix"):
+        texts = texts.prefix()
+    if given.get("fuzzy"):
+        texts = texts.fuzzy()
     if "fusion" in given:
         texts = texts.fusedBy(getattr(api.Fusion, _chosen("fusion", given["fusion"], _FUSIONS)))
     if "rrf_constant" in given:

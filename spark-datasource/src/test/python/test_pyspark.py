@@ -171,6 +171,9 @@ def test_joins_by_keywords_alone_and_with_vectors(spark, vicinal_spark, tmp_path
 
     assert best(operator="all") == 1
     assert best("v", fusion="weighted", vector_weight=2, candidates=5) == 2
+    typed = spark.sql("SELECT 'strom' AS title UNION ALL SELECT 'wh'")
+    found = vicinal_spark.knn_join(typed, targets, query_text="title", target_text="name", prefix=True, fuzzy=True)
+    assert sorted(map(tuple, found.select("title", "name").collect())) == [("strom", "storms"), ("wh", "whales")]
     joined = vicinal_spark.knn_join(queries, targets, "v", query_text="title", target_text="name", rrf_constant=1)
     assert tuple(joined.select("t.id", "_distance").first()) == (1, pytest.approx(-1 / 2 - 1 / 3))
     with pytest.raises(ValueError, match="fusion without a text of the queries"):

@@ -15,7 +15,7 @@ def parser() -> commandline.Parser:
     made = commandline.Parser(
         PROG,
         "Measures the rankings of keyword search, and its CPU and size beside Lucene and tantivy.",
-        "Writes text.md. Takes about 8 minutes, and 4 GB of disk. Linux only.",
+        "Writes text.md. Takes about 12 minutes, and 4 GB of disk. Linux only.",
     )
     add = made.add_argument
     add("--documents", type=positive, default=1_000_000, metavar="N", help="default 1000000")
@@ -34,7 +34,7 @@ def main() -> None:
     lines = [
         *tables.table(*speed.measure(settings.documents, WORK)),
         "",
-        *tables.table(["data", "analyzer", "nDCG@10"], relevance.measure(WORK)),
+        *tables.table(["data", "analyzer", *relevance.KINDS], relevance.measure(WORK)),
     ]
     shutil.rmtree(WORK)
     words = f"{settings.documents:,} English documents of {speed.SENTENCES} sentences, and k = 10."

@@ -3,6 +3,8 @@
 import collections
 import math
 import pathlib
+import random
+import re
 from collections.abc import Iterable
 from typing import Any
 
@@ -29,6 +31,14 @@ LANGUAGES = {
     "zh": "cjk",
 }
 
+# The operator of each kind of query, and whether its text has a typo.
+KINDS = {
+    "nDCG@10": ("any", False),
+    "fuzzy": ("any+fuzzy", False),
+    "with a typo": ("any", True),
+    "with a typo, fuzzy": ("any+fuzzy", True),
+}
+
 Rows = list[dict[str, Any]]
 
 
@@ -51,33 +61,55 @@ def _gain(ranks: Iterable[int]) -> float:
     return sum(1 / math.log2(rank + 2) for rank in ranks)
 
 
-def _ndcg(analyzer: str, corpus: Rows, queries: Rows, judged: Rows, work: pathlib.Path) -> float:
+def misspelled(texts: Iterable[str]) -> list[str]:
+    """Each text with one edit in one of its words of four letters or more, if it has any."""
+    chance = random.Random(1)
+    edited = []
+    for text in texts:
+        words = list(re.finditer(r"[^\W\d_]{4,}", text))
+        if words:
+            word = chance.choice(words)
+            at = chance.randrange(word.start(), word.end() - 1)
+            here, after = text[at], text[at + 1]
+            other = chance.choice(sorted({each for each in text.lower() if each.isalpha()} - {here}))
+            two = chance.choice([after, other + here + after, other + after, after + here])
+            text = text[:at] + two + text[at + 2 :]
+        edited.append(text)
+    return edited
+
+
+def _ndcg(analyzer: str, corpus: Rows, queries: Rows, judged: Rows, work: pathlib.Path) -> list[str]:
+    """For each kind of query in KINDS."""
     relevant = collections.defaultdict(set)
     for each in judged:
         relevant[each["query_id"]].add(each["doc_id"])
     texts = (f"{each.get('title', '')} {each['text']}" for each in corpus)
+    clean = [each["text"] for each in queries]
+    cells = []
     with engines.java(analyzer, work / "judged") as engine:
         engine.load(write_lines(work / "judged.txt", texts))
-        asked = write_lines(work / "asked.txt", (each["text"] for each in queries))
-        _, found = engine.search("any", asked)
-    total = 0.0
-    for query, lines in zip(queries, found, strict=True):
-        wanted = relevant[query["id"]]
-        ranks = (rank for rank, line in enumerate(lines) if corpus[line]["id"] in wanted)
-        total += _gain(ranks) / _gain(range(min(engines.K, len(wanted))))
-    return total / len(queries)
+        for operator, has_typo in KINDS.values():
+            asked = write_lines(work / "asked.txt", misspelled(clean) if has_typo else clean)
+            _, found = engine.search(operator, asked)
+            total = 0.0
+            for query, lines in zip(queries, found, strict=True):
+                wanted = relevant[query["id"]]
+                ranks = (rank for rank, line in enumerate(lines) if corpus[line]["id"] in wanted)
+                total += _gain(ranks) / _gain(range(min(engines.K, len(wanted))))
+            cells.append(f"{total / len(queries):.4f}")
+    return cells
 
 
 def measure(work: pathlib.Path) -> list[list[str]]:
     """The data, the analyzer and the nDCG@10 of SciFact and of each language of XQuAD."""
     parts = ("corpus", "queries", "qrels")
     corpus, queries, judged = (read(f"text/scifact/{part}.parquet") for part in parts)
-    rows = [["SciFact", "`english`", f"{_ndcg('english', corpus, queries, judged, work):.4f}"]]
+    rows = [["SciFact", "`english`", *_ndcg("english", corpus, queries, judged, work)]]
     xquad = [read(f"text/xquad/{part}.parquet") for part in parts]
     for language, analyzer in LANGUAGES.items():
         corpus, queries, judged = (
             [each for each in part if each.get("lang", language) == language] for part in xquad
         )
         quality = _ndcg(analyzer, corpus, queries, judged, work)
-        rows.append([f"XQuAD, {language}", f"`{analyzer}`", f"{quality:.4f}"])
+        rows.append([f"XQuAD, {language}", f"`{analyzer}`", *quality])
     return rows

@@ -29,14 +29,24 @@ def _documents(count: int, work: pathlib.Path) -> pathlib.Path:
 def _queries(work: pathlib.Path) -> dict[str, tuple[str, pathlib.Path]]:
     """The operator and the file of each kind."""
     claims = [each["text"] for each in relevance.read("text/scifact/queries.parquet")]
-    pairs = [re.search(r"\b[a-z]{5,} [a-z]{5,}\b", claim) for claim in claims]
+    matches = (re.search(r"\b([a-z]{5,} [a-z]{4})[a-z]+\b", claim) for claim in claims)
+    pairs = [pair for pair in matches if pair]
     long = relevance.write_lines(work / "claims.txt", claims)
-    short = relevance.write_lines(work / "pairs.txt", (pair[0] for pair in pairs if pair))
+    short = relevance.write_lines(work / "pairs.txt", (pair[0] for pair in pairs))
+    unfinished = relevance.write_lines(work / "unfinished.txt", (pair[1] for pair in pairs))
+    long_typos = relevance.write_lines(work / "claim-typos.txt", relevance.misspelled(claims))
+    short_typos = relevance.write_lines(
+        work / "pair-typos.txt", relevance.misspelled(pair[0] for pair in pairs)
+    )
     return {
         "a claim, any term": ("any", long),
         "two words, any": ("any", short),
         "two words, all": ("all", short),
         "two words, a phrase": ("phrase", short),
+        "a word and four letters, any, prefix": ("any+prefix", unfinished),
+        "a word and four letters, all, prefix": ("all+prefix", unfinished),
+        "a claim with a typo, any, fuzzy": ("any+fuzzy", long_typos),
+        "two words with a typo, all, fuzzy": ("all+fuzzy", short_typos),
     }
 
 
@@ -53,12 +63,13 @@ def measure(count: int, work: pathlib.Path) -> tuple[list[str], list[list[str]]]
         rows = [["CPU to load", *(f"{each.load(documents):.0f} s" for each in compared.values())]]
         for kind, (operator, file) in _queries(work).items():
             say(f"{rows[-1]}")
-            micros: dict[str, list[float]] = {name: [] for name in compared}
+            asked = [name for name in compared if name != "tantivy" or "+" not in operator]
+            micros: dict[str, list[float]] = {name: [] for name in asked}
             for _ in range(LEAD + ROUNDS):
-                for name, engine in compared.items():
-                    seconds, found = engine.search(operator, file)
+                for name in asked:
+                    seconds, found = compared[name].search(operator, file)
                     micros[name].append(1e6 * seconds / len(found))
-            medians = (statistics.median(each[LEAD:]) for each in micros.values())
-            rows.append([kind, *(f"{each:,.0f} µs" for each in medians)])
+            cells = {name: f"{statistics.median(micros[name][LEAD:]):,.0f} µs" for name in asked}
+            rows.append([kind, *(cells.get(name, "") for name in compared)])
     sizes = (f"{engines.index_bytes(work / name) / MB:,.0f} MB" for name in compared)
     return ["", *compared], [rows[0], ["size of the index", *sizes], *rows[1:]]

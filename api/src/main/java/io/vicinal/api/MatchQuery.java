@@ -12,8 +12,14 @@ import java.util.Optional;
  * @param operator which records match
  * @param highlight the unit of the hits' {@linkplain Neighbor#highlights highlights}; they have
  *     none if empty
+ * @param prefix whether the last word also matches the words that begin with it. A word that is
+ *     followed by a space is complete
+ * @param fuzzy whether a word of four characters or more also matches the words that differ from it
+ *     by one edit, and a word of eight characters or more those that differ by two edits. A phrase
+ *     cannot be fuzzy
  */
-public record MatchQuery(String text, Operator operator, Optional<OffsetUnit> highlight)
+public record MatchQuery(
+    String text, Operator operator, Optional<OffsetUnit> highlight, boolean prefix, boolean fuzzy)
     implements QueryVector {
   /** Says which records match. */
   public enum Operator {
@@ -25,7 +31,7 @@ public record MatchQuery(String text, Operator operator, Optional<OffsetUnit> hi
     PHRASE
   }
 
-  /** Refuses a text that is too long or not Unicode. */
+  /** Refuses a text that is too long or not Unicode, and a fuzzy phrase. */
   public MatchQuery {
     if (text.length() > TextQuery.MAX_LENGTH || !Unicode.isWellFormed(text)) {
       throw new VicinalException(
@@ -36,6 +42,16 @@ public record MatchQuery(String text, Operator operator, Optional<OffsetUnit> hi
                   TextQuery.MAX_LENGTH,
                   Unicode.fault(text).map(", but "::concat).orElse("")));
     }
+    if (fuzzy && operator == Operator.PHRASE) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "Cannot match a phrase with 'fuzzy'; use the operator 'all', or leave 'fuzzy' out");
+    }
+  }
+
+  /** A query that matches whole words, as they are spelled. */
+  public MatchQuery(String text, Operator operator, Optional<OffsetUnit> highlight) {
+    this(text, operator, highlight, false, false);
   }
 
   /** A query without highlights. */
@@ -55,11 +71,21 @@ public record MatchQuery(String text, Operator operator, Optional<OffsetUnit> hi
 
   /** This query with highlights whose offsets count a unit. */
   public MatchQuery highlighted(OffsetUnit unit) {
-    return new MatchQuery(text, operator, Optional.of(unit));
+    return new MatchQuery(text, operator, Optional.of(unit), prefix, fuzzy);
   }
 
   /** This query without highlights. */
   public MatchQuery plain() {
-    return new MatchQuery(text, operator);
+    return new MatchQuery(text, operator, Optional.empty(), prefix, fuzzy);
+  }
+
+  /** This query with a last word that may be unfinished, as while a user types. */
+  public MatchQuery withPrefix() {
+    return new MatchQuery(text, operator, highlight, true, fuzzy);
+  }
+
+  /** This query with words that may be misspelled. */
+  public MatchQuery withFuzzy() {
+    return new MatchQuery(text, operator, highlight, prefix, true);
   }
 }

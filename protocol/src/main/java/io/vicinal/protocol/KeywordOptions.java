@@ -29,17 +29,34 @@ import org.jspecify.annotations.Nullable;
  *
  * @param field the text field; may be absent where the collection has one only
  * @param operator which records match a text; those with any term if absent
+ * @param prefix whether the last word of a text also matches longer words; it does not if absent
+ * @param fuzzy whether its words also match with typing errors; they do not if absent
  * @param hybrid how the matches are fused with the neighbors of a vector; queries have none if
  *     absent
  */
 public record KeywordOptions(
-    @Nullable String field, @Nullable Operator operator, @Nullable FusionOptions hybrid)
+    @Nullable String field,
+    @Nullable Operator operator,
+    @Nullable Boolean prefix,
+    @Nullable Boolean fuzzy,
+    @Nullable FusionOptions hybrid)
     implements Serializable {
   private static final long serialVersionUID = 1L;
 
+  /** Refuses a fuzzy phrase. */
+  public KeywordOptions {
+    MatchQuery unused = new MatchKeys(operator, prefix, fuzzy, null).query("");
+  }
+
+  /** Options that match whole words, as they are spelled. */
+  public KeywordOptions(
+      @Nullable String field, @Nullable Operator operator, @Nullable FusionOptions hybrid) {
+    this(field, operator, null, null, hybrid);
+  }
+
   /** These options for the text field of that name. */
   public KeywordOptions in(String textField) {
-    return new KeywordOptions(textField, operator, hybrid);
+    return new KeywordOptions(textField, operator, prefix, fuzzy, hybrid);
   }
 
   /**
@@ -133,7 +150,7 @@ public record KeywordOptions(
   }
 
   private MatchQuery match(@Nullable String text) {
-    return MatchKeys.query(Objects.requireNonNullElse(text, ""), operator, null);
+    return new MatchKeys(operator, prefix, fuzzy, null).query(Objects.requireNonNullElse(text, ""));
   }
 
   private static VicinalException refused(String what) {

@@ -46,6 +46,8 @@ import org.jspecify.annotations.Nullable;
  * @param text what the field's model makes the query of
  * @param match a text whose terms are searched in a text field
  * @param operator which records match it; those with any term if absent
+ * @param prefix whether its last word also matches longer words; it does not if absent
+ * @param fuzzy whether its words also match with typing errors; they do not if absent
  * @param highlight the unit of the offsets of its matches; none are returned if absent
  */
 public record SearchDocument(
@@ -69,6 +71,8 @@ public record SearchDocument(
     @Nullable String text,
     @Nullable String match,
     @Nullable Operator operator,
+    @Nullable Boolean prefix,
+    @Nullable Boolean fuzzy,
     @Nullable OffsetUnit highlight) {
 
   /** Refuses a document without k, and one with none or several of the keys of queries. */
@@ -120,6 +124,8 @@ public record SearchDocument(
         text,
         match,
         operator,
+        prefix,
+        fuzzy,
         highlight);
   }
 }

@@ -52,6 +52,8 @@ import org.jspecify.annotations.Nullable;
  * @param text what the field's model makes the query of, in place of query vectors
  * @param match a text whose terms are searched in a text field, in place of query vectors
  * @param operator which records match it; those with any term if absent
+ * @param prefix whether its last word also matches longer words; it does not if absent
+ * @param fuzzy whether its words also match with typing errors; they do not if absent
  * @param highlight the unit of the offsets of its matches; none are returned if absent
  */
 public record SearchOptions(
@@ -73,6 +75,8 @@ public record SearchOptions(
     @Nullable String text,
     @Nullable String match,
     @Nullable Operator operator,
+    @Nullable Boolean prefix,
+    @Nullable Boolean fuzzy,
     @Nullable OffsetUnit highlight) {
 
   /** Refuses a document without k, and one with the size of groups that there are not. */
@@ -94,7 +98,7 @@ public record SearchOptions(
           ErrorCode.INVALID_ARGUMENT,
           "the key 'match' beside 'text', 'recommend' or 'sparse'; expected one of them");
     }
-    MatchKeys.check(match, operator, highlight);
+    new MatchKeys(operator, prefix, fuzzy, highlight).check(match);
     EffortKeys.check(ef, recallTarget);
   }
 
@@ -102,11 +106,12 @@ public record SearchOptions(
   public static SearchOptions nearest(int k) {
     return new SearchOptions(
         null, k, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-        null, null, null);
+        null, null, null, null, null);
   }
 
   /** The options of a request; its query too, if it is examples. */
   public static SearchOptions of(SearchRequest request) {
+    MatchKeys keys = MatchKeys.of(request.query());
     return new SearchOptions(
         FieldChoice.sent(request.vectorField(), request.query()),
         request.k(),
@@ -125,8 +130,10 @@ public record SearchOptions(
         request.explained() ? true : null,
         request.query() instanceof TextQuery query ? query.text() : null,
         MatchKeys.match(request.query()),
-        MatchKeys.operator(request.query()),
-        MatchKeys.highlight(request.query()));
+        keys.operator(),
+        keys.prefix(),
+        keys.fuzzy(),
+        keys.highlight());
   }
 
   /** These options for the vector field of that name. */
@@ -155,6 +162,8 @@ public record SearchOptions(
         text,
         match,
         operator,
+        prefix,
+        fuzzy,
         highlight);
   }
 
@@ -233,7 +242,7 @@ public record SearchOptions(
       return Optional.of(new TextQuery(text));
     }
     if (match != null) {
-      return Optional.of(MatchKeys.query(match, operator, highlight));
+      return Optional.of(new MatchKeys(operator, prefix, fuzzy, highlight).query(match));
     }
     return Optional.ofNullable(sparse).map(vector -> vector.toVector("query"));
   }
@@ -284,6 +293,8 @@ public record SearchOptions(
         text,
         match,
         operator,
+        prefix,
+        fuzzy,
         highlight);
   }
 }

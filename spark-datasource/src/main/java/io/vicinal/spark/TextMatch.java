@@ -2,11 +2,12 @@ package io.vicinal.spark;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Fusion;
+import io.vicinal.api.MatchQuery;
 import io.vicinal.api.MatchQuery.Operator;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.KeywordOptions;
-import io.vicinal.protocol.search.FusedDocument.FusionName;
 import io.vicinal.protocol.search.FusionOptions;
+import io.vicinal.protocol.search.MatchKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,13 +21,16 @@ import org.jspecify.annotations.Nullable;
 public final class TextMatch {
   private final String queryText;
   private final String targetText;
-  private final Operator operator;
+
+  /** The settings of every row's query; its own text is empty. */
+  private final MatchQuery match;
+
   private final FusionOptions fusion;
 
-  private TextMatch(String queryText, String targetText, Operator operator, FusionOptions fusion) {
+  private TextMatch(String queryText, String targetText, MatchQuery match, FusionOptions fusion) {
     this.queryText = queryText;
     this.targetText = targetText;
-    this.operator = operator;
+    this.match = match;
     this.fusion = fusion;
   }
 
@@ -37,78 +41,55 @@ public final class TextMatch {
    * @param targetText a column of the targets that has a text index
    */
   public static TextMatch of(String queryText, String targetText) {
-    return new TextMatch(queryText, targetText, Operator.ANY, FusionOptions.DEFAULT);
+    return new TextMatch(queryText, targetText, MatchQuery.of(""), FusionOptions.DEFAULT);
   }
 
   /** This match of any terms, all terms or a phrase. */
   public TextMatch operator(Operator other) {
-    return new TextMatch(queryText, targetText, other, fusion);
+    return with(new MatchQuery("", other, match.highlight(), match.prefix(), match.fuzzy()));
+  }
+
+  /** This match with a last word that also matches the words that begin with it. */
+  public TextMatch prefix() {
+    return with(match.withPrefix());
+  }
+
+  /** This match with words that may have one or two typing errors. A phrase cannot be fuzzy. */
+  public TextMatch fuzzy() {
+    return with(match.withFuzzy());
   }
 
   /** This match with another fusion. */
   public TextMatch fusedBy(Fusion other) {
-    Integer constant = other instanceof Fusion.ReciprocalRank rrf ? rrf.constant() : null;
-    return with(
-        new FusionOptions(
-            constant == null ? FusionName.WEIGHTED : FusionName.RRF,
-            constant,
-            fusion.textWeight(),
-            fusion.vectorWeight(),
-            fusion.candidates(),
-            fusion.textMaxDistance(),
-            fusion.vectorMaxDistance()));
+    return with(fusion.fusedBy(other));
   }
 
   /** This match with the weights of the two rankings in their fusion, each above 0. */
   public TextMatch weights(double text, double vector) {
-    return with(
-        new FusionOptions(
-            fusion.fusion(),
-            fusion.constant(),
-            text,
-            vector,
-            fusion.candidates(),
-            fusion.textMaxDistance(),
-            fusion.vectorMaxDistance()));
+    return with(fusion.withWeights(text, vector));
   }
 
   /** This match fusing so many targets of each ranking; the larger of 100 and k unless set. */
   public TextMatch candidates(int count) {
-    return with(
-        new FusionOptions(
-            fusion.fusion(),
-            fusion.constant(),
-            fusion.textWeight(),
-            fusion.vectorWeight(),
-            count,
-            fusion.textMaxDistance(),
-            fusion.vectorMaxDistance()));
+    return with(fusion.withCandidates(count));
   }
 
   /** This match fusing only the targets whose negated BM25 score is at most that. */
   public TextMatch textWithin(float distance) {
-    return within(distance, fusion.vectorMaxDistance());
+    return with(fusion.within(distance, fusion.vectorMaxDistance()));
   }
 
   /** This match fusing only the targets whose vectors are at that distance or less. */
   public TextMatch vectorWithin(float distance) {
-    return within(fusion.textMaxDistance(), distance);
+    return with(fusion.within(fusion.textMaxDistance(), distance));
   }
 
-  private TextMatch within(@Nullable Float text, @Nullable Float vector) {
-    return with(
-        new FusionOptions(
-            fusion.fusion(),
-            fusion.constant(),
-            fusion.textWeight(),
-            fusion.vectorWeight(),
-            fusion.candidates(),
-            text,
-            vector));
+  private TextMatch with(MatchQuery other) {
+    return new TextMatch(queryText, targetText, other, fusion);
   }
 
   private TextMatch with(FusionOptions other) {
-    return new TextMatch(queryText, targetText, operator, other);
+    return new TextMatch(queryText, targetText, match, other);
   }
 
   String queryText() {
@@ -120,7 +101,7 @@ public final class TextMatch {
   }
 
   KeywordOptions fused() {
-    return new KeywordOptions(null, operator, fusion);
+    return options(fusion);
   }
 
   KeywordOptions alone() {
@@ -130,6 +111,11 @@ public final class TextMatch {
           "a fusion, weights or candidates in a join without vectors, or a limit of one ranking;"
               + " name the vector columns of both sides, or leave these out");
     }
-    return new KeywordOptions(null, operator, null);
+    return options(null);
+  }
+
+  private KeywordOptions options(@Nullable FusionOptions hybrid) {
+    MatchKeys keys = MatchKeys.of(match);
+    return new KeywordOptions(null, keys.operator(), keys.prefix(), keys.fuzzy(), hybrid);
   }
 }

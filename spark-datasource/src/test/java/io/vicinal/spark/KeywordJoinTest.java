@@ -162,6 +162,17 @@ final class KeywordJoinTest {
         .isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"vec.worded", "worded_directory"})
+  void completesTheLastWord(String table) {
+    String search = "SELECT id FROM keyword_search('%s', 'w', 99, %s)";
+
+    assertThat(spark.rows(search.formatted(table, "fuzzy => true"))).isEmpty();
+    assertThat(spark.rows(search.formatted(table, "prefix => true")))
+        .isNotEmpty()
+        .hasSameElementsAs(spark.rows("SELECT id FROM worded_plain WHERE body LIKE 'w%'"));
+  }
+
   @Test
   void knnJoinAndEntityMatchingFollowRenamedColumns() {
     Dataset<Row> queries =

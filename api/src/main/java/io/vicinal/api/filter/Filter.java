@@ -1,8 +1,10 @@
 package io.vicinal.api.filter;
 
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.MatchQuery;
 import io.vicinal.api.TextAnalyzer;
 import io.vicinal.api.TextNormalization;
+import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.text.LikeMatcher;
 import java.util.List;
 import java.util.Optional;
@@ -133,8 +135,14 @@ public sealed interface Filter {
       Optional<TextAnalyzer> analyzer,
       Optional<TextNormalization> normalization)
       implements Filter {
-    /** Ignores whether the query asks for highlights. */
+    /** Ignores whether the query asks for highlights, and refuses one that expands its words. */
     public Match {
+      if (query.prefix() || query.fuzzy()) {
+        throw new VicinalException(
+            ErrorCode.INVALID_FILTER,
+            "Cannot filter by a prefix or fuzzy query, because its words depend on the other"
+                + " records; search with that query instead");
+      }
       query = query.plain();
     }
 

@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import org.apache.lucene.analysis.Analyzer;
+import org.apache.lucene.analysis.TokenStream;
 import org.apache.lucene.analysis.en.EnglishAnalyzer;
+import org.apache.lucene.analysis.tokenattributes.CharTermAttribute;
 import org.apache.lucene.document.Document;
 import org.apache.lucene.document.Field;
 import org.apache.lucene.document.NumericDocValuesField;
@@ -18,10 +20,15 @@ import org.apache.lucene.index.IndexWriterConfig;
 import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.NumericDocValues;
 import org.apache.lucene.index.ReaderUtil;
+import org.apache.lucene.index.Term;
 import org.apache.lucene.search.BooleanClause;
+import org.apache.lucene.search.BooleanQuery;
+import org.apache.lucene.search.FuzzyQuery;
 import org.apache.lucene.search.IndexSearcher;
+import org.apache.lucene.search.PrefixQuery;
 import org.apache.lucene.search.Query;
 import org.apache.lucene.search.ScoreDoc;
+import org.apache.lucene.search.TermQuery;
 import org.apache.lucene.search.TopScoreDocCollectorManager;
 import org.apache.lucene.store.Directory;
 import org.apache.lucene.store.FSDirectory;
@@ -62,13 +69,7 @@ final class LuceneText implements TextEngine {
     if (searcher == null) {
       searcher = new IndexSearcher(DirectoryReader.open(directory));
     }
-    QueryBuilder builder = new QueryBuilder(analyzer);
-    Query query =
-        switch (match.operator()) {
-          case ANY -> builder.createBooleanQuery(BODY, match.text());
-          case ALL -> builder.createBooleanQuery(BODY, match.text(), BooleanClause.Occur.MUST);
-          case PHRASE -> builder.createPhraseQuery(BODY, match.text());
-        };
+    Query query = match.prefix() || match.fuzzy() ? expanded(match) : plain(match);
     List<Long> ids = new ArrayList<>();
     if (query != null) {
       List<LeafReaderContext> leaves = searcher.getIndexReader().leaves();
@@ -80,6 +81,42 @@ final class LuceneText implements TextEngine {
       }
     }
     return ids;
+  }
+
+  private @Nullable Query plain(MatchQuery match) {
+    QueryBuilder builder = new QueryBuilder(analyzer);
+    return switch (match.operator()) {
+      case ANY -> builder.createBooleanQuery(BODY, match.text());
+      case ALL -> builder.createBooleanQuery(BODY, match.text(), BooleanClause.Occur.MUST);
+      case PHRASE -> builder.createPhraseQuery(BODY, match.text());
+    };
+  }
+
+  /** Lucene's queries with their default rewrites, and as many edits as Vicinal allows. */
+  private Query expanded(MatchQuery match) throws IOException {
+    List<String> terms = new ArrayList<>();
+    try (TokenStream tokens = analyzer.tokenStream(BODY, match.text())) {
+      CharTermAttribute term = tokens.getAttribute(CharTermAttribute.class);
+      tokens.reset();
+      while (tokens.incrementToken()) {
+        terms.add(term.toString());
+      }
+      tokens.end();
+    }
+    BooleanQuery.Builder query = new BooleanQuery.Builder();
+    for (int i = 0; i < terms.size(); i++) {
+      String word = terms.get(i);
+      Term term = new Term(BODY, word);
+      boolean isFuzzy =
+          match.fuzzy() && word.length() >= 4 && word.chars().noneMatch(Character::isDigit);
+      Query whole = isFuzzy ? new FuzzyQuery(term, word.length() < 8 ? 1 : 2) : new TermQuery(term);
+      query.add(
+          match.prefix() && i == terms.size() - 1 ? new PrefixQuery(term) : whole,
+          match.operator() == MatchQuery.Operator.ANY
+              ? BooleanClause.Occur.SHOULD
+              : BooleanClause.Occur.MUST);
+    }
+    return query.build();
   }
 
   @Override

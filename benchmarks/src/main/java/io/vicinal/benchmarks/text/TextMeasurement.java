@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -22,7 +23,8 @@ import java.util.stream.Stream;
  * <pre>
  * load FILE            its lines are the texts
  * any|all|phrase FILE  its lines are queries; answers in JSON the thread's CPU nanoseconds, and
- *                      the numbers of each query's ten best texts
+ *                      the numbers of each query's ten best texts. The operator may be followed
+ *                      by +prefix or +fuzzy
  * </pre>
  */
 public final class TextMeasurement {
@@ -53,8 +55,7 @@ public final class TextMeasurement {
       engine.load(lines.iterator());
       return "loaded";
     }
-    MatchQuery.Operator operator = MatchQuery.Operator.valueOf(command.toUpperCase(Locale.ROOT));
-    List<MatchQuery> queries = lines.map(text -> new MatchQuery(text, operator)).toList();
+    List<MatchQuery> queries = lines.map(text -> query(command, text)).toList();
     List<List<Long>> found = new ArrayList<>();
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     long start = threads.getCurrentThreadCpuTime();
@@ -62,5 +63,15 @@ public final class TextMeasurement {
       found.add(engine.search(query, K));
     }
     return "[" + (threads.getCurrentThreadCpuTime() - start) + ", " + found + "]";
+  }
+
+  private static MatchQuery query(String command, String text) {
+    List<String> words = List.of(command.toUpperCase(Locale.ROOT).split("\\+", -1));
+    return new MatchQuery(
+        text,
+        MatchQuery.Operator.valueOf(words.get(0)),
+        Optional.empty(),
+        words.contains("PREFIX"),
+        words.contains("FUZZY"));
   }
 }

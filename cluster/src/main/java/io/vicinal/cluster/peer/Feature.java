@@ -111,7 +111,10 @@ public enum Feature {
   SHARED_SEGMENTS(17),
 
   /** A text index normalizes its characters. */
-  TEXT_NORMALIZATION(17);
+  TEXT_NORMALIZATION(17),
+
+  /** Nodes find the variants of the words of prefix and fuzzy queries. */
+  TEXT_VARIANTS(17);
 
   /** The newest format version that this release supports. */
   public static final int NEWEST_VERSION = newest().version();

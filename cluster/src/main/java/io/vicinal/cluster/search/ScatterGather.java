@@ -115,7 +115,9 @@ final class ScatterGather implements HitSource {
         targets -> RemoteSearch.nearest(targets, batches, options));
   }
 
-  /** Every shard counts the terms. A timeout holds for each text, as it does for each query. */
+  /**
+   * Every open shard counts the terms. A timeout holds for each text, as it does for each query.
+   */
   private List<TextStatistics> termStatistics(List<FieldMatch> texts) {
     if (options.shardTimeout().isPresent() && texts.size() > 1) {
       return texts.stream().map(text -> termStatistics(List.of(text)).get(0)).toList();

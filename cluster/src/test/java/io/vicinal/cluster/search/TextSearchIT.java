@@ -13,8 +13,10 @@ import io.vicinal.api.ReadLevel;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchRequest;
+import io.vicinal.api.SearchResult;
 import io.vicinal.api.TextAnalyzer;
 import io.vicinal.api.TextField;
 import io.vicinal.api.VectorCollection;
@@ -48,6 +50,36 @@ class TextSearchIT {
     return Points.point(id).withAttributes(Map.of("n", id % 9, "body", texts.text()));
   }
 
+  /** The last word is unfinished, and has fewer completions than a shard proposes. */
+  private static MatchQuery withVariants(MatchQuery query) {
+    boolean isFuzzy = query.operator() != MatchQuery.Operator.PHRASE;
+    String text = (isFuzzy ? "Uberfuhrung" : "cat") + " internationalw1";
+    return new MatchQuery(text, query.operator(), query.highlight(), true, isFuzzy);
+  }
+
+  private static void assertRanksATenantAsIfItWereAlone(TestCluster cluster, List<String> nodes) {
+    cluster
+        .node("a")
+        .updateSchema(
+            "eight", List.of(new SchemaChange.SetProperty("text.body.statistics", Optional.of("partition"))));
+    VectorCollection alone = cluster.node("a").createCollection(CollectionSpec.of("alone", SCHEMA));
+    alone.upsert(
+        Points.all(cluster.node("a").collection("eight")).values().stream()
+            .filter(record -> record.attributes().get("n").equals(4L))
+            .toList());
+    SearchRequest request = SearchRequest.nearest("body", MatchQuery.of("x w1").withPrefix(), 20);
+    for (String node : nodes) {
+      SearchResult found =
+          cluster
+              .node(node)
+              .collection("eight")
+              .reading(LATEST)
+              .search(request.where(FilterParser.parse("n = 4")));
+
+      assertThat(found.neighbors()).hasSize(20).isEqualTo(alone.search(request).neighbors());
+    }
+  }
+
   @Test
   void eightShardsAfterUpdatesAndDeletesRankAsOneFreshShard(@TempDir Path folder) {
     List<String> nodes = List.of("a", "b", "c", "d");
@@ -67,6 +99,7 @@ class TextSearchIT {
         VectorCollection asked =
             cluster.node(nodes.get(trial % 4)).collection("eight").reading(LATEST);
         MatchQuery query = trial % 2 == 0 ? texts.query() : texts.query().highlighted();
+        query = trial % 5 == 1 ? withVariants(query) : query;
         SearchRequest request = SearchRequest.nearest("body", query, 20);
         request = trial % 3 == 0 ? request.where(FilterParser.parse("n = 4")) : request;
         request = trial % 7 == 0 ? request.where(FilterParser.parse("body MATCH 'x'")) : request;
@@ -86,6 +119,7 @@ class TextSearchIT {
       }
       assertThat(one.search(SearchRequest.nearest("body", MatchQuery.of("cat"), 20)).neighbors())
           .hasSize(20);
+      assertRanksATenantAsIfItWereAlone(cluster, nodes);
       Filter cats = FilterParser.parse("body MATCH 'ｃａｔｓ'");
       assertThat(one.count(Optional.of(cats))).as("in full-width letters").isPositive();
       assertThat(eight.deleteWhere(cats).deleted()).isEqualTo(one.count(Optional.of(cats)));

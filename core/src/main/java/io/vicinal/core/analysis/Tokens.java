@@ -1,9 +1,15 @@
 package io.vicinal.core.analysis;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.vicinal.api.TextAnalyzer;
 import io.vicinal.api.internal.rules.TextAnalysis;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import org.apache.lucene.analysis.TokenStream;
 import org.apache.lucene.analysis.tokenattributes.OffsetAttribute;
 import org.apache.lucene.analysis.tokenattributes.PositionIncrementAttribute;
@@ -21,7 +27,13 @@ public final class Tokens {
   /** The analyzers cut a word after 255 characters, and a stem may be a little longer. */
   public static final int MOST_TERM_BYTES = 2048;
 
+  /** Letters that continue a word in any script, and that no stemmer takes for an ending. */
+  private static final String NO_ENDING = "qwqw";
+
   private Tokens() {}
+
+  /** A term, and its position in a text. */
+  public record Token(String term, int position) {}
 
   /** Takes tokens. */
   @FunctionalInterface
@@ -92,6 +104,40 @@ public final class Tokens {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot analyze a text in memory", e);
     }
+  }
+
+  /** The tokens of a short text, such as a query. */
+  public static List<Token> of(TextAnalysis analysis, String text) {
+    List<Token> tokens = new ArrayList<>();
+    split(
+        analysis,
+        text,
+        (bytes, from, to, position) ->
+            tokens.add(new Token(new String(bytes, from, to - from, UTF_8), position)));
+    return tokens;
+  }
+
+  /**
+   * The last word of a text as the beginning of longer words: normalized like a term, but neither
+   * stemmed nor dropped as a stop word. It is empty if the text does not end within a word, or if
+   * the analyzer does not split it into words.
+   */
+  public static Optional<Token> unfinishedWord(TextAnalysis analysis, String text) {
+    // Stemmers also fold accents and double letters, which Analyzer.normalize leaves out.
+    List<Token> tokens = of(analysis, text + NO_ENDING);
+    Token last = tokens.isEmpty() ? new Token("", 0) : tokens.get(tokens.size() - 1);
+    int length = last.term().length() - NO_ENDING.length();
+    return length > 0 && last.term().endsWith(NO_ENDING)
+        ? Optional.of(new Token(last.term().substring(0, length), last.position()))
+        : Optional.empty();
+  }
+
+  /** Whether the terms of an analyzer are stems, which may be shorter than their words. */
+  public static boolean areStems(TextAnalyzer analyzer) {
+    return switch (analyzer) {
+      case STANDARD, WHITESPACE, BIGRAM, TRIGRAM, CJK, THAI -> false;
+      default -> true;
+    };
   }
 
   private static int length(BytesRef term) {

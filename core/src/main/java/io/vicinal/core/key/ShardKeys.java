@@ -7,12 +7,14 @@ import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.filter.FieldReference;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.NamedIds;
 import io.vicinal.arrow.ColumnValues;
 import io.vicinal.arrow.WriteBatches;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntToLongFunction;
 import java.util.stream.LongStream;
 import org.apache.arrow.vector.FieldVector;
@@ -101,9 +103,18 @@ public final class ShardKeys {
 
   /** The keys of all records that can pass a filter; empty where it allows any. */
   public Optional<LongStream> namedIn(Filter filter) {
-    return new NamedIds(hashed.idType(), hashed)
-        .in(filter)
-        .map(values -> values.stream().mapToLong(Keys::of));
+    return named(filter).map(values -> values.stream().mapToLong(Keys::of));
+  }
+
+  /** Selects the whole partitions whose records can pass a filter; empty where it allows any. */
+  public Optional<Filter> partitionsOf(Filter filter) {
+    return named(filter)
+        .map(values -> values.stream().map(id -> hashed.values(id).get(0)).toList())
+        .map(values -> new Filter.In(FieldReference.of(column().name()), values));
+  }
+
+  private Optional<Set<RecordId>> named(Filter filter) {
+    return new NamedIds(hashed.idType(), hashed).in(filter);
   }
 
   private Attribute column() {

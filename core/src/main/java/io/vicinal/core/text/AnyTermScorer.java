@@ -1,7 +1,6 @@
 package io.vicinal.core.text;
 
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -13,10 +12,6 @@ import java.util.List;
  * intersected.
  */
 final class AnyTermScorer {
-  /** A term that has many rows for what it can add is the first to become non-essential. */
-  private static final Comparator<ScoredTerm> CHEAPEST_TO_SKIP =
-      Comparator.comparingDouble(term -> term.bound / term.cursor.size());
-
   private final ScoredTerm[] terms;
   private final Window window;
   private final Intersection intersection;
@@ -71,7 +66,7 @@ final class AnyTermScorer {
 
   /** Puts the non-essential terms first, and says how many they are. */
   private int partition() {
-    Arrays.sort(terms, CHEAPEST_TO_SKIP);
+    Arrays.sort(terms, ScoredTerm.CHEAPEST_TO_SKIP);
     int skipped = 0;
     for (int i = 0; i < terms.length; i++) {
       ScoredTerm term = terms[i];

@@ -1,7 +1,5 @@
 package io.vicinal.core.text;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +12,7 @@ import org.roaringbitmap.RoaringBitmap;
  * <p>That takes a pass over these rows, and for each term one over its postings. So counts remember
  * the results of common terms, and those after a few more deletes only subtract from earlier ones.
  */
-final class LiveCounts {
+final class LiveCounts implements TermCounts {
   private static final int COMMON_ROWS = 1024;
   private static final int MOST_REMEMBERED = 1024;
 
@@ -72,16 +70,18 @@ final class LiveCounts {
         : new LiveCounts(index, rows);
   }
 
-  TextStatistics of(QueryTerms query) {
-    TermDictionary dictionary = index.dictionary();
-    List<Long> frequencies = new ArrayList<>();
-    for (QueryTerms.QueryTerm term : query.terms()) {
-      frequencies.add((long) dictionary.find(term.bytes()).map(this::rows).orElse(0));
-    }
-    return new TextStatistics(query.settings(), documents, tokens, frequencies);
+  @Override
+  public long documents() {
+    return documents;
   }
 
-  private int rows(Term term) {
+  @Override
+  public long tokens() {
+    return tokens;
+  }
+
+  @Override
+  public int rows(Term term) {
     if (documents == index.documents()) {
       return term.rows();
     }

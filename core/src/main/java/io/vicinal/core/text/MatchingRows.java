@@ -30,11 +30,15 @@ public record MatchingRows(QueryTerms query, List<TextIndex> indexes) {
   /** The rows, deleted or not, in a bitmap that is the caller's. */
   public RoaringBitmap find() {
     RoaringBitmap found = new RoaringBitmap();
+    List<WeightedTerm> unweighted =
+        query.terms().stream()
+            .map(term -> new WeightedTerm(term.bytes(), 0, term.positions()))
+            .toList();
     try (RequestMeter meter = RequestMeter.current().part()) {
       meter.take(PostingCursor.BYTES * query.terms().size());
       for (TextIndex index : indexes) {
         ScoredTerm[] terms =
-            query.termsIn(index, term -> 0).stream()
+            WeightedTerm.cursors(unweighted, index, query.needsAll()).stream()
                 .sorted(Comparator.comparingInt(term -> term.cursor.size()))
                 .toArray(ScoredTerm[]::new);
         if (!query.needsAll()) {

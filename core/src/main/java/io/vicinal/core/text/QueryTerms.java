@@ -1,21 +1,24 @@
 package io.vicinal.core.text;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.MatchQuery;
 import io.vicinal.api.TextField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.rules.TextAnalysis;
 import io.vicinal.core.analysis.Tokens;
-import java.nio.ByteBuffer;
+import io.vicinal.core.analysis.Tokens.Token;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntToDoubleFunction;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the distinct terms of a query, in the order of their first tokens. Immutable.
+ * Holds the distinct terms of a query, in the order of their first tokens. An unfinished last word
+ * is a term of its own. Immutable.
  *
  * @param field that it searches
  * @param operator which rows match
@@ -26,11 +29,18 @@ public record QueryTerms(
   /** Each takes a cursor in each segment. */
   static final int MOST_TOKENS = 4096;
 
+  /** Each is looked up all over the dictionaries, and takes a cursor for each variant. */
+  static final int MOST_FUZZY_TERMS = 128;
+
   private static final long TOKEN_BYTES = 256;
 
-  /** A term, and its positions in the query. */
+  /**
+   * A term, and its positions in the query.
+   *
+   * @param pattern of its variants; null if it has none
+   */
   @SuppressWarnings("ArrayRecordComponent") // Never compared or printed.
-  record QueryTerm(byte[] bytes, List<Integer> positions) {}
+  record QueryTerm(byte[] bytes, List<Integer> positions, @Nullable WordPattern pattern) {}
 
   /**
    * Analyzes a query.
@@ -38,25 +48,56 @@ public record QueryTerms(
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if it has too many tokens
    */
   public static QueryTerms of(MatchQuery query, TextField field) {
-    Map<ByteBuffer, QueryTerm> terms = new LinkedHashMap<>();
-    int tokens =
-        Tokens.split(
-            TextAnalysis.of(field),
-            query.text(),
-            (bytes, from, to, position) -> {
-              byte[] term = Arrays.copyOfRange(bytes, from, to);
-              terms
-                  .computeIfAbsent(
-                      ByteBuffer.wrap(term), key -> new QueryTerm(term, new ArrayList<>()))
-                  .positions()
-                  .add(position);
-            });
-    if (tokens > MOST_TOKENS) {
+    TextAnalysis analysis = TextAnalysis.of(field);
+    List<Token> tokens = Tokens.of(analysis, query.text());
+    if (tokens.size() > MOST_TOKENS) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          "Cannot match a text of %d tokens; expected at most %d".formatted(tokens, MOST_TOKENS));
+          "Cannot match a text of %d tokens; expected at most %d"
+              .formatted(tokens.size(), MOST_TOKENS));
     }
-    return new QueryTerms(field, List.copyOf(terms.values()), query.operator(), settings(field));
+    Optional<Token> unfinished =
+        query.prefix() ? Tokens.unfinishedWord(analysis, query.text()) : Optional.empty();
+    Token last = tokens.isEmpty() ? unfinished.orElse(null) : tokens.get(tokens.size() - 1);
+    // After other words, a stop word is taken to be complete.
+    unfinished = unfinished.filter(word -> last != null && word.position() == last.position());
+    Map<String, List<Integer>> positions = new LinkedHashMap<>();
+    for (Token token : tokens) {
+      if (unfinished.isEmpty() || !token.equals(last)) {
+        positions.computeIfAbsent(token.term(), any -> new ArrayList<>()).add(token.position());
+      }
+    }
+    List<QueryTerm> terms = new ArrayList<>();
+    positions.forEach((term, places) -> terms.add(term(term, places, null, query, field)));
+    if (last != null && unfinished.isPresent()) {
+      terms.add(term(last.term(), List.of(last.position()), unfinished.get().term(), query, field));
+    }
+    if (query.fuzzy() && terms.size() > MOST_FUZZY_TERMS) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "Cannot match %d different terms with 'fuzzy'; expected at most %d, so shorten the text"
+              .formatted(terms.size(), MOST_FUZZY_TERMS));
+    }
+    return new QueryTerms(field, List.copyOf(terms), query.operator(), settings(field));
+  }
+
+  private static QueryTerm term(
+      String term,
+      List<Integer> positions,
+      @Nullable String prefix,
+      MatchQuery query,
+      TextField field) {
+    int edits = query.fuzzy() ? WordPattern.editsOf(term) : 0;
+    WordPattern pattern =
+        prefix == null && edits == 0
+            ? null
+            : new WordPattern(term, prefix, edits, Tokens.areStems(field.analyzer()));
+    return new QueryTerm(term.getBytes(UTF_8), positions, pattern);
+  }
+
+  /** Whether some term may have variants. */
+  boolean expands() {
+    return terms.stream().anyMatch(term -> term.pattern() != null);
   }
 
   /** About the heap that it takes, with a {@link TextMatcher}. */
@@ -67,22 +108,6 @@ public record QueryTerms(
   /** Whether a row matches only with all terms. */
   boolean needsAll() {
     return operator != MatchQuery.Operator.ANY;
-  }
-
-  /** New cursors of the terms that an index has; none if it lacks one that a row needs. */
-  List<ScoredTerm> termsIn(TextIndex index, IntToDoubleFunction weights) {
-    TermDictionary dictionary = index.dictionary();
-    List<ScoredTerm> found = new ArrayList<>();
-    for (int term = 0; term < terms.size(); term++) {
-      QueryTerm asked = terms.get(term);
-      float weight = (float) weights.applyAsDouble(term);
-      dictionary
-          .find(asked.bytes())
-          .map(
-              stored -> new ScoredTerm(new PostingCursor(index, stored), weight, asked.positions()))
-          .ifPresent(found::add);
-    }
-    return needsAll() && found.size() < terms.size() ? List.of() : found;
   }
 
   private static String settings(TextField field) {

@@ -1,9 +1,14 @@
 package io.vicinal.core.text;
 
+import java.util.Comparator;
 import java.util.List;
 
 /** Holds one term of a query during the search of an index. For one thread. */
 final class ScoredTerm {
+  /** A term that has many rows for what it can add is the first to become non-essential. */
+  static final Comparator<ScoredTerm> CHEAPEST_TO_SKIP =
+      Comparator.comparingDouble(term -> term.bound / term.cursor.size());
+
   final PostingCursor cursor;
   final float weight;
 

@@ -1,5 +1,7 @@
 package io.vicinal.core.text;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.vicinal.core.analysis.Tokens;
 import io.vicinal.core.io.RandomInput;
 import java.nio.ByteBuffer;
@@ -78,16 +80,51 @@ final class TermDictionary {
     return Arrays.copyOf(bytes, length);
   }
 
+  /** The present term, decoded. */
+  String text() {
+    return new String(bytes, 0, length, UTF_8);
+  }
+
   Term term() {
     return term;
   }
 
+  /** Whether the present term begins with some bytes. */
+  boolean startsWith(byte[] start) {
+    return length >= start.length && Arrays.equals(bytes, 0, start.length, start, 0, start.length);
+  }
+
   Optional<Term> find(byte[] wanted) {
+    return seekCeiling(wanted) && compareTo(wanted) == 0 ? Optional.of(term) : Optional.empty();
+  }
+
+  /** Goes to the first term that is not less than some bytes, and says whether there is one. */
+  boolean seekCeiling(byte[] wanted) {
+    seek(lastBlockBy(wanted, 0, blocks - 1));
+    return scanTo(wanted);
+  }
+
+  /** As {@link #seekCeiling}, for bytes that are greater than the present term and often near. */
+  boolean advance(byte[] wanted) {
     long prefix = prefix(wanted);
-    long low = 0;
-    for (long high = blocks - 1; low < high; ) {
+    if (nextBlock < blocks && Long.compareUnsigned(firstBytes(nextBlock), prefix) <= 0) {
+      long low = nextBlock - 1;
+      long step = 2;
+      while (low + step < blocks && Long.compareUnsigned(firstBytes(low + step), prefix) <= 0) {
+        step *= 2;
+      }
+      seek(lastBlockBy(wanted, low, Math.min(low + step, blocks) - 1));
+    }
+    return scanTo(wanted);
+  }
+
+  /** The last block of a range whose first term is not greater than some bytes, or its first. */
+  private long lastBlockBy(byte[] wanted, long first, long last) {
+    long prefix = prefix(wanted);
+    long low = first;
+    for (long high = last; low < high; ) {
       long middle = (low + high + 1) >>> 1;
-      int order = Long.compareUnsigned(file.getLong(index + middle * INDEX_ENTRY_BYTES), prefix);
+      int order = Long.compareUnsigned(firstBytes(middle), prefix);
       if (order == 0) {
         seek(middle);
         order = next() ? compareTo(wanted) : 1;
@@ -98,14 +135,20 @@ final class TermDictionary {
         high = middle - 1;
       }
     }
-    seek(low);
+    return low;
+  }
+
+  private long firstBytes(long block) {
+    return file.getLong(index + block * INDEX_ENTRY_BYTES);
+  }
+
+  private boolean scanTo(byte[] wanted) {
     while (next()) {
-      int order = compareTo(wanted);
-      if (order >= 0 || left == 0) {
-        return order == 0 ? Optional.of(term) : Optional.empty();
+      if (compareTo(wanted) >= 0) {
+        return true;
       }
     }
-    return Optional.empty();
+    return false;
   }
 
   private void seek(long block) {
@@ -113,7 +156,8 @@ final class TermDictionary {
     left = 0;
   }
 
-  private int compareTo(byte[] other) {
+  /** Compares the present term with some bytes. */
+  int compareTo(byte[] other) {
     return Arrays.compareUnsigned(bytes, 0, length, other, 0, other.length);
   }
 

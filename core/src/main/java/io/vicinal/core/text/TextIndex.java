@@ -1,6 +1,7 @@
 package io.vicinal.core.text;
 
 import io.vicinal.core.io.BlockFile;
+import io.vicinal.core.vector.MarkedRows;
 import java.util.Arrays;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -130,7 +131,13 @@ public final class TextIndex {
     LiveCounts last = lastCounts;
     LiveCounts counts = last == null ? new LiveCounts(this, dead) : last.without(dead);
     lastCounts = counts;
-    return counts.of(query);
+    return counts.of(query, dictionary());
+  }
+
+  /** The statistics of a query's tokens in some rows of a segment. */
+  public TextStatistics statistics(QueryTerms query, MarkedRows rows) {
+    MarkedCounts counts = MarkedCounts.of(this, rows);
+    return counts.documents() == 0 ? TextStatistics.NONE : counts.of(query, dictionary());
   }
 
   /** Its terms for a merge, which gives each row a new number, or −1 to leave it out. */

@@ -1,5 +1,7 @@
 package io.vicinal.core.text;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.vicinal.api.Highlight;
 import io.vicinal.api.MatchQuery.Operator;
 import io.vicinal.api.internal.request.RequestMeter;
@@ -12,6 +14,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,21 +28,27 @@ public final class TextMatcher {
   private static final int TOKENS_BETWEEN_CHECKS = 1024;
 
   private final QueryTerms query;
-  private final Map<ByteBuffer, Integer> numbers = new HashMap<>();
+
+  /** The terms without variants, each with a set of its number alone. */
+  private final Map<ByteBuffer, BitSet> numbers = new HashMap<>();
 
   /** The tokens of a phrase, the last first; none for the other operators. */
   private final List<PhraseToken> phrase = new ArrayList<>();
 
   private record PhraseToken(int term, int position) {}
 
-  /** A token of a text that has a term of the query. */
-  private record Token(int term, int position, int start) {}
+  /** A token of a text, with the terms of the query that it matches. */
+  private record Token(BitSet terms, int position, int start) {}
 
   /** A matcher of the query's terms. */
   public TextMatcher(QueryTerms query) {
     this.query = query;
     for (int term = 0; term < query.terms().size(); term++) {
-      numbers.put(ByteBuffer.wrap(query.terms().get(term).bytes()), term);
+      if (query.terms().get(term).pattern() == null) {
+        BitSet number = new BitSet();
+        number.set(term);
+        numbers.put(ByteBuffer.wrap(query.terms().get(term).bytes()), number);
+      }
       if (query.operator() == Operator.PHRASE) {
         for (int position : query.terms().get(term).positions()) {
           phrase.add(new PhraseToken(term, position));
@@ -54,16 +65,25 @@ public final class TextMatcher {
 
   /** Whether a text matches. */
   public boolean matches(String text) {
-    return new Pass(0).matches(text);
+    return new Pass(0, term -> true).matches(text);
   }
 
   /**
    * The first {@value Highlight#MAX_PER_TEXT} terms or phrases in a text, by their chars and joined
    * where they overlap or touch. A text that does not match has none.
+   *
+   * <p>The frequencies of the variants are not known here, so all variants are marked. The
+   * exception is a mere beginning of a word, which is marked only if the text has nothing nearer to
+   * that word.
    */
   public List<Highlight> highlights(String text) {
-    Pass pass = new Pass(Highlight.MAX_PER_TEXT);
-    return pass.matches(text) ? pass.ranges : List.of();
+    Pass near = new Pass(Highlight.MAX_PER_TEXT, term -> false);
+    List<Highlight> ranges = near.matches(text) ? near.ranges : List.of();
+    if (near.patterns.keySet().stream().allMatch(near.seen::get)) {
+      return ranges;
+    }
+    Pass withStems = new Pass(Highlight.MAX_PER_TEXT, term -> !near.seen.get(term));
+    return withStems.matches(text) ? withStems.ranges : List.of();
   }
 
   /** Reads the tokens of one text. */
@@ -73,14 +93,22 @@ public final class TextMatcher {
     private final List<Highlight> ranges = new ArrayList<>();
     private final BitSet seen = new BitSet();
 
+    /** The terms with variants, by their numbers. */
+    private final Map<Integer, Predicate<String>> patterns = new HashMap<>();
+
     /** The last tokens, by their positions modulo the length of the phrase. */
     private final @Nullable Token[] recent;
 
     private int tokens;
-    private int missing = query.operator() == Operator.ALL ? numbers.size() : 1;
     private boolean isFull;
 
-    Pass(int wanted) {
+    Pass(int wanted, IntPredicate takesStems) {
+      for (int term = 0; term < query.terms().size(); term++) {
+        WordPattern pattern = query.terms().get(term).pattern();
+        if (pattern != null) {
+          patterns.put(term, pattern.matcher(takesStems.test(term)));
+        }
+      }
       this.wanted = wanted;
       this.isFull = wanted == 0;
       this.recent =
@@ -91,11 +119,15 @@ public final class TextMatcher {
     }
 
     boolean matches(String text) {
-      if (numbers.isEmpty()) {
+      if (query.terms().isEmpty()) {
         return false;
       }
       Tokens.visit(TextAnalysis.of(query.field()), text, this);
-      return missing <= 0;
+      return isMatch();
+    }
+
+    private boolean isMatch() {
+      return seen.cardinality() >= (query.operator() == Operator.ALL ? query.terms().size() : 1);
     }
 
     @Override
@@ -103,17 +135,24 @@ public final class TextMatcher {
       if (tokens++ % TOKENS_BETWEEN_CHECKS == 0) {
         meter.requireWanted();
       }
-      Integer term = numbers.get(bytes);
-      if (term == null) {
+      BitSet terms = patterns.isEmpty() ? numbers.get(bytes) : withVariants(bytes);
+      if (terms == null) {
         return true;
       }
-      int from = phrase.isEmpty() ? start : startOfPhrase(new Token(term, position, start));
+      int from = phrase.isEmpty() ? start : startOfPhrase(new Token(terms, position, start));
       if (from >= 0) {
-        missing -= seen.get(term) ? 0 : 1;
-        seen.set(term);
+        seen.or(terms);
         mark(from, end);
       }
-      return missing > 0 || !isFull;
+      return !isFull || !isMatch();
+    }
+
+    private @Nullable BitSet withVariants(ByteBuffer bytes) {
+      BitSet terms = new BitSet();
+      Optional.ofNullable(numbers.get(bytes)).ifPresent(terms::or);
+      String token = UTF_8.decode(bytes.duplicate()).toString();
+      patterns.forEach((term, pattern) -> terms.set(term, pattern.test(token)));
+      return terms.isEmpty() ? null : terms;
     }
 
     /** The first char of the phrase that ends with a token; −1 if none does. */
@@ -124,7 +163,7 @@ public final class TextMatcher {
       for (PhraseToken expected : phrase) {
         int position = expected.position() + shift;
         Token found = position < 0 ? null : recent[position % recent.length];
-        if (found == null || found.position() != position || found.term() != expected.term()) {
+        if (found == null || found.position() != position || !found.terms().get(expected.term())) {
           return -1;
         }
         start = found.start();

@@ -4,6 +4,10 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds what BM25 needs to know of some live rows for one query. Those of segments and shards add
@@ -13,14 +17,31 @@ import java.util.List;
  * @param documents the rows that have a token
  * @param tokens of all these rows
  * @param frequencies for each of the query's {@linkplain QueryTerms terms}, the rows that have it
+ * @param variants for each of these terms, the others that it matches; null unless the query is a
+ *     prefix or fuzzy query
  */
-public record TextStatistics(String settings, long documents, long tokens, List<Long> frequencies) {
+public record TextStatistics(
+    String settings,
+    long documents,
+    long tokens,
+    List<Long> frequencies,
+    @Nullable List<List<Variant>> variants) {
   /** Those of no rows, for any query. */
-  public static final TextStatistics NONE = new TextStatistics("", 0, 0, List.of());
+  public static final TextStatistics NONE = new TextStatistics("", 0, 0, List.of(), null);
 
-  /** Copies the list. */
+  /** The most variants of a word that a search uses. */
+  static final int SEARCHED_VARIANTS = 50;
+
+  /** The most that a segment or a shard counts. Up to so many, the choice is exact. */
+  static final int PROPOSED_VARIANTS = 250;
+
+  /** A word is taken for a stem with a broken ending only if the stem is so much more frequent. */
+  private static final int STEM_ODDS = 100;
+
+  /** Copies the lists. */
   public TextStatistics {
     frequencies = List.copyOf(frequencies);
+    variants = variants == null ? null : List.copyOf(variants);
   }
 
   /** Those of these rows and others. */
@@ -33,11 +54,52 @@ public record TextStatistics(String settings, long documents, long tokens, List<
     for (int term = 0; term < frequencies.size(); term++) {
       sums.add(frequency(term) + other.frequency(term));
     }
-    return new TextStatistics(settings, documents + other.documents, tokens + other.tokens, sums);
+    return new TextStatistics(
+        settings,
+        documents + other.documents,
+        tokens + other.tokens,
+        sums,
+        eachTerm(term -> Variant.sum(variants(term), other.variants(term))));
+  }
+
+  /** These statistics of one shard, with only the variants that the shard proposes. */
+  public TextStatistics proposed() {
+    return withBest(PROPOSED_VARIANTS, (term, variant) -> true);
+  }
+
+  /** These statistics of all shards, with only the variants that are searched, the best first. */
+  public TextStatistics chosen() {
+    return withBest(
+        SEARCHED_VARIANTS,
+        (term, variant) ->
+            variant.kind() != Variant.Kind.STEM || variant.rows() > STEM_ODDS * frequency(term));
+  }
+
+  private TextStatistics withBest(int most, BiPredicate<Integer, Variant> isWanted) {
+    return new TextStatistics(
+        settings,
+        documents,
+        tokens,
+        frequencies,
+        eachTerm(
+            term ->
+                variants(term).stream()
+                    .filter(variant -> isWanted.test(term, variant))
+                    .sorted(Variant.BEST_FIRST)
+                    .limit(most)
+                    .toList()));
+  }
+
+  private @Nullable List<List<Variant>> eachTerm(IntFunction<List<Variant>> ofTerm) {
+    return variants == null ? null : IntStream.range(0, variants.size()).mapToObj(ofTerm).toList();
   }
 
   long frequency(int term) {
     return documents == 0 ? 0 : frequencies.get(term);
+  }
+
+  List<Variant> variants(int term) {
+    return variants == null ? List.of() : variants.get(term);
   }
 
   void requireSettings(String expected) {

@@ -163,7 +163,7 @@ class TextFormatTest {
     TextIndex index = indexes.covering("body", column(texts.subList(0, 3)), budget).get(0);
 
     assertThat(index.statistics(cat, 3, RoaringBitmap.bitmapOf(0)))
-        .isEqualTo(new TextStatistics(cat.settings(), 2, 3, List.of(1L)));
+        .isEqualTo(new TextStatistics(cat.settings(), 2, 3, List.of(1L), null));
     assertThat(budget.used(MemoryPart.ATTRIBUTES)).isEqualTo(index.bytes());
     indexes.close();
     assertThat(indexes.covering("body", column(texts), budget)).hasSize(1);

@@ -5,6 +5,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.KeywordOptions;
 import io.vicinal.protocol.search.FusedDocument.FusionName;
 import io.vicinal.protocol.search.FusionOptions;
+import io.vicinal.protocol.search.MatchKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,10 @@ final class TextKeys {
       ConfigOptions.key("text-field").stringType().noDefaultValue();
   private static final ConfigOption<Operator> OPERATOR =
       ConfigOptions.key("operator").enumType(Operator.class).noDefaultValue();
+  private static final ConfigOption<Boolean> PREFIX =
+      ConfigOptions.key("prefix").booleanType().defaultValue(false);
+  private static final ConfigOption<Boolean> FUZZY =
+      ConfigOptions.key("fuzzy").booleanType().defaultValue(false);
   private static final ConfigOption<FusionName> FUSION =
       ConfigOptions.key("fusion").enumType(FusionName.class).noDefaultValue();
   private static final ConfigOption<Integer> CONSTANT =
@@ -48,7 +53,9 @@ final class TextKeys {
           .toList();
 
   static final List<String> ALL =
-      Stream.concat(Stream.of(FIELD.key(), OPERATOR.key()), OF_FUSION.stream()).toList();
+      Stream.concat(
+              Stream.of(FIELD.key(), OPERATOR.key(), PREFIX.key(), FUZZY.key()), OF_FUSION.stream())
+          .toList();
 
   private TextKeys() {}
 
@@ -76,7 +83,12 @@ final class TextKeys {
     Configuration keys = Configuration.fromMap(map);
     try {
       KeywordOptions keywords =
-          new KeywordOptions(keys.get(FIELD), keys.get(OPERATOR), hybrid ? fusion(keys) : null);
+          new KeywordOptions(
+              keys.get(FIELD),
+              keys.get(OPERATOR),
+              MatchKeys.flag(keys.get(PREFIX)),
+              MatchKeys.flag(keys.get(FUZZY)),
+              hybrid ? fusion(keys) : null);
       return Optional.of(new TextSearch(keywords, hybrid && shape == QueryShape.TEXT));
     } catch (VicinalException | IllegalArgumentException e) {
       throw new ValidationException("in the map of a search: " + e.getMessage(), e);

@@ -155,6 +155,16 @@ final class TextJoinsTest {
         .containsExactly(Row.of("a1"));
   }
 
+  @Test
+  void findsMisspelledAndUnfinishedWords() {
+    String search = "SELECT id FROM TABLE(search_now(%s, 'strom wh', 9))";
+    String keys = ", 'operator': 'all', 'prefix': 'true'";
+
+    assertThat(rows(search.formatted(map(keys)))).isEmpty();
+    assertThat(rows(search.formatted(map(keys + ", 'fuzzy': 'true'"))))
+        .containsExactly(Row.of("a1"));
+  }
+
   @ParameterizedTest
   @Tag("layer")
   @ValueSource(strings = {"search_now", "search_later"})

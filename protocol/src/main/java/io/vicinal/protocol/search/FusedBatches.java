@@ -62,7 +62,7 @@ public final class FusedBatches {
         new HighlightColumn(
             collection,
             request.branches().stream()
-                .filter(branch -> MatchKeys.highlight(branch.query()) != null)
+                .filter(branch -> MatchKeys.of(branch.query()).highlight() != null)
                 .map(FusedBranch::vectorField)
                 .distinct()
                 .toList());

@@ -50,6 +50,8 @@ import org.jspecify.annotations.Nullable;
  * @param textField where it is matched; the only column with a text index if absent
  * @param vectorField where its vector is searched; the only field with a model if absent
  * @param operator which records match it; those with any term if absent
+ * @param prefix whether its last word also matches longer words; it does not if absent
+ * @param fuzzy whether its words also match with typing errors; they do not if absent
  * @param textMaxDistance the largest distance in the keyword branch of that text; any if absent
  * @param vectorMaxDistance the same in its vector branch
  * @param groupBy the attribute whose values neighbours are grouped by; they are not if absent
@@ -70,6 +72,8 @@ public record FusedDocument(
     @Nullable String textField,
     @Nullable String vectorField,
     @Nullable Operator operator,
+    @Nullable Boolean prefix,
+    @Nullable Boolean fuzzy,
     @Nullable Float textMaxDistance,
     @Nullable Float vectorMaxDistance,
     @Nullable String groupBy,
@@ -82,10 +86,14 @@ public record FusedDocument(
     }
     if (branches != null) {
       branches = Required.elements(branches, "branches");
-      if (textField != null || vectorField != null || MatchKeys.isChosen(operator)) {
+      if (textField != null || vectorField != null) {
         throw refused(
-            "key 'textField', 'vectorField' or 'operator' beside 'branches'; expected 'field' and"
-                + " 'operator' in each branch");
+            "key 'textField' or 'vectorField' beside 'branches'; expected 'field' in each branch");
+      }
+      Optional<String> misplaced = new MatchKeys(operator, prefix, fuzzy, null).firstChosen();
+      if (misplaced.isPresent()) {
+        throw refused(
+            "key '%s' beside 'branches'; expected it in a branch".formatted(misplaced.get()));
       }
       if (textMaxDistance != null || vectorMaxDistance != null) {
         throw refused(
@@ -114,6 +122,8 @@ public record FusedDocument(
         request.filter().map(FilterText::toSql).orElse(null),
         request.mode(),
         request.projection(),
+        null,
+        null,
         null,
         null,
         null,
@@ -182,32 +192,9 @@ public record FusedDocument(
     String matched = textField == null ? DefaultFields.hybridText(schema) : textField;
     String embedded = vectorField == null ? DefaultFields.hybridVector(schema) : vectorField;
     return List.of(
-        new BranchDocument(
-            matched,
-            null,
-            null,
-            null,
-            query,
-            operator,
-            null,
-            null,
-            null,
-            null,
-            null,
-            textMaxDistance),
-        new BranchDocument(
-            embedded,
-            null,
-            null,
-            query,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            vectorMaxDistance));
+        BranchDocument.matching(
+            matched, query, new MatchKeys(operator, prefix, fuzzy, null), textMaxDistance),
+        BranchDocument.embedding(embedded, query, vectorMaxDistance));
   }
 
   private static VicinalException refused(String message) {
@@ -231,6 +218,8 @@ public record FusedDocument(
    * @param text what the field's model makes the vector of
    * @param match a text whose terms are searched in a text field, in place of a vector
    * @param operator which records match it; those with any term if absent
+   * @param prefix whether its last word also matches longer words; it does not if absent
+   * @param fuzzy whether its words also match with typing errors; they do not if absent
    * @param highlight the unit of the offsets of its matches; none are returned if absent
    * @param candidates how many neighbours the branch finds; the larger of 100 and k if absent, but
    *     no more than its share of what all branches may find
@@ -246,6 +235,8 @@ public record FusedDocument(
       @Nullable String text,
       @Nullable String match,
       @Nullable Operator operator,
+      @Nullable Boolean prefix,
+      @Nullable Boolean fuzzy,
       @Nullable OffsetUnit highlight,
       @Nullable Integer candidates,
       @Nullable Double weight,
@@ -260,20 +251,47 @@ public record FusedDocument(
           != 1) {
         throw refused("expected exactly one of the keys 'match', 'text', 'vector' and 'sparse'");
       }
-      MatchKeys.check(match, operator, highlight);
+      new MatchKeys(operator, prefix, fuzzy, highlight).check(match);
       EffortKeys.check(ef, recallTarget);
+    }
+
+    static BranchDocument matching(
+        String field, String text, MatchKeys keys, @Nullable Float farthest) {
+      return new BranchDocument(
+          field,
+          null,
+          null,
+          null,
+          text,
+          keys.operator(),
+          keys.prefix(),
+          keys.fuzzy(),
+          null,
+          null,
+          null,
+          null,
+          null,
+          farthest);
+    }
+
+    static BranchDocument embedding(String field, String text, @Nullable Float farthest) {
+      return new BranchDocument(
+          field, null, null, text, null, null, null, null, null, null, null, null, null, farthest);
     }
 
     static BranchDocument of(FusedBranch branch) {
       QueryVector query = branch.query();
+      MatchKeys keys = MatchKeys.of(query);
       return new BranchDocument(
           FieldChoice.sent(branch.vectorField(), query),
           query instanceof DenseVector dense ? RecordCodec.encodeVector(dense) : null,
           query instanceof SparseVector one ? SparseDocument.of(one) : null,
           query instanceof TextQuery embedded ? embedded.text() : null,
           MatchKeys.match(query),
-          MatchKeys.operator(query),
-          MatchKeys.highlight(query),
+          keys.operator(),
+          keys.prefix(),
+          keys.fuzzy(),
+          keys.highlight(),
           branch.candidates(),
           branch.weight(),
           EffortKeys.ef(branch.effort()),
@@ -301,7 +319,7 @@ public record FusedDocument(
         return of(owner, () -> new TextQuery(text));
       }
       if (match != null) {
-        return of(owner, () -> MatchKeys.query(match, operator, unit));
+        return of(owner, () -> new MatchKeys(operator, prefix, fuzzy, unit).query(match));
       }
       return sparse != null
           ? sparse.toVector(owner)

@@ -3,6 +3,7 @@ package io.vicinal.protocol.search;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.FusedBranch;
 import io.vicinal.api.FusedRequest;
+import io.vicinal.api.Fusion;
 import io.vicinal.api.MatchQuery;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.Selection;
@@ -77,6 +78,31 @@ public record FusionOptions(
           ErrorCode.INVALID_ARGUMENT,
           "the largest %s distance is %s; expected a finite number".formatted(branch, distance));
     }
+  }
+
+  /** These options with another fusion. */
+  public FusionOptions fusedBy(Fusion other) {
+    Integer rank = other instanceof Fusion.ReciprocalRank rrf ? rrf.constant() : null;
+    FusionName name = rank == null ? FusionName.WEIGHTED : FusionName.RRF;
+    return new FusionOptions(
+        name, rank, textWeight, vectorWeight, candidates, textMaxDistance, vectorMaxDistance);
+  }
+
+  /** These options with other weights. */
+  public FusionOptions withWeights(double text, double vector) {
+    return new FusionOptions(
+        fusion, constant, text, vector, candidates, textMaxDistance, vectorMaxDistance);
+  }
+
+  /** These options with another number of candidates. */
+  public FusionOptions withCandidates(int count) {
+    return new FusionOptions(
+        fusion, constant, textWeight, vectorWeight, count, textMaxDistance, vectorMaxDistance);
+  }
+
+  /** These options with other largest distances. */
+  public FusionOptions within(@Nullable Float text, @Nullable Float vector) {
+    return new FusionOptions(fusion, constant, textWeight, vectorWeight, candidates, text, vector);
   }
 
   /**

@@ -11,33 +11,28 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps the keys {@code match}, {@code operator} and {@code highlight} of a search or a branch to a
- * query, and back.
+ * Holds the keys of a search or a branch that say how its text is matched, and maps them to a query
+ * and back. Each is null if it is absent.
  */
-public final class MatchKeys {
-  private MatchKeys() {}
-
-  /** Refuses an operator or highlights without a text. */
-  public static void check(
-      @Nullable String match, @Nullable Operator operator, @Nullable OffsetUnit highlight) {
-    if (match == null && (isChosen(operator) || highlight != null)) {
-      throw new VicinalException(
-          ErrorCode.INVALID_ARGUMENT,
-          "key '%s' without the key 'match'; add it, or leave both out"
-              .formatted(isChosen(operator) ? "operator" : "highlight"));
-    }
+public record MatchKeys(
+    @Nullable Operator operator,
+    @Nullable Boolean prefix,
+    @Nullable Boolean fuzzy,
+    @Nullable OffsetUnit highlight) {
+  /** The keys of any query. Flags that are off are left out, since older nodes refuse the keys. */
+  public static MatchKeys of(SearchQuery query) {
+    return query instanceof MatchQuery terms
+        ? new MatchKeys(
+            terms.operator(),
+            flag(terms.prefix()),
+            flag(terms.fuzzy()),
+            terms.highlight().orElse(null))
+        : new MatchKeys(null, null, null, null);
   }
 
-  /** Whether an operator is another than the default, which generated clients always send. */
-  static boolean isChosen(@Nullable Operator operator) {
-    return operator != null && operator != Operator.ANY;
-  }
-
-  /** The query; any term matches unless an operator says otherwise. */
-  public static MatchQuery query(
-      String match, @Nullable Operator operator, @Nullable OffsetUnit highlight) {
-    return new MatchQuery(
-        match, Objects.requireNonNullElse(operator, Operator.ANY), Optional.ofNullable(highlight));
+  /** The key of a flag, which is absent unless the flag is on. */
+  public static @Nullable Boolean flag(boolean isOn) {
+    return isOn ? true : null;
   }
 
   /** The key {@code match} of any query. */
@@ -45,13 +40,37 @@ public final class MatchKeys {
     return query instanceof MatchQuery terms ? terms.text() : null;
   }
 
-  /** The key {@code operator} of any query. */
-  public static @Nullable Operator operator(SearchQuery query) {
-    return query instanceof MatchQuery terms ? terms.operator() : null;
+  /** Refuses these keys without a text. */
+  public void check(@Nullable String match) {
+    Optional<String> chosen = firstChosen();
+    if (match == null && chosen.isPresent()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "key '%s' without the key 'match'; add it, or leave both out".formatted(chosen.get()));
+    }
   }
 
-  /** The key {@code highlight} of any query. */
-  public static @Nullable OffsetUnit highlight(SearchQuery query) {
-    return query instanceof MatchQuery terms ? terms.highlight().orElse(null) : null;
+  /** The first key that differs from its default. Generated clients always send the defaults. */
+  Optional<String> firstChosen() {
+    if (operator != null && operator != Operator.ANY) {
+      return Optional.of("operator");
+    }
+    if (Boolean.TRUE.equals(prefix)) {
+      return Optional.of("prefix");
+    }
+    if (Boolean.TRUE.equals(fuzzy)) {
+      return Optional.of("fuzzy");
+    }
+    return Optional.ofNullable(highlight).map(any -> "highlight");
+  }
+
+  /** The query of a text; any term matches unless an operator says otherwise. */
+  public MatchQuery query(String match) {
+    return new MatchQuery(
+        match,
+        Objects.requireNonNullElse(operator, Operator.ANY),
+        Optional.ofNullable(highlight),
+        Boolean.TRUE.equals(prefix),
+        Boolean.TRUE.equals(fuzzy));
   }
 }

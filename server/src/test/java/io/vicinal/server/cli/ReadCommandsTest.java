@@ -122,6 +122,8 @@ class ReadCommandsTest {
   void marksMatchesAndSearchesByOneTextInBothWays() {
     assertThat(run("search", "--match=sharply fell", "--highlight").out())
         .contains("Stocks [fell]\\n[sharply]");
+    assertThat(run("search", "--match=stcoks sh", "--fuzzy", "--prefix", "--highlight").out())
+        .contains("[Stocks] fell\\n[sharply]");
     assertThat(run("search", "--match=barking", "--highlight", "--fields=id").out())
         .contains("6..11");
     assertThat(run("search", "--hybrid=barking puppy", "--field=v", "--highlight").out().lines())

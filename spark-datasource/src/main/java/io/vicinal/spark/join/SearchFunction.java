@@ -12,12 +12,13 @@ public enum SearchFunction {
       "table query_vector num_results vector_column filter max_distance distance_type exact ef"
           + " recall_target"),
   /** By BM25. */
-  KEYWORD_SEARCH("table query_text num_results text_column filter max_distance operator"),
+  KEYWORD_SEARCH(
+      "table query_text num_results text_column filter max_distance operator prefix fuzzy"),
   /** By a fusion of the two. */
   HYBRID_SEARCH(
       "table query_text query_vector num_results text_column vector_column filter max_distance"
           + " operator fusion text_weight vector_weight candidates rrf_constant exact ef"
-          + " recall_target text_max_distance vector_max_distance");
+          + " recall_target text_max_distance vector_max_distance prefix fuzzy");
 
   private final String parameters;
 

@@ -27,9 +27,10 @@ public final class TextProperties {
   private static final String K1 = "k1";
   private static final String B = "b";
   private static final String NORMALIZATION = "normalization";
+  private static final String STATISTICS = "statistics";
 
   private static final Pattern NAME =
-      Pattern.compile("(?s)text\\..+\\.(analyzer|k1|b|normalization)");
+      Pattern.compile("(?s)text\\..+\\.(analyzer|k1|b|normalization|statistics)");
 
   private TextProperties() {}
 
@@ -63,7 +64,9 @@ public final class TextProperties {
 
   /** The names of the properties that may describe the index of a column. */
   public static List<String> names(String column) {
-    return Stream.of(ANALYZER, K1, B, NORMALIZATION).map(setting -> name(column, setting)).toList();
+    return Stream.of(ANALYZER, K1, B, NORMALIZATION, STATISTICS)
+        .map(setting -> name(column, setting))
+        .toList();
   }
 
   /** The name of the property that has the normalization of a column. */
@@ -75,11 +78,14 @@ public final class TextProperties {
     return "text." + column + "." + setting;
   }
 
-  /** The properties of a schema with this index in place of any other on its column. */
+  /**
+   * The properties of a schema with this index in place of any other on its column. The scope of
+   * the statistics stays, since a {@link TextField} does not name it.
+   */
   public static Map<String, String> with(CollectionSchema schema, TextField field) {
     requireText(schema, field.name());
     Map<String, String> properties = new HashMap<>(schema.layout().properties());
-    properties.keySet().removeAll(names(field.name()));
+    Stream.of(K1, B, NORMALIZATION).forEach(each -> properties.remove(name(field.name(), each)));
     properties.put(name(field.name(), ANALYZER), field.analyzer().label());
     if (field.k1() != TextField.DEFAULT_K1) {
       properties.put(name(field.name(), K1), Double.toString(field.k1()));
@@ -141,6 +147,25 @@ public final class TextProperties {
     return declared(schema).stream()
         .flatMap(column -> analysis(schema, column).stream())
         .anyMatch(each -> each.normalization() != TextNormalization.NONE);
+  }
+
+  /**
+   * Whether the searches of a column are scored by the statistics of the partitions that they name.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if the setting is wrong
+   */
+  public static boolean countsByPartition(CollectionSchema schema, String column) {
+    String name = name(column, STATISTICS);
+    String scope = schema.layout().properties().getOrDefault(name, "collection");
+    boolean isPartition = scope.equals("partition");
+    if (isPartition ? schema.partitionKey().isEmpty() : !scope.equals("collection")) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          ("Cannot match in '%s': its property '%s' is '%s'; expected 'collection', or 'partition'"
+                  + " in a collection with a partition key")
+              .formatted(column, name, Printable.of(scope)));
+    }
+    return isPartition;
   }
 
   /** See {@link CollectionSchema#textField}. */

@@ -1,7 +1,6 @@
 package io.vicinal.cluster.search.remote;
 
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.api.MatchQuery;
 import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.internal.schema.SchemaRef;
@@ -90,6 +89,8 @@ record PeerSearch(
 
     static Batch of(FieldMatch text, CollectionSchema schema) {
       SearchRequest request = SearchRequest.nearest(text.field(), text.query(), 1);
+      request =
+          text.counted(schema).flatMap(some -> text.filter()).map(request::where).orElse(request);
       return new Batch(options(request, schema), 1, 0, null, null, 1, null);
     }
 
@@ -100,7 +101,7 @@ record PeerSearch(
     FieldMatch toMatch(CollectionSchema schema) {
       SearchRequest request = search.toRequest(schema, search.query(schema).orElseThrow());
       request.check(schema);
-      return new FieldMatch(request.vectorField(), (MatchQuery) request.query());
+      return FieldMatch.of(request).orElseThrow();
     }
 
     /**

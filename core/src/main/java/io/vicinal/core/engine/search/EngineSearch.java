@@ -206,7 +206,8 @@ public final class EngineSearch implements ShardSearcher, CheckedShard {
 
   @Override
   public TextStatistics termStatistics(FieldMatch match) {
-    return new ShardText(match, schema, budget).count(view.segments());
+    return new ShardText(match, schema, budget)
+        .count(view.segments(), match.counted(schema).map(some -> accepted(Optional.of(some))));
   }
 
   @Override

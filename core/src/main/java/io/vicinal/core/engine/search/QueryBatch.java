@@ -105,7 +105,7 @@ public record QueryBatch(
 
   /** The query of a batch that {@link #isText}. */
   FieldMatch match() {
-    return new FieldMatch(request.vectorField(), (MatchQuery) queries.get(0));
+    return new FieldMatch(request.vectorField(), (MatchQuery) queries.get(0), request.filter());
   }
 
   /** The same with the statistics of its text. */

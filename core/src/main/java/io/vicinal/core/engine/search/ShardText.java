@@ -10,6 +10,7 @@ import io.vicinal.core.text.TextIndex;
 import io.vicinal.core.text.TextSearch;
 import io.vicinal.core.text.TextStatistics;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Counts and searches the terms of one text query in the segments of a shard. For one thread. */
@@ -25,17 +26,22 @@ final class ShardText {
     this.budget = budget;
   }
 
-  /** The statistics of the live rows. */
-  TextStatistics count(List<SegmentView> segments) {
+  /** The statistics of the live rows, or of those among them that pass a filter. */
+  TextStatistics count(List<SegmentView> segments, Optional<AcceptedRows> counted) {
     TextStatistics sum = TextStatistics.NONE;
     for (SegmentView segment : segments) {
       if (segment.liveRows() > 0) {
+        SegmentMatches some = counted.map(rows -> rows.of(segment)).orElse(null);
         for (TextIndex index : indexes(segment)) {
-          sum = sum.plus(index.statistics(terms, segment.rows().count(), segment.deleted()));
+          sum =
+              sum.plus(
+                  some == null
+                      ? index.statistics(terms, segment.rows().count(), segment.deleted())
+                      : index.statistics(terms, some.live()));
         }
       }
     }
-    return sum;
+    return sum.proposed();
   }
 
   /** Makes the search of each segment, by the statistics of the collection. */

@@ -27,7 +27,8 @@ public final class TextScoring {
     }
     Iterator<TextStatistics> counted = termStatistics.apply(texts).iterator();
     List<QueryBatch> prepared = new ArrayList<>(batches);
-    prepared.replaceAll(batch -> lacksStatistics(batch) ? batch.scoredBy(counted.next()) : batch);
+    prepared.replaceAll(
+        batch -> lacksStatistics(batch) ? batch.scoredBy(counted.next().chosen()) : batch);
     return prepared;
   }
 

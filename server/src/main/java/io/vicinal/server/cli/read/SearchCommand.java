@@ -71,6 +71,18 @@ public final class SearchCommand extends ReadCommand {
   private @Nullable String operator;
 
   @Option(
+      names = "--prefix",
+      description =
+          "Let the last word of --match or --hybrid also match the words that begin with it.")
+  private boolean prefix;
+
+  @Option(
+      names = "--fuzzy",
+      description =
+          "Let the words of --match or --hybrid also match with one or two typing errors.")
+  private boolean fuzzy;
+
+  @Option(
       names = "--highlight",
       description =
           "Highlight the words that --match or --hybrid matched. With --json, the matches are given"
@@ -143,6 +155,12 @@ public final class SearchCommand extends ReadCommand {
             .putPOJO("fields", fields.projection());
     if (operator != null) {
       search.put("operator", operator);
+    }
+    if (prefix) {
+      search.put("prefix", true);
+    }
+    if (fuzzy) {
+      search.put("fuzzy", true);
     }
     if (highlight) {
       search.putPOJO("highlight", OffsetUnit.CODE_POINTS);

@@ -1,0 +1,102 @@
+package io.vicinal.core.text;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes the {@linkplain Variant variants} of one word of a prefix or fuzzy query.
+ *
+ * @param term the word's own term
+ * @param prefix what its completions begin with; null for a word that is complete
+ * @param edits by how many its variants may differ from the term
+ * @param hasStems whether the index has stems. The analyzer does not recognize an ending that is
+ *     unfinished or misspelled, so the beginnings of the word are then variants too
+ */
+record WordPattern(String term, @Nullable String prefix, int edits, boolean hasStems) {
+  private static final int LEAST_FOR_ONE_EDIT = 4;
+  private static final int LEAST_FOR_TWO_EDITS = 8;
+  private static final int SHORTEST_STEM = 3;
+  private static final int SHORTEST_EDITED_STEM = 5;
+
+  /** The edits of a fuzzy term. A number or a code with another digit means something else. */
+  static int editsOf(String term) {
+    int length = term.codePointCount(0, term.length());
+    if (length < LEAST_FOR_ONE_EDIT || term.codePoints().anyMatch(Character::isDigit)) {
+      return 0;
+    }
+    return length < LEAST_FOR_TWO_EDITS ? 1 : 2;
+  }
+
+  /** Gives an action the kind of each variant in a dictionary, which then stands at the variant. */
+  void forEach(TermDictionary dictionary, Consumer<Variant.Kind> action) {
+    EditDistance distance = new EditDistance(term, edits);
+    if (prefix != null) {
+      byte[] start = prefix.getBytes(UTF_8);
+      byte[] own = term.getBytes(UTF_8);
+      for (boolean hasTerm = dictionary.seekCeiling(start);
+          hasTerm && dictionary.startsWith(start);
+          hasTerm = dictionary.next()) {
+        if (dictionary.compareTo(own) != 0) {
+          action.accept(Variant.Kind.COMPLETION);
+        }
+      }
+    }
+    List<String> stems = stems();
+    if (edits > 0) {
+      distance.forEach(
+          dictionary,
+          other -> {
+            int found = distance.to(other);
+            if (found == 0 || isCompletion(other)) {
+              return;
+            }
+            if (found <= edits) {
+              action.accept(found == 1 ? Variant.Kind.ONE_EDIT : Variant.Kind.TWO_EDITS);
+            } else if (isEditedStem(other, distance) && !stems.contains(other)) {
+              action.accept(Variant.Kind.STEM);
+            }
+          });
+    }
+    for (String stem : stems) {
+      if (distance.to(stem) > edits && dictionary.find(stem.getBytes(UTF_8)).isPresent()) {
+        action.accept(Variant.Kind.STEM);
+      }
+    }
+  }
+
+  /** Tests for the word's own term and its variants, for one thread. */
+  Predicate<String> matcher(boolean withStems) {
+    EditDistance distance = new EditDistance(term, edits);
+    List<String> stems = stems();
+    return other ->
+        isCompletion(other)
+            || distance.to(other) <= edits
+            || (withStems && (stems.contains(other) || isEditedStem(other, distance)));
+  }
+
+  /** A typo within a stem can also change how much of the ending the stemmer removes. */
+  private boolean isEditedStem(String other, EditDistance distance) {
+    return hasStems
+        && edits > 0
+        && other.codePointCount(0, other.length()) >= SHORTEST_EDITED_STEM
+        && distance.toBeginning(other) == 1;
+  }
+
+  private boolean isCompletion(String other) {
+    return prefix != null && other.startsWith(prefix);
+  }
+
+  /** The beginnings of the word that have at least a third of its characters. */
+  private List<String> stems() {
+    int[] word = (prefix == null ? term : prefix).codePoints().toArray();
+    return IntStream.range(
+            Math.max(SHORTEST_STEM, (word.length + 2) / 3), hasStems ? word.length : 0)
+        .mapToObj(length -> new String(word, 0, length))
+        .toList();
+  }
+}
