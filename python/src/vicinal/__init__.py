@@ -18,7 +18,7 @@ from vicinal._database import Database, DroppedCollection, connect
 from vicinal._inference import Vector
 from vicinal._local import LocalDatabase, local
 from vicinal._result import Result
-from vicinal._search import Match, SearchOptions
+from vicinal._search import Match, Rerank, SearchOptions
 from vicinal._sql import literal
 from vicinal._tracing import tracing
 from vicinal._transaction import Transaction
@@ -55,6 +55,7 @@ __all__ = [
     "Match",
     "ModelChange",
     "NotFoundError",
+    "Rerank",
     "Result",
     "SearchOptions",
     "ServerError",

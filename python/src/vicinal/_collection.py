@@ -20,7 +20,7 @@ from vicinal._hybrid import HybridSearch
 from vicinal._inference import Vector, names
 from vicinal._result import Result
 from vicinal._schema_changes import Change, Column
-from vicinal._search import Match, Query, Search, SearchOptions, projection
+from vicinal._search import Match, Query, Rerank, Search, SearchOptions, projection, rerank_keys
 from vicinal._sql import checked_filter
 from vicinal._transaction import Transaction
 from vicinal._upload import Upload, WriteResult, fenced, warn_as_told
@@ -309,6 +309,7 @@ class Collection:
         group_by: str | None = None,
         group_size: int | None = None,
         max_distance: float | Mapping[str, float] | None = None,
+        rerank: Rerank | None = None,
     ) -> Result:
         """Fuses one search for each of several vector or text columns, best ``_score`` first.
 
@@ -323,6 +324,7 @@ class Collection:
                 hits, and the best ``_group_score`` comes first.
             max_distance: The largest distance in the search of each column. With one text, it is a
                 number, and limits the vector search.
+            rerank: The model that chooses among the best of the fused list.
         """
         search = HybridSearch(self._connection, self.name)
         keys = {
@@ -336,6 +338,7 @@ class Collection:
             "offset": offset or None,
             "groupBy": group_by,
             "groupSize": group_size,
+            "rerank": rerank_keys(rerank),
         }
         result = self._read("fused", search=_json.request(keys))
         search.require_same_models()

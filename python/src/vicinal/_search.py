@@ -53,6 +53,43 @@ class Match:
     fuzzy: bool = False
 
 
+@dataclass(frozen=True)
+class Rerank:
+    """A last stage of a search, in which a model on the node scores the best candidates.
+
+    ``_distance`` is then the negated score, and the ``_score`` of a hybrid search is the score.
+
+    Attributes:
+        model: The name of a folder in the node's directory ``reranking.models``.
+        column: The string column that the model reads.
+        query: What the texts are scored against. By default, the text that is searched for.
+        candidates: How many records or groups are scored; by default, 50.
+        min_score: The lowest score that is returned.
+    """
+
+    model: str
+    column: str
+    query: str | None = None
+    candidates: int | None = None
+    min_score: float | None = None
+
+
+def rerank_keys(rerank: Rerank | None) -> dict[str, object] | None:
+    if rerank is None:
+        return None
+    if not isinstance(rerank, Rerank):
+        raise InvalidInputError(f"rerank is {rerank!r:.40}; expected a Rerank(model, column)")
+    return _json.request(
+        {
+            "model": rerank.model,
+            "field": rerank.column,
+            "query": rerank.query,
+            "candidates": rerank.candidates,
+            "minScore": rerank.min_score,
+        }
+    )
+
+
 def query_keys(query: Query) -> dict[str, object]:
     """The keys of a search or a branch that hold one query."""
     if isinstance(query, Match):
@@ -83,6 +120,7 @@ class SearchOptions(TypedDict, total=False):
         group_by: An attribute or path. Then k counts values, each with up to group_size hits.
         mmr: Maximal marginal relevance's lambda: 1 ranks by distance, and 0 by diversity.
         mmr_candidates: The neighbors that it picks from; by default 5 k, from 20 to 1,000.
+        rerank: The model that chooses among the best neighbors.
     """
 
     filter: str | Sequence[str | None] | None
@@ -97,6 +135,7 @@ class SearchOptions(TypedDict, total=False):
     group_size: int | None
     mmr: float | None
     mmr_candidates: int | None
+    rerank: Rerank | None
 
 
 def is_single(query: Query) -> bool:
@@ -329,5 +368,6 @@ def _document(k: int, options: SearchOptions) -> dict[str, Any]:
             "groupBy": options.get("group_by"),
             "groupSize": options.get("group_size"),
             "mmr": mmr or None,
+            "rerank": rerank_keys(options.get("rerank")),
         }
     )

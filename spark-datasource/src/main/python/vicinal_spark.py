@@ -123,19 +123,32 @@ def near_duplicates(rows, vector, *, within, id="id", **search):
 
 @_searching
 def match_entities(left, right, left_vector=None, right_vector=None, *, left_id="id", right_id="id",
-                   keep="candidates", left_text=None, right_text=None, **search):
+                   keep="candidates", left_text=None, right_text=None, rerank=None,
+                   rerank_texts=None, **search):
     """Pairs of `left_id` and `right_id`, with their `distance`.
 
     `keep` is "candidates" for each left row with its neighbours, "mutual_best" for those of them
     that are the best of both their rows, or "one_to_one" to take them from the nearest on, each
     unless one of its rows is taken. `left_text` is matched with `right_text`, which is the same
     unless given.
+
+    `rerank` is the folder of a model that scores each candidate, whose `distance` is then the
+    negated score. The model reads `left_text` and `right_text`, or else `rerank_texts`, which is a
+    column of both sides or a pair of columns.
     """
     session = left.sparkSession
     matching = _applications(session).EntityMatching.of(
         left._jdf, _key(left_id), *_given(left_vector))
     matching = _with(matching, right._jdf, _key(right_id), *_given(right_vector or left_vector))
     matching = _matching(_jvm(session), matching, left_text, right_text, search)
+    if rerank is not None:
+        texts = rerank_texts or (left_text, right_text or left_text)
+        texts = (texts, texts) if isinstance(texts, str) else tuple(texts)
+        if len(texts) != 2 or None in texts:
+            raise ValueError(f"rerank with the texts {texts}; expected rerank_texts or left_text")
+        matching = matching.rerankedBy(os.fspath(rerank), *texts)
+    elif rerank_texts is not None:
+        raise ValueError("rerank_texts without rerank; expected the folder of a model")
     matching = matching.searching(_neighborhood(session, **search))
     return DataFrame(getattr(matching, _chosen("keep", keep, _MATCHES))(), session)
 

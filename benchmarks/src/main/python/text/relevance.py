@@ -61,6 +61,12 @@ def _gain(ranks: Iterable[int]) -> float:
     return sum(1 / math.log2(rank + 2) for rank in ranks)
 
 
+def ndcg(found: Iterable[object], wanted: set[object]) -> float:
+    """The nDCG@10 of one ranking of at most ten ids."""
+    ranks = (rank for rank, each in enumerate(found) if each in wanted)
+    return _gain(ranks) / _gain(range(min(engines.K, len(wanted))))
+
+
 def misspelled(texts: Iterable[str]) -> list[str]:
     """Each text with one edit in one of its words of four letters or more, if it has any."""
     chance = random.Random(1)
@@ -93,9 +99,7 @@ def _ndcg(analyzer: str, corpus: Rows, queries: Rows, judged: Rows, work: pathli
             _, found = engine.search(operator, asked)
             total = 0.0
             for query, lines in zip(queries, found, strict=True):
-                wanted = relevant[query["id"]]
-                ranks = (rank for rank, line in enumerate(lines) if corpus[line]["id"] in wanted)
-                total += _gain(ranks) / _gain(range(min(engines.K, len(wanted))))
+                total += ndcg((corpus[line]["id"] for line in lines), relevant[query["id"]])
             cells.append(f"{total / len(queries):.4f}")
     return cells
 

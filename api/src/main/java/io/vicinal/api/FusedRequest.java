@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  * @param mode approximate or exact, in every branch
  * @param projection which fields of the neighbours are returned
  * @param grouping see {@link #groupBy}; if it is present, k and the offset count groups
+ * @param rerank the model that chooses among the best of the fused list; none does if empty
  */
 public record FusedRequest(
     List<FusedBranch> branches,
@@ -32,7 +33,8 @@ public record FusedRequest(
     Optional<Filter> filter,
     SearchMode mode,
     Projection projection,
-    Optional<Grouping> grouping) {
+    Optional<Grouping> grouping,
+    Optional<Rerank> rerank) {
   /** The fewest branches: fewer have nothing to fuse. */
   public static final int MIN_BRANCHES = 2;
 
@@ -61,6 +63,9 @@ public record FusedRequest(
     // It knows the ranges of the two, and what they may be together.
     Selection.nearest(k).withOffset(offset);
     requireOneUnit(branches);
+    if (rerank.isPresent()) {
+      rerank.get().checkPage(offset + k, grouping);
+    }
   }
 
   /** A request that does not group. */
@@ -72,7 +77,7 @@ public record FusedRequest(
       Optional<Filter> filter,
       SearchMode mode,
       Projection projection) {
-    this(branches, fusion, k, offset, filter, mode, projection, Optional.empty());
+    this(branches, fusion, k, offset, filter, mode, projection, Optional.empty(), Optional.empty());
   }
 
   /** The k best by reciprocal ranks, without a filter, with ids only. */
@@ -143,18 +148,18 @@ public record FusedRequest(
 
   /** This request with other branches. */
   public FusedRequest withBranches(List<FusedBranch> others) {
-    return new FusedRequest(others, fusion, k, offset, filter, mode, projection, grouping);
+    return new FusedRequest(others, fusion, k, offset, filter, mode, projection, grouping, rerank);
   }
 
   /** This request with another fusion. */
   public FusedRequest by(Fusion other) {
-    return new FusedRequest(branches, other, k, offset, filter, mode, projection, grouping);
+    return new FusedRequest(branches, other, k, offset, filter, mode, projection, grouping, rerank);
   }
 
   /** This request among the records that pass the filter. */
   public FusedRequest where(Filter condition) {
     return new FusedRequest(
-        branches, fusion, k, offset, Optional.of(condition), mode, projection, grouping);
+        branches, fusion, k, offset, Optional.of(condition), mode, projection, grouping, rerank);
   }
 
   /**
@@ -162,7 +167,8 @@ public record FusedRequest(
    * candidates, so give them enough for the last page.
    */
   public FusedRequest offset(int better) {
-    return new FusedRequest(branches, fusion, k, better, filter, mode, projection, grouping);
+    return new FusedRequest(
+        branches, fusion, k, better, filter, mode, projection, grouping, rerank);
   }
 
   /**
@@ -185,17 +191,28 @@ public record FusedRequest(
         filter,
         mode,
         projection,
-        Optional.of(new Grouping(attribute, size)));
+        Optional.of(new Grouping(attribute, size)),
+        rerank);
+  }
+
+  /**
+   * This request for the k neighbours, or groups, that a model on the node scores best. The
+   * branches keep their candidates.
+   */
+  public FusedRequest rerank(Rerank stage) {
+    return new FusedRequest(
+        branches, fusion, k, offset, filter, mode, projection, grouping, Optional.of(stage));
   }
 
   /** This request in the given mode. */
   public FusedRequest in(SearchMode searchMode) {
-    return new FusedRequest(branches, fusion, k, offset, filter, searchMode, projection, grouping);
+    return new FusedRequest(
+        branches, fusion, k, offset, filter, searchMode, projection, grouping, rerank);
   }
 
   /** This request returning the given fields. */
   public FusedRequest returning(Projection fields) {
-    return new FusedRequest(branches, fusion, k, offset, filter, mode, fields, grouping);
+    return new FusedRequest(branches, fusion, k, offset, filter, mode, fields, grouping, rerank);
   }
 
   /** The searches whose neighbours are fused, in the order of the branches. */

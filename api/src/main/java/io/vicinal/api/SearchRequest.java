@@ -208,6 +208,11 @@ public record SearchRequest(
     return selecting(selection.diversifiedBy(new Mmr(lambda, candidates)));
   }
 
+  /** This request for the k neighbours, or groups, that a model on the node scores best. */
+  public SearchRequest rerank(Rerank stage) {
+    return selecting(selection.rerankedBy(stage));
+  }
+
   /**
    * Refuses a request that does not fit a schema. Whether its filter does is said by {@link
    * io.vicinal.api.filter.FilterBinding}.

@@ -13,13 +13,16 @@ import java.util.Optional;
  * @param grouping which neighbours form groups, and how many of each are returned; none do if empty
  * @param mmr how neighbours are chosen that differ from each other, where none are grouped; the
  *     nearest are returned if empty
+ * @param rerank the model that chooses among the neighbours that the other settings select; none
+ *     does if empty
  */
 public record Selection(
     int k,
     int offset,
     Optional<Float> maxDistance,
     Optional<Grouping> grouping,
-    Optional<Mmr> mmr) {
+    Optional<Mmr> mmr,
+    Optional<Rerank> rerank) {
   /** The largest k, and the largest sum of offset and k. */
   public static final int MAX_K = 100_000;
 
@@ -75,6 +78,29 @@ public record Selection(
               + (offset + k)
               + " or more");
     }
+    if (rerank.isPresent()) {
+      checkRerank(rerank.get(), offset + k, grouping, mmr);
+    }
+  }
+
+  /** A selection that is not reranked. */
+  public Selection(
+      int k,
+      int offset,
+      Optional<Float> maxDistance,
+      Optional<Grouping> grouping,
+      Optional<Mmr> mmr) {
+    this(k, offset, maxDistance, grouping, mmr, Optional.empty());
+  }
+
+  private static void checkRerank(
+      Rerank rerank, int end, Optional<Grouping> grouping, Optional<Mmr> mmr) {
+    rerank.checkPage(end, grouping);
+    if (mmr.isPresent() && mmr.get().candidates() < rerank.candidates()) {
+      throw refused(
+          "candidates of mmr is %d; expected at least the %d candidates of rerank, which mmr picks"
+              .formatted(mmr.get().candidates(), rerank.candidates()));
+    }
   }
 
   /** The k nearest. */
@@ -84,27 +110,32 @@ public record Selection(
 
   /** This selection of another number. */
   public Selection withK(int number) {
-    return new Selection(number, offset, maxDistance, grouping, mmr);
+    return new Selection(number, offset, maxDistance, grouping, mmr, rerank);
   }
 
   /** This selection after so many nearer neighbours. */
   public Selection withOffset(int nearer) {
-    return new Selection(k, nearer, maxDistance, grouping, mmr);
+    return new Selection(k, nearer, maxDistance, grouping, mmr, rerank);
   }
 
   /** This selection among the neighbours at that distance or less. */
   public Selection within(float distance) {
-    return new Selection(k, offset, Optional.of(distance), grouping, mmr);
+    return new Selection(k, offset, Optional.of(distance), grouping, mmr, rerank);
   }
 
   /** This selection of groups. */
   public Selection groupedBy(Grouping groups) {
-    return new Selection(k, offset, maxDistance, Optional.of(groups), mmr);
+    return new Selection(k, offset, maxDistance, Optional.of(groups), mmr, rerank);
   }
 
   /** This selection of neighbours that differ from each other. */
   public Selection diversifiedBy(Mmr relevance) {
-    return new Selection(k, offset, maxDistance, grouping, Optional.of(relevance));
+    return new Selection(k, offset, maxDistance, grouping, Optional.of(relevance), rerank);
+  }
+
+  /** This selection of the neighbours that a model scores best. */
+  public Selection rerankedBy(Rerank stage) {
+    return new Selection(k, offset, maxDistance, grouping, mmr, Optional.of(stage));
   }
 
   /** The most neighbours that are returned. */

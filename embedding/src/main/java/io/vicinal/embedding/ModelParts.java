@@ -30,7 +30,7 @@ record ModelParts(
     Names names,
     Encoding encoding,
     IntFunction<Tokenizer> tokenizer,
-    OnnxEncoder.Graph graph,
+    OnnxGraph.Source graph,
     Optional<Pooling> pooling,
     List<String> modulesInGraph,
     boolean normalized) {

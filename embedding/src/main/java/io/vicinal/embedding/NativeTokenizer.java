@@ -54,15 +54,33 @@ final class NativeTokenizer implements Tokenizer {
 
   @Override
   public Tokens tokens(String text) {
-    // With half a surrogate pair in it, the binding would garble the whole pairs as well.
-    byte[] wellFormed = text.getBytes(StandardCharsets.UTF_8);
-    long encoding = library.encode(handle, new String(wellFormed, StandardCharsets.UTF_8), true);
+    long encoding = library.encode(handle, wellFormed(text), true);
     try {
-      int[] ids = Arrays.stream(library.getTokenIds(encoding)).mapToInt(Math::toIntExact).toArray();
-      return new Tokens(ids, library.getOverflowCount(encoding) > 0);
+      return new Tokens(ids(encoding), library.getOverflowCount(encoding) > 0);
     } finally {
       library.deleteEncoding(encoding);
     }
+  }
+
+  /** The tokens of two texts together. If they are too many, the longer text loses its end. */
+  OnnxGraph.Row pair(String first, String second) {
+    long encoding = library.encodeDual(handle, wellFormed(first), wellFormed(second), true);
+    try {
+      long ofFirst =
+          Arrays.stream(library.getTypeIds(encoding)).takeWhile(type -> type == 0).count();
+      return new OnnxGraph.Row(ids(encoding), (int) ofFirst);
+    } finally {
+      library.deleteEncoding(encoding);
+    }
+  }
+
+  private int[] ids(long encoding) {
+    return Arrays.stream(library.getTokenIds(encoding)).mapToInt(Math::toIntExact).toArray();
+  }
+
+  /** With half a surrogate pair in a text, the binding would garble the whole pairs as well. */
+  private static String wellFormed(String text) {
+    return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
   }
 
   @Override

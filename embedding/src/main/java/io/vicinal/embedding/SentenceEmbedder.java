@@ -7,7 +7,6 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.embedding.endpoint.EndpointFile;
 import java.io.File;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalInt;
@@ -70,11 +69,7 @@ public final class SentenceEmbedder implements AutoCloseable {
    * @throws VicinalException {@code INVALID_CONFIGURATION} if one of those files cannot be read
    */
   public static long estimateMemory(Path folder) {
-    return isEndpoint(folder) ? 0 : ModelFolder.estimateMemory(folder);
-  }
-
-  private static boolean isEndpoint(Path folder) {
-    return Files.exists(folder.resolve(EndpointFile.NAME));
+    return EndpointFile.isIn(folder) ? 0 : ModelFolder.estimateMemory(folder);
   }
 
   private static Model load(String model, int threads) {
@@ -89,7 +84,7 @@ public final class SentenceEmbedder implements AutoCloseable {
           null);
     }
     Path folder = Path.of(model);
-    return isEndpoint(folder)
+    return EndpointFile.isIn(folder)
         ? EndpointModel.open(folder)
         : OnnxModel.load(ModelFolder.read(folder), threads);
   }

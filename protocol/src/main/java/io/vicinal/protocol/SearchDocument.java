@@ -14,6 +14,7 @@ import io.vicinal.protocol.records.RecordCodec;
 import io.vicinal.protocol.records.SparseDocument;
 import io.vicinal.protocol.search.ExamplesDocument;
 import io.vicinal.protocol.search.MmrDocument;
+import io.vicinal.protocol.search.RerankDocument;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -49,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  * @param prefix whether its last word also matches longer words; it does not if absent
  * @param fuzzy whether its words also match with typing errors; they do not if absent
  * @param highlight the unit of the offsets of its matches; none are returned if absent
+ * @param rerank the model that chooses among the best neighbours; none does if absent
  */
 public record SearchDocument(
     @Nullable JsonNode vector,
@@ -73,7 +75,8 @@ public record SearchDocument(
     @Nullable Operator operator,
     @Nullable Boolean prefix,
     @Nullable Boolean fuzzy,
-    @Nullable OffsetUnit highlight) {
+    @Nullable OffsetUnit highlight,
+    @Nullable RerankDocument rerank) {
 
   /** Refuses a document without k, and one with none or several of the keys of queries. */
   public SearchDocument {
@@ -126,6 +129,7 @@ public record SearchDocument(
         operator,
         prefix,
         fuzzy,
-        highlight);
+        highlight,
+        rerank);
   }
 }

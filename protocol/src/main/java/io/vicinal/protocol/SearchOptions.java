@@ -26,6 +26,7 @@ import io.vicinal.protocol.search.FieldChoice;
 import io.vicinal.protocol.search.GroupKeys;
 import io.vicinal.protocol.search.MatchKeys;
 import io.vicinal.protocol.search.MmrDocument;
+import io.vicinal.protocol.search.RerankDocument;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,7 @@ import org.jspecify.annotations.Nullable;
  * @param prefix whether its last word also matches longer words; it does not if absent
  * @param fuzzy whether its words also match with typing errors; they do not if absent
  * @param highlight the unit of the offsets of its matches; none are returned if absent
+ * @param rerank the model that chooses among the best neighbours; none does if absent
  */
 public record SearchOptions(
     @Nullable String field,
@@ -77,7 +79,8 @@ public record SearchOptions(
     @Nullable Operator operator,
     @Nullable Boolean prefix,
     @Nullable Boolean fuzzy,
-    @Nullable OffsetUnit highlight) {
+    @Nullable OffsetUnit highlight,
+    @Nullable RerankDocument rerank) {
 
   /** Refuses a document without k, and one with the size of groups that there are not. */
   public SearchOptions {
@@ -106,7 +109,7 @@ public record SearchOptions(
   public static SearchOptions nearest(int k) {
     return new SearchOptions(
         null, k, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-        null, null, null, null, null);
+        null, null, null, null, null, null);
   }
 
   /** The options of a request; its query too, if it is examples. */
@@ -133,7 +136,8 @@ public record SearchOptions(
         keys.operator(),
         keys.prefix(),
         keys.fuzzy(),
-        keys.highlight());
+        keys.highlight(),
+        request.selection().rerank().map(RerankDocument::of).orElse(null));
   }
 
   /** These options for the vector field of that name. */
@@ -164,7 +168,8 @@ public record SearchOptions(
         operator,
         prefix,
         fuzzy,
-        highlight);
+        highlight,
+        rerank);
   }
 
   /** These options with the width of the index search. */
@@ -199,7 +204,8 @@ public record SearchOptions(
         offset == null ? 0 : offset,
         Optional.ofNullable(maxDistance),
         grouping(),
-        Optional.ofNullable(mmr).map(MmrDocument::toMmr));
+        Optional.ofNullable(mmr).map(MmrDocument::toMmr),
+        Optional.ofNullable(rerank).map(RerankDocument::toRerank));
   }
 
   /** Which neighbours form groups. */
@@ -295,6 +301,7 @@ public record SearchOptions(
         operator,
         prefix,
         fuzzy,
-        highlight);
+        highlight,
+        rerank);
   }
 }

@@ -91,6 +91,7 @@ public final class Node implements AutoCloseable {
   private final Readiness readiness = new Readiness();
   private final RemoteClusters remotes;
   private final TextModels models = new TextModels(this::uuidOf);
+  private final RerankModels rerankers = new RerankModels(models.turns());
   private final NodeMetrics metrics;
   private final WarmUp warmUp;
   private final AtomicBoolean stopping = new AtomicBoolean();
@@ -115,7 +116,9 @@ public final class Node implements AutoCloseable {
 
   /** A node whose requests are charged to the budget that a function makes of its own. */
   Node(NodeConfiguration configuration, UnaryOperator<MemoryBudget> ofRequests) {
-    long modelBytes = configuration.engine().models().map(TextModels::estimateMemory).orElse(0L);
+    long modelBytes =
+        configuration.engine().models().map(TextModels::estimateMemory).orElse(0L)
+            + configuration.engine().rerankers().map(RerankModels::estimateMemory).orElse(0L);
     this.budget = MemoryBudget.of(MemoryLimits.ofProcess(modelBytes));
     budget.blockCache().allowBorrowing();
     this.admission = new Admission(ofRequests.apply(budget));
@@ -262,6 +265,7 @@ public final class Node implements AutoCloseable {
             AccessLog.CLIENTS);
     LOG.info("REST listens on {}", restUri());
     configuration.engine().models().ifPresent(models::loadAll);
+    configuration.engine().rerankers().ifPresent(rerankers::loadAll);
     metrics.observeEmbeddedTexts(models::writtenTexts);
     NodeMembership link = NodeMembership.open(configuration, this::requireNotStopping);
     cluster = link;
@@ -381,7 +385,7 @@ public final class Node implements AutoCloseable {
       Gate callers, Supplier<BatchDatabase> batches, NodeMetrics counters, Admission memory) {
     return new Served(
         callers,
-        caller -> new Interceptor(batches.get(), caller, counters).database(),
+        caller -> new Interceptor(batches.get(), caller, counters, rerankers::find).database(),
         this::servedBackups,
         this::apiKeys,
         this::clusterStatus,
@@ -402,7 +406,8 @@ public final class Node implements AutoCloseable {
       AccessLog log,
       Admission memory) {
     ObservedCalls observer = new ObservedCalls(counters, log);
-    FlightAccess guarded = request -> new Interceptor(batches, callers.identify(request), counters);
+    FlightAccess guarded =
+        request -> new Interceptor(batches, callers.identify(request), counters, rerankers::find);
     return FlightService.start(
         guarded.onNode(models, () -> admin().shared().requireStore()),
         options,
@@ -575,6 +580,7 @@ public final class Node implements AutoCloseable {
     Optional.ofNullable(attachments)
         .ifPresent(open -> attempt("closing the attached directories", open::close));
     attempt("closing the embedding models", models::close);
+    attempt("closing the reranking models", rerankers::close);
     KeyWatch watching = keyWatch;
     if (watching != null) {
       watching.close();

@@ -10,20 +10,16 @@ import io.vicinal.api.TextQuery;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.SystemFiles;
 import io.vicinal.api.internal.document.TokenCounter;
 import io.vicinal.api.internal.model.RecentEmbeddings;
 import io.vicinal.api.internal.model.TextVectors;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.api.internal.rules.SourceProperties;
-import io.vicinal.core.memory.MemoryLimits;
 import io.vicinal.embedding.FieldEmbedder;
 import io.vicinal.embedding.SentenceEmbedder;
 import io.vicinal.server.config.Options;
 import io.vicinal.server.model.ModelLookup;
 import io.vicinal.server.text.DocumentModel;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,11 +28,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * The embedding models of a node: those that its operator names, and the built-in one from its
@@ -46,20 +40,13 @@ import java.util.stream.Stream;
 final class TextModels implements ModelLookup, AutoCloseable {
   private static final int MOST_TEXTS = 256;
 
-  /** So many are embedded at a time; then other requests have their turn. */
-  private static final int TEXTS_PER_TURN = 8;
-
   /** Clients give up after 30 seconds by default, which is also the timeout of an endpoint. */
   private static final Duration LENIENT_TIMEOUT = Duration.ofSeconds(20);
 
   /** A component as floats, and as JSON. */
   private static final long COMPONENT_BYTES = 32;
 
-  /** A running model takes native memory that no budget counts, so only so many run at once. */
-  private final Semaphore turns = new Semaphore(concurrentCalls(), true);
-
-  /** Writes get half of the turns at most, so searches keep the other processors. */
-  private final Semaphore turnsOfWrites = new Semaphore(Math.max(1, concurrentCalls() / 2), true);
+  private final ModelTurns turns = new ModelTurns();
 
   /** What endpoints have returned for writes, which their clients may retry. */
   private final RecentEmbeddings paid = RecentEmbeddings.ofProcess();
@@ -93,19 +80,12 @@ final class TextModels implements ModelLookup, AutoCloseable {
   }
 
   private static List<Path> folders(Path directory) {
-    try (Stream<Path> entries = Files.list(directory)) {
-      return entries
-          .filter(each -> Files.isDirectory(each) && !SystemFiles.matches(each))
-          .sorted()
-          .map(Path::toAbsolutePath)
-          .toList();
-    } catch (IOException e) {
-      throw new VicinalException(
-          ErrorCode.INVALID_CONFIGURATION,
-          "%s: cannot list %s; expected a directory with the folders of models"
-              .formatted(Options.EMBEDDING_MODELS.key(), directory),
-          e);
-    }
+    return ModelFolders.in(directory, Options.EMBEDDING_MODELS);
+  }
+
+  /** The turns that all local models of the node share. */
+  ModelTurns turns() {
+    return turns;
   }
 
   @Override
@@ -134,8 +114,13 @@ final class TextModels implements ModelLookup, AutoCloseable {
     List<DenseVector> vectors = new ArrayList<>();
     while (vectors.size() < texts.size()) {
       List<String> some =
-          texts.stream().skip(vectors.size()).limit(TEXTS_PER_TURN).map(TextQuery::text).toList();
-      inTurn(turns, () -> embedder.embedQueries(some))
+          texts.stream()
+              .skip(vectors.size())
+              .limit(ModelTurns.TEXTS_PER_TURN)
+              .map(TextQuery::text)
+              .toList();
+      turns
+          .ofSearch(() -> embedder.embedQueries(some))
           .forEach(vector -> vectors.add(DenseVector.of(vector)));
     }
     return vectors;
@@ -153,13 +138,12 @@ final class TextModels implements ModelLookup, AutoCloseable {
     Function<List<String>, List<float[]>> calls =
         texts -> {
           Supplier<List<float[]>> call = () -> embedder.embedDocuments(texts);
-          List<float[]> vectors =
-              isLocal ? inTurn(turnsOfWrites, () -> inTurn(turns, call)) : call.get();
+          List<float[]> vectors = isLocal ? turns.ofWrite(call) : call.get();
           written.add(texts.size());
           return vectors;
         };
     if (isLocal) {
-      return new DocumentModel(embedder.tokenCounter(), TEXTS_PER_TURN, calls);
+      return new DocumentModel(embedder.tokenCounter(), ModelTurns.TEXTS_PER_TURN, calls);
     }
     // With a wider scope, the time of a write would tell what other collections have been sent.
     String owner = uuids.apply(collection.name()).map(UUID::toString).orElse(collection.name());
@@ -275,22 +259,6 @@ final class TextModels implements ModelLookup, AutoCloseable {
                   field, dimension, builtIn.dimension(), EmbeddingModel.property(field), names()));
     }
     return builtIn.register(database, collection, field);
-  }
-
-  /** One for each processor. Calls take native memory, so at most two for each GiB of a limit. */
-  private static int concurrentCalls() {
-    long fitting = MemoryLimits.launcherLimit().orElse(Long.MAX_VALUE) / (512 << 20);
-    return (int) Math.min(Runtime.getRuntime().availableProcessors(), Math.max(2, fitting));
-  }
-
-  private static <T> T inTurn(Semaphore turns, Supplier<T> work) {
-    turns.acquireUninterruptibly();
-    try {
-      RequestMeter.current().requireWanted();
-      return work.get();
-    } finally {
-      turns.release();
-    }
   }
 
   private static VicinalException withoutModel(String field) {

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.vicinal.api.Fusion;
 import io.vicinal.api.MatchQuery.Operator;
+import io.vicinal.api.Metric;
 import io.vicinal.spark.applications.EntityMatching;
 import io.vicinal.spark.applications.Neighborhood;
+import io.vicinal.testkit.MockEndpoint;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -204,6 +207,34 @@ final class KeywordJoinTest {
                 lateral
                     + "hybrid_search('vec.worded', q.body, q.v, 4, fusion => 'weighted',"
                     + " vector_weight => 3, exact => true) n WHERE n._distance <= -3.5"));
+  }
+
+  @Test
+  void aModelScoresEachCandidateOfAMatchingOnce(@TempDir Path folder) throws IOException {
+    Dataset<Row> offers =
+        spark.sql(
+            "SELECT * FROM VALUES ('a', 1, array(0F), 'four'), ('b', 1, array(9F), NULL)"
+                + " AS t(shop, id, v, text)");
+    Dataset<Row> products =
+        spark.sql(
+            "SELECT id, array(CAST(id AS FLOAT)) AS v, repeat('x', CAST(id AS INT)) AS `the name`"
+                + " FROM range(1, 10)");
+    try (MockEndpoint endpoint = MockEndpoint.start()) {
+      EntityMatching matching =
+          EntityMatching.of(offers, List.of("shop", "id"), "v")
+              .with(products, "id", "v")
+              .searching(Neighborhood.of(3).by(Metric.EUCLIDEAN).exact())
+              .rerankedBy(endpoint.rerankerFolder(folder).toString(), "text", "`the name`");
+
+      assertThat(
+              matching
+                  .mutualBest()
+                  .selectExpr("left_id.shop", "right_id", "distance")
+                  .collectAsList())
+          .containsExactlyInAnyOrder(
+              RowFactory.create("a", 3L, -9d), RowFactory.create("b", 7L, -4d));
+      assertThat(endpoint.inputs()).hasSize(2).allMatch(texts -> texts.size() == 3);
+    }
   }
 
   @Test

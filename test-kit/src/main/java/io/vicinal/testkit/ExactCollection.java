@@ -48,6 +48,7 @@ import io.vicinal.api.internal.address.LastWrite;
 import io.vicinal.api.internal.address.PresentAddress;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaVersion;
+import io.vicinal.api.internal.search.RerankGuard;
 import io.vicinal.api.internal.search.ValuePath;
 import java.time.Duration;
 import java.time.Instant;
@@ -203,6 +204,7 @@ public final class ExactCollection implements VectorCollection {
   public synchronized SearchResult search(SearchRequest request) {
     requireOpen();
     request.check(schema());
+    RerankGuard.requireAbsent(request.selection().rerank());
     if (request.query() instanceof MatchQuery || request.query() instanceof TextQuery) {
       throw FilterOracle.withoutAnalyzers("search by a text");
     }
@@ -320,6 +322,7 @@ public final class ExactCollection implements VectorCollection {
 
   @Override
   public synchronized FusedResult searchFused(FusedRequest request) {
+    RerankGuard.requireAbsent(request.rerank());
     request.check(schema());
     List<SearchResult> results = request.searches().stream().map(this::search).toList();
     Comparator<Neighbor> nearest =

@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 
 /**
  * Serves OpenAI's embeddings API on the loopback address. It wants {@link #KEY}, echoes a wrong
- * one, and lists its vectors backwards, as their indexes allow.
+ * one, and lists its vectors backwards, as their indexes allow. It also serves Cohere's rerank API.
  */
 public final class MockEndpoint implements AutoCloseable {
   /** The key that it takes. */
@@ -62,6 +62,7 @@ public final class MockEndpoint implements AutoCloseable {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     MockEndpoint endpoint = new MockEndpoint(HttpServer.create(any, 0), generation);
     endpoint.server.createContext("/v1/embeddings", endpoint::serve);
+    endpoint.server.createContext("/v1/rerank", endpoint::serve);
     endpoint.server.start();
     return endpoint;
   }
@@ -69,6 +70,11 @@ public final class MockEndpoint implements AutoCloseable {
   /** The vector that it gives a text. */
   public static float[] vector(String text) {
     return new float[] {1, text.length(), text.hashCode() % 1000};
+  }
+
+  /** The score that it gives a text: the nearer its length is to the query's, the better. */
+  public static float score(String query, String text) {
+    return 10 - Math.abs(query.length() - text.length());
   }
 
   /** Its base address. */
@@ -83,9 +89,18 @@ public final class MockEndpoint implements AutoCloseable {
    */
   public Path folder(Path folder, String... settings) throws IOException {
     List<String> all = new ArrayList<>(List.of(settings));
+    all.add("'dimension': " + DIMENSION);
+    return write(folder, all);
+  }
+
+  /** As {@link #folder}, for its reranking model. */
+  public Path rerankerFolder(Path folder, String... settings) throws IOException {
+    return write(folder, new ArrayList<>(List.of(settings)));
+  }
+
+  private Path write(Path folder, List<String> all) throws IOException {
     String model = generation == 1 ? "mock" : "mock-" + generation;
     all.add("'url': '%s', 'model': '%s', 'key_file': 'key'".formatted(url(), model));
-    all.add("'dimension': " + DIMENSION);
     Files.createDirectories(folder);
     Files.writeString(folder.resolve("key"), KEY + "\n");
     Files.writeString(folder.resolve("endpoint.json"), json("{" + String.join(", ", all) + "}"));
@@ -167,6 +182,10 @@ public final class MockEndpoint implements AutoCloseable {
       respond(exchange, 401, "{'error': {'message': 'Incorrect API key: %s'}}".formatted(given));
       return;
     }
+    if (exchange.getRequestURI().getPath().endsWith("/rerank")) {
+      rerank(exchange, request);
+      return;
+    }
     List<String> data = new ArrayList<>();
     for (String text : inputsOf(request)) {
       ByteBuffer bytes = ByteBuffer.allocate(DIMENSION * Float.BYTES);
@@ -186,6 +205,17 @@ public final class MockEndpoint implements AutoCloseable {
         exchange,
         200,
         "{'object': 'list', 'model': 'mock', 'data': %s, %s}".formatted(data, usage));
+  }
+
+  private static void rerank(HttpExchange exchange, String request) throws IOException {
+    List<String> strings = STRING.matcher(request).results().map(each -> each.group(1)).toList();
+    String query = strings.get(strings.indexOf("query") + 1).translateEscapes();
+    List<String> results = new ArrayList<>();
+    for (String text : inputsOf(request)) {
+      results.add(
+          0, "{'index': %d, 'relevance_score': %s}".formatted(results.size(), score(query, text)));
+    }
+    respond(exchange, 200, "{'results': %s}".formatted(results));
   }
 
   /** The strings between the brackets, of which a request has one pair. */

@@ -1,7 +1,10 @@
 package io.vicinal.api.internal;
 
 import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.TokenCounter;
+import io.vicinal.api.internal.model.TextScorer;
 import java.util.List;
 import java.util.Optional;
 
@@ -33,4 +36,12 @@ public interface ModelLoader {
 
   /** Loads a model, or throws {@link io.vicinal.api.ErrorCode#INVALID_CONFIGURATION}. */
   Loaded load(String folder);
+
+  /** Loads a reranking model that stays open, or throws as {@link #load} does. */
+  default TextScorer loadReranker(String folder) {
+    throw new VicinalException(
+        ErrorCode.INVALID_CONFIGURATION,
+        "Cannot rerank with %s: the jar vicinal-embedding is of an earlier release; replace it"
+            .formatted(folder));
+  }
 }

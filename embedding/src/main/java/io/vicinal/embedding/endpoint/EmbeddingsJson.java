@@ -109,7 +109,7 @@ final class EmbeddingsJson {
   }
 
   /** A body that is not JSON, such as the page of a proxy, has none of the fields. */
-  private static JsonNode parse(byte[] response) {
+  static JsonNode parse(byte[] response) {
     try {
       return JSON.readTree(response);
     } catch (IOException notJson) {
@@ -181,6 +181,6 @@ final class EmbeddingsJson {
   }
 
   private VicinalException wrong(String problem) {
-    return endpoint.failure(ErrorCode.INVALID_CONFIGURATION, "the response " + problem);
+    return endpoint.target().failure(ErrorCode.INVALID_CONFIGURATION, "the response " + problem);
   }
 }

@@ -1,7 +1,5 @@
 package io.vicinal.embedding.endpoint;
 
-import io.vicinal.api.ErrorCode;
-import io.vicinal.api.VicinalException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.OptionalInt;
@@ -46,13 +44,7 @@ public record Endpoint(
     }
   }
 
-  /** An error that begins with the model and its address. */
-  VicinalException failure(ErrorCode code, String problem) {
-    return new VicinalException(code, message(problem));
-  }
-
-  /** The message of such an error. */
-  String message(String problem) {
-    return "Cannot embed with model '%s' at %s: %s".formatted(model, url, problem);
+  EndpointTarget target() {
+    return new EndpointTarget(url, key, model, "embed");
   }
 }

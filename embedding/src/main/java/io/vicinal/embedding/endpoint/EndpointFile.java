@@ -11,10 +11,12 @@ import io.vicinal.api.VicinalException;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -28,6 +30,7 @@ public final class EndpointFile {
 
   static final String URL = "url";
   static final String MODEL = "model";
+  static final String API = "api";
   static final String DIMENSION = "dimension";
   static final String SEND_DIMENSIONS = "send_dimensions";
   static final String KEY_FILE = "key_file";
@@ -54,6 +57,9 @@ public final class EndpointFile {
           TIMEOUT,
           QUERY_TIMEOUT);
 
+  static final List<String> RERANK_SETTINGS =
+      List.of(URL, MODEL, API, KEY_FILE, KEY_VARIABLE, MAX_TEXTS, MAX_TEXT_BYTES, TIMEOUT);
+
   /** As many as Text Embeddings Inference takes by default. */
   private static final int DEFAULT_TEXTS = 32;
 
@@ -69,16 +75,37 @@ public final class EndpointFile {
     this.settings = settings;
   }
 
+  /** Whether a folder stands for an endpoint. */
+  public static boolean isIn(Path folder) {
+    return Files.exists(folder.resolve(NAME));
+  }
+
   /**
    * Reads the file of a folder, and checks that its key is there. Sends no request.
    *
    * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION}
    */
   public static Endpoint read(Path folder) {
+    return parse(folder, SETTINGS).endpoint();
+  }
+
+  /** As {@link #read}, for a model that reranks. */
+  public static RerankEndpoint readReranker(Path folder) {
+    return parse(folder, RERANK_SETTINGS).rerankEndpoint();
+  }
+
+  private static EndpointFile parse(Path folder, List<String> known) {
     Path file = folder.resolve(NAME);
     ObjectMapper json = new ObjectMapper().enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
     try {
-      return new EndpointFile(file, json.readTree(file.toFile())).endpoint();
+      JsonNode settings = json.readTree(file.toFile());
+      for (Map.Entry<String, JsonNode> setting : settings.properties()) {
+        if (!known.contains(setting.getKey())) {
+          throw refused(
+              file, "'%s' is unknown; expected one of %s".formatted(setting.getKey(), known));
+        }
+      }
+      return new EndpointFile(file, settings);
     } catch (JsonProcessingException e) {
       JsonLocation place = e.getLocation();
       throw refused(
@@ -90,38 +117,56 @@ public final class EndpointFile {
     }
   }
 
-  private Endpoint endpoint() throws IOException {
-    settings.fieldNames().forEachRemaining(this::requireKnown);
+  private Endpoint endpoint() {
     Endpoint endpoint =
         new Endpoint(
-            url(),
+            url("/embeddings", "https://api.openai.com/v1"),
             key(),
-            text(MODEL)
-                .filter(model -> !model.isBlank())
-                .orElseThrow(() -> missing(MODEL, "the endpoint's name of the model")),
+            model(),
             number(DIMENSION, 1, VectorField.MAX_DIMENSION)
                 .orElseThrow(() -> missing(DIMENSION, "that of the model's vectors")),
             flag(SEND_DIMENSIONS),
             new Endpoint.Prompts(text(DOCUMENT_PROMPT).orElse(""), text(QUERY_PROMPT).orElse("")),
-            limits());
-    EndpointKey unused = endpoint.key().read();
+            limits(30_000));
+    requireReadable(endpoint.key());
     return endpoint;
   }
 
-  private void requireKnown(String setting) {
-    if (!SETTINGS.contains(setting)) {
-      throw refused(file, "'%s' is unknown; expected one of %s".formatted(setting, SETTINGS));
+  private RerankEndpoint rerankEndpoint() {
+    RerankEndpoint.Api api =
+        switch (text(API).orElse("cohere")) {
+          case "cohere" -> RerankEndpoint.Api.COHERE;
+          case "tei" -> RerankEndpoint.Api.TEI;
+          default -> throw refused(file, "'%s' is unknown; expected cohere or tei".formatted(API));
+        };
+    RerankEndpoint endpoint =
+        new RerankEndpoint(
+            url("/rerank", "https://api.cohere.com/v2"), key(), model(), api, limits(10_000));
+    requireReadable(endpoint.key());
+    return endpoint;
+  }
+
+  private void requireReadable(KeySource key) {
+    try {
+      EndpointKey unused = key.read();
+    } catch (IOException e) {
+      throw refused(file, String.valueOf(e.getMessage()));
     }
   }
 
+  private String model() {
+    return text(MODEL)
+        .filter(model -> !model.isBlank())
+        .orElseThrow(() -> missing(MODEL, "the endpoint's name of the model"));
+  }
+
   /** Errors name the address, so it must have no part in which credentials are usually put. */
-  private URI url() {
-    String expected =
-        "an http or https address without user or query, such as https://api.openai.com/v1";
+  private URI url(String route, String example) {
+    String expected = "an http or https address without user or query, such as " + example;
     String base = text(URL).orElseThrow(() -> missing(URL, expected));
     URI url;
     try {
-      url = new URI(base.replaceFirst("(/embeddings)?/*$", "") + "/embeddings");
+      url = new URI(base.replaceFirst("(" + route + ")?/*$", "") + route);
     } catch (URISyntaxException e) {
       throw refused(
           file, "'%s' is malformed (%s); expected %s".formatted(URL, e.getReason(), expected));
@@ -152,13 +197,13 @@ public final class EndpointFile {
     }
   }
 
-  private Endpoint.Limits limits() {
+  private Endpoint.Limits limits(int defaultTimeoutMillis) {
     return new Endpoint.Limits(
         number(MAX_TEXTS, 1, Inputs.MOST_TEXTS).orElse(DEFAULT_TEXTS),
         number(MAX_TEXT_BYTES, LEAST_TEXT_BYTES, Inputs.MOST_TOKENS)
             .map(OptionalInt::of)
             .orElse(OptionalInt.empty()),
-        Duration.ofMillis(number(TIMEOUT, 1, LONGEST_TIMEOUT_MILLIS).orElse(30_000)),
+        Duration.ofMillis(number(TIMEOUT, 1, LONGEST_TIMEOUT_MILLIS).orElse(defaultTimeoutMillis)),
         Duration.ofMillis(number(QUERY_TIMEOUT, 1, LONGEST_TIMEOUT_MILLIS).orElse(5_000)));
   }
 

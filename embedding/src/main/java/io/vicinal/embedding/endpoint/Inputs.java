@@ -57,6 +57,12 @@ final class Inputs {
     return prompt.isEmpty() && text.isEmpty() ? " " : prompt + text;
   }
 
+  /** The beginning of a text that has at most so many bytes. */
+  static String beginning(String text, int mostBytes) {
+    byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+    return new String(utf8, 0, lengthWithin(utf8, mostBytes), StandardCharsets.UTF_8);
+  }
+
   /** Ends before a character, not within one. */
   private static int lengthWithin(byte[] utf8, int most) {
     int length = Math.min(utf8.length, most);

@@ -25,11 +25,11 @@ final class Pauses {
 
   private record Pause(Refusal reason, Instant seriesStart, Instant end) {}
 
-  private final Endpoint endpoint;
+  private final EndpointTarget endpoint;
   private final Clock clock;
   private @Nullable Pause last;
 
-  Pauses(Endpoint endpoint, Clock clock) {
+  Pauses(EndpointTarget endpoint, Clock clock) {
     this.endpoint = endpoint;
     this.clock = clock;
   }

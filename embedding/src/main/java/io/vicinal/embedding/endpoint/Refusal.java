@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
 /**
- * Says what a response without vectors means, and what to do about it.
+ * Says what a response with another status than 200 means, and what to do about it.
  *
  * @param said the start of the endpoint's message, without the key
  */

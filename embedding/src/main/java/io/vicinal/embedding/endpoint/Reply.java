@@ -1,9 +1,9 @@
 package io.vicinal.embedding.endpoint;
 
-import java.util.List;
+/** Stands for an endpoint's response to one request: its body, or its refusal. */
+sealed interface Reply permits Reply.Body, Refusal {
 
-/** Stands for an endpoint's response to one request: its vectors, or its refusal. */
-sealed interface Reply permits Reply.Vectors, Refusal {
-  /** One for each input, in their order. */
-  record Vectors(List<float[]> all) implements Reply {}
+  /** That of a response with the status 200. */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared, and passed on without a copy.
+  record Body(byte[] bytes) implements Reply {}
 }

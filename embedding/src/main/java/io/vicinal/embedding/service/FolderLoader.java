@@ -3,6 +3,8 @@ package io.vicinal.embedding.service;
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.internal.ModelLoader;
 import io.vicinal.api.internal.document.TokenCounter;
+import io.vicinal.api.internal.model.TextScorer;
+import io.vicinal.embedding.Reranker;
 import io.vicinal.embedding.SentenceEmbedder;
 import io.vicinal.embedding.endpoint.Endpoint;
 import io.vicinal.embedding.endpoint.EndpointFile;
@@ -50,5 +52,10 @@ public final class FolderLoader implements ModelLoader {
     }
     Endpoint endpoint = EndpointFile.read(Path.of(folder));
     return new Opened(embedder, Optional.of(endpoint.url() + " " + endpoint.limits().textBytes()));
+  }
+
+  @Override
+  public TextScorer loadReranker(String folder) {
+    return Reranker.open(Path.of(folder), 1)::score;
   }
 }

@@ -12,6 +12,7 @@ import io.vicinal.api.MatchQuery.Operator;
 import io.vicinal.api.OffsetUnit;
 import io.vicinal.api.Projection;
 import io.vicinal.api.QueryVector;
+import io.vicinal.api.Rerank;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SparseVector;
 import io.vicinal.api.TextQuery;
@@ -56,6 +57,7 @@ import org.jspecify.annotations.Nullable;
  * @param vectorMaxDistance the same in its vector branch
  * @param groupBy the attribute whose values neighbours are grouped by; they are not if absent
  * @param groupSize at most so many neighbours of each group; 1 if absent
+ * @param rerank the model that chooses among the best neighbours; none does if absent
  */
 public record FusedDocument(
     @Nullable List<BranchDocument> branches,
@@ -77,7 +79,8 @@ public record FusedDocument(
     @Nullable Float textMaxDistance,
     @Nullable Float vectorMaxDistance,
     @Nullable String groupBy,
-    @Nullable Integer groupSize) {
+    @Nullable Integer groupSize,
+    @Nullable RerankDocument rerank) {
 
   /** Refuses a document without a query or k, and a constant of another fusion than rrf. */
   public FusedDocument {
@@ -133,7 +136,8 @@ public record FusedDocument(
         null,
         null,
         request.grouping().map(Grouping::attribute).orElse(null),
-        request.grouping().map(Grouping::size).orElse(null));
+        request.grouping().map(Grouping::size).orElse(null),
+        request.rerank().map(RerankDocument::of).orElse(null));
   }
 
   /**
@@ -146,13 +150,16 @@ public record FusedDocument(
     List<BranchDocument> written =
         text == null ? Required.present(branches, "branches") : branchesOf(text, schema);
     Optional<Grouping> grouping = GroupKeys.grouping(groupBy, groupSize);
+    Optional<Rerank> stage = Optional.ofNullable(rerank).map(RerankDocument::toRerank);
     int defaultCandidates =
         candidates == null
-            ? FusedRequest.defaultCandidates(k, written.size(), grouping)
+            ? FusedRequest.defaultCandidates(
+                stage.map(Rerank::candidates).orElse(k), written.size(), grouping)
             : candidates;
     // Beyond this end, a default would depend on the page, and pages of different lists overlap.
     int pagesEnd = FusedRequest.defaultCandidates(1, written.size(), grouping);
-    boolean isLatePage = offset != null && offset > 0 && (long) offset + k > pagesEnd;
+    boolean isLatePage =
+        stage.isEmpty() && offset != null && offset > 0 && (long) offset + k > pagesEnd;
     for (BranchDocument branch : written) {
       String owner = "branch " + read.size();
       if (isLatePage && candidates == null && branch.candidates() == null) {
@@ -171,7 +178,8 @@ public record FusedDocument(
         Optional.ofNullable(filter).map(FilterParser::parse),
         mode == null ? SearchMode.APPROXIMATE : mode,
         fields == null ? Projection.ID_ONLY : fields,
-        grouping);
+        grouping,
+        stage);
   }
 
   /** The fusion of the two keys, either of which may be absent. */

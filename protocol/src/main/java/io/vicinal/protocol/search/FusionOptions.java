@@ -5,6 +5,7 @@ import io.vicinal.api.FusedBranch;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.Fusion;
 import io.vicinal.api.MatchQuery;
+import io.vicinal.api.Rerank;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.Selection;
 import io.vicinal.api.VicinalException;
@@ -116,7 +117,12 @@ public record FusionOptions(
         Objects.requireNonNullElse(
             candidates,
             FusedRequest.defaultCandidates(
-                selection.offset() + selection.k(), BRANCHES, selection.grouping()));
+                selection
+                    .rerank()
+                    .map(Rerank::candidates)
+                    .orElse(selection.offset() + selection.k()),
+                BRANCHES,
+                selection.grouping()));
     FusedBranch matches =
         new FusedBranch(
             textField,
@@ -144,6 +150,7 @@ public record FusionOptions(
         nearest.filter(),
         nearest.mode(),
         nearest.projection(),
-        selection.grouping());
+        selection.grouping(),
+        selection.rerank());
   }
 }

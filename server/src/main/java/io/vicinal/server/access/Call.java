@@ -3,6 +3,7 @@ package io.vicinal.server.access;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.metrics.Meter;
+import io.vicinal.server.rerank.RerankStage;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
@@ -28,6 +29,10 @@ final class Call<T> implements Meter.Invocation {
 
   Caller caller() {
     return interceptor.caller();
+  }
+
+  RerankStage rerankStage() {
+    return interceptor.rerankStage();
   }
 
   /** Returns the object that the caller called. Further calls of it are intercepted too. */

@@ -10,6 +10,7 @@ import static io.vicinal.server.metrics.Meter.timed;
 
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.FusedRequest;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VectorCollection;
@@ -44,8 +45,8 @@ final class CollectionOperations {
           .add("awaitLatest", reader(), UNMEASURED)
           .add("embed", reader(), UNMEASURED)
           .add("get", reader(), timed(Operation.GET))
-          .add("searchAll", reader(), SEARCHES)
-          .add("searchFused", reader(), HYBRID_SEARCHES)
+          .add("searchAll", CollectionOperations::searchAll, SEARCHES)
+          .add("searchFused", CollectionOperations::searchFused, HYBRID_SEARCHES)
           .derive("search", CollectionOperations::search)
           .derive("searchEach", CollectionOperations::searchEach)
           .add("scan", reader(), SCANS)
@@ -125,6 +126,20 @@ final class CollectionOperations {
 
   private static void require(Role role, Call<?> call) {
     call.caller().require(role, call.collection().name());
+  }
+
+  private static Object searchAll(Call<VectorCollection> call) {
+    List<SearchRequest> requests = call.listArgument(0, SearchRequest.class);
+    return requests.stream().anyMatch(request -> request.selection().rerank().isPresent())
+        ? call.rerankStage().searchAll(call.proxy(), requests)
+        : call.proceed();
+  }
+
+  private static Object searchFused(Call<VectorCollection> call) {
+    FusedRequest request = call.argument(0, FusedRequest.class);
+    return request.rerank().isPresent()
+        ? call.rerankStage().searchFused(call.proxy(), request)
+        : call.proceed();
   }
 
   private static Object search(Call<VectorCollection> call) {

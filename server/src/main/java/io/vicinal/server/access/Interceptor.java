@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.model.TextScorer;
 import io.vicinal.cluster.backup.EmbeddingCheckpoint;
 import io.vicinal.core.access.Role;
 import io.vicinal.server.flight.call.CallPermit;
@@ -11,6 +12,8 @@ import io.vicinal.server.flight.collection.AliasTable;
 import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
 import io.vicinal.server.metrics.NodeMetrics;
+import io.vicinal.server.metrics.Operation;
+import io.vicinal.server.rerank.RerankStage;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -30,9 +33,15 @@ public final class Interceptor implements BatchDatabase {
   private final BatchDatabase inner;
   private final Caller caller;
   private final NodeMetrics metrics;
+  private final Function<String, TextScorer> rerankers;
 
-  /** Creates the caller's view of a database. */
-  public Interceptor(BatchDatabase inner, Caller caller, NodeMetrics metrics) {
+  /** Creates the caller's view of a database. The function finds a reranking model by its name. */
+  public Interceptor(
+      BatchDatabase inner,
+      Caller caller,
+      NodeMetrics metrics,
+      Function<String, TextScorer> rerankers) {
+    this.rerankers = rerankers;
     this.inner = inner;
     this.caller = caller;
     this.metrics = metrics;
@@ -97,6 +106,16 @@ public final class Interceptor implements BatchDatabase {
 
   NodeMetrics metrics() {
     return metrics;
+  }
+
+  /** The time of a model counts as an operation of its own, beside the search of its candidates. */
+  RerankStage rerankStage() {
+    return new RerankStage(
+        name -> {
+          TextScorer model = rerankers.apply(name);
+          return (query, texts) ->
+              metrics.measure(Operation.RERANK, () -> model.score(query, texts));
+        });
   }
 
   String resolveAlias(String name) {

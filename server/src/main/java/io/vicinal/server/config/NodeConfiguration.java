@@ -234,6 +234,7 @@ public record NodeConfiguration(
    * @param searchCacheBytes what the answers to repeated searches may take of it; 0 for no cache
    * @param warmUp how long a node may search its own data, a tenth of it before it is ready
    * @param models a directory with the folders of embedding models
+   * @param rerankers a directory with the folders of reranking models
    * @param scrub how files are verified in the background
    * @param dropRetention for how long dropped and replaced collections are kept
    * @param sharing the store of shared collections
@@ -245,6 +246,7 @@ public record NodeConfiguration(
       OptionalLong searchCacheBytes,
       Duration warmUp,
       Optional<Path> models,
+      Optional<Path> rerankers,
       Scrubbing scrub,
       Optional<Duration> dropRetention,
       Optional<Sharing> sharing) {
@@ -261,6 +263,7 @@ public record NodeConfiguration(
           filterBytes,
           searchCacheBytes,
           Duration.ZERO,
+          Optional.empty(),
           Optional.empty(),
           Scrubbing.of(Settings.of()),
           Optional.empty(),
@@ -541,6 +544,7 @@ public record NodeConfiguration(
                 settings.value(Options.SEARCH_CACHE),
                 settings.value(Options.SEARCH_WARM_UP),
                 settings.value(Options.EMBEDDING_MODELS),
+                settings.value(Options.RERANKING_MODELS),
                 Scrubbing.of(settings),
                 settings.value(Options.DROP_RETENTION),
                 Sharing.of(settings)),

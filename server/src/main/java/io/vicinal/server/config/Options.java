@@ -584,6 +584,15 @@ public final class Options {
           "Directory of the embedding models for searches by text, with one folder for each model."
               + " The directory is read at startup.");
 
+  /** Models that rerank the hits of searches. */
+  public static final Option<Optional<Path>> RERANKING_MODELS =
+      new Option<>(
+          "reranking.models",
+          ValueType.optionalPath(),
+          "",
+          "Directory of the models that rerank searches, with one folder for each model. The"
+              + " directory is read at startup.");
+
   /** How log lines look. */
   public static final Option<LogFormat> LOG_FORMAT =
       new Option<>(
@@ -701,6 +710,7 @@ public final class Options {
           SHARED_S3_CREDENTIALS_FILE,
           SHARED_S3_ATTEMPTS,
           EMBEDDING_MODELS,
+          RERANKING_MODELS,
           LOG_FORMAT,
           LOG_LEVEL,
           LOG_SLOW_SEARCH,

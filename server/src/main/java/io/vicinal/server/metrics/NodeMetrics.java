@@ -377,7 +377,7 @@ public final class NodeMetrics {
   }
 
   /** Runs an operation and counts it. */
-  <T> T measure(Operation operation, Supplier<T> call) {
+  public <T> T measure(Operation operation, Supplier<T> call) {
     return measure(operation, 1, call);
   }
 

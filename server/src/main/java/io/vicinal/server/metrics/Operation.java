@@ -10,6 +10,8 @@ public enum Operation {
   GET,
   /** One query, or several that are fused. */
   SEARCH,
+  /** The scoring of one query's candidates by a model. */
+  RERANK,
   /** A scan, from opening to closing. */
   SCAN,
   /** Sealing what is in memory. */

@@ -38,7 +38,7 @@ final class BatchedResults implements Iterator<SearchResult> {
     this.queries = queries;
     this.groups =
         new QueryGroups(
-            request.selection().size(),
+            QueryGroups.rowsOf(request.selection()),
             request.projection(),
             Long.BYTES,
             () -> exchange.stepBytes() / HEAP_PER_BYTE);

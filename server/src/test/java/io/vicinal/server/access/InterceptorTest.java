@@ -108,7 +108,12 @@ class InterceptorTest {
   private Interceptor as(Role role, String collections) {
     ApiKey key = new ApiKey("k", role, List.of(collections), ApiKey.hashOf("k"), Instant.EPOCH);
     return new Interceptor(
-        BatchDatabase.ofRecords(stored), new Caller(() -> Optional.of(key)), metrics);
+        BatchDatabase.ofRecords(stored),
+        new Caller(() -> Optional.of(key)),
+        metrics,
+        name -> {
+          throw new AssertionError(name);
+        });
   }
 
   private static CollectionSpec spec(String name) {

@@ -7,6 +7,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.KnnJoin;
 import io.vicinal.spark.TextMatch;
+import io.vicinal.spark.functions.FolderModel;
 import java.util.List;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
@@ -35,9 +36,15 @@ public final class EntityMatching {
   private final @Nullable Points right;
   private final Neighborhood neighborhood;
   private final @Nullable TextMatch texts;
+  private final @Nullable PairReranking reranking;
 
   private EntityMatching(
-      Points left, @Nullable Points right, Neighborhood neighborhood, @Nullable TextMatch texts) {
+      Points left,
+      @Nullable Points right,
+      Neighborhood neighborhood,
+      @Nullable TextMatch texts,
+      @Nullable PairReranking reranking) {
+    this.reranking = reranking;
     this.left = left;
     this.right = right;
     this.neighborhood = neighborhood;
@@ -52,13 +59,13 @@ public final class EntityMatching {
   /** The same for a composite key. An id is then a struct of its columns. */
   public static EntityMatching of(Dataset<?> rows, List<String> key, String vector) {
     return new EntityMatching(
-        Points.given(rows, key, vector, "left_id"), null, Neighborhood.DEFAULT, null);
+        Points.given(rows, key, vector, "left_id"), null, Neighborhood.DEFAULT, null, null);
   }
 
   /** Of left rows without vectors, by {@link #matching} their texts. */
   public static EntityMatching of(Dataset<?> rows, List<String> key) {
     return new EntityMatching(
-        Points.given(rows, key, null, "left_id"), null, Neighborhood.DEFAULT, null);
+        Points.given(rows, key, null, "left_id"), null, Neighborhood.DEFAULT, null, null);
   }
 
   /** With the right rows, whose index is searched if they have one. */
@@ -69,22 +76,36 @@ public final class EntityMatching {
   /** The same for a composite key. An id is then a struct of its columns. */
   public EntityMatching with(Dataset<?> rows, List<String> key, String vector) {
     return new EntityMatching(
-        left, Points.given(rows, key, vector, "right_id"), neighborhood, texts);
+        left, Points.given(rows, key, vector, "right_id"), neighborhood, texts, reranking);
   }
 
   /** With right rows whose vectors are not compared. */
   public EntityMatching with(Dataset<?> rows, List<String> key) {
-    return new EntityMatching(left, Points.given(rows, key, null, "right_id"), neighborhood, texts);
+    return new EntityMatching(
+        left, Points.given(rows, key, null, "right_id"), neighborhood, texts, reranking);
   }
 
   /** With the candidates of a keyword or hybrid join; see {@link KnnJoin#matching}. */
   public EntityMatching matching(TextMatch other) {
-    return new EntityMatching(left, right, neighborhood, other);
+    return new EntityMatching(left, right, neighborhood, other, reranking);
   }
 
   /** With other candidates than the ten nearest at any distance. */
   public EntityMatching searching(Neighborhood other) {
-    return new EntityMatching(left, right, other, texts);
+    return new EntityMatching(left, right, other, texts, reranking);
+  }
+
+  /**
+   * With a model that scores each candidate pair, whose distance is then the negated score. The
+   * executors need the module {@code vicinal-embedding}.
+   *
+   * @param model the folder of a cross-encoder or of a rerank endpoint, on every executor
+   * @param leftText the column of the left rows that the model reads; a null is an empty text
+   * @param rightText the same of the right rows
+   */
+  public EntityMatching rerankedBy(String model, String leftText, String rightText) {
+    PairReranking stage = new PairReranking(new FolderModel(model), leftText, rightText);
+    return new EntityMatching(left, right, neighborhood, texts, stage);
   }
 
   /** Each left row with each of its neighbours. */
@@ -96,8 +117,11 @@ public final class EntityMatching {
     TextMatch matched = texts;
     Neighborhood search =
         matched == null ? neighborhood : neighborhood.and(join -> join.matching(matched));
-    return left.checked()
-        .neighborsIn(right.checked(), search)
+    // Reranking reads both sides again, and finds the texts by their ids.
+    Points queries = (reranking == null ? left : left.settled()).checked();
+    Points targets = (reranking == null ? right : right.settled()).checked();
+    Dataset<Row> pairs = queries.neighborsIn(targets, search);
+    return (reranking == null ? pairs : reranking.apply(pairs, queries, targets))
         .select(col("id").as(LEFT), right.checkedId(col("neighbor")).as(RIGHT), col("distance"));
   }
 

@@ -5,6 +5,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.ModelLoader;
 import io.vicinal.api.internal.document.TokenCounter;
+import io.vicinal.api.internal.model.TextScorer;
 import io.vicinal.api.internal.model.TextVectors;
 import io.vicinal.client.RetryPolicy;
 import java.io.Serializable;
@@ -15,14 +16,16 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.apache.spark.TaskContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Embeds with the model of a folder, which may stand for an endpoint. Only the path travels with a
- * task: each process reads the folder, and so the endpoint's key, once it needs the model.
+ * Embeds or reranks with the model of a folder, which may stand for an endpoint. Only the path
+ * travels with a task: each process reads the folder, and so the endpoint's key, once it needs the
+ * model.
  */
 public record FolderModel(String folder) implements Serializable {
   /** The model that needs no folder. */
@@ -32,6 +35,7 @@ public record FolderModel(String folder) implements Serializable {
   private static final Logger LOG = LoggerFactory.getLogger(FolderModel.class);
   private static final Map<String, ModelLoader.Loaded> LOADED = new ConcurrentHashMap<>();
 
+  private static final Map<String, TextScorer> RERANKERS = new ConcurrentHashMap<>();
   private static final String JARS =
       Embed.REMEDY + "; the folder of a local model also needs ai.djl.huggingface:tokenizers";
 
@@ -80,6 +84,11 @@ public record FolderModel(String folder) implements Serializable {
     return result;
   }
 
+  /** The scores of texts for a query, by the reranking model that the folder holds. */
+  public float[] score(String query, List<String> texts) {
+    return retried(() -> loadOnce(RERANKERS, ModelLoader::loadReranker).score(query, texts));
+  }
+
   /** The driver embeds constants while it plans a search, whose user is waiting: it tries once. */
   private static <T> T retried(Supplier<T> call) {
     TaskContext task = TaskContext.get();
@@ -100,7 +109,7 @@ public record FolderModel(String folder) implements Serializable {
   }
 
   private static void pause(Duration pause, VicinalException failure) {
-    LOG.warn("an attempt to embed failed, next in {}: {}", pause, failure.getMessage());
+    LOG.warn("a call of the model failed, next in {}: {}", pause, failure.getMessage());
     try {
       Thread.sleep(pause.toMillis());
     } catch (InterruptedException e) {
@@ -111,8 +120,12 @@ public record FolderModel(String folder) implements Serializable {
   }
 
   private ModelLoader.Loaded loaded() {
+    return loadOnce(LOADED, ModelLoader::load);
+  }
+
+  private <T> T loadOnce(Map<String, T> models, BiFunction<ModelLoader, String, T> load) {
     try {
-      return LOADED.computeIfAbsent(folder, path -> loader().load(path));
+      return models.computeIfAbsent(folder, path -> load.apply(loader(), path));
     } catch (NoClassDefFoundError e) {
       throw new VicinalException(
           ErrorCode.INVALID_CONFIGURATION,

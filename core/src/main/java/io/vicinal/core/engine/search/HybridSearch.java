@@ -8,6 +8,7 @@ import io.vicinal.api.FusedResult;
 import io.vicinal.api.SearchStatistics;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.request.RequestMeter;
+import io.vicinal.api.internal.search.RerankGuard;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -35,6 +36,7 @@ public final class HybridSearch {
    */
   public static FusedResult run(FusedRequest request, CollectionSchema schema, HitSource shards) {
     request.check(schema);
+    RerankGuard.requireAbsent(request.rerank());
     Highlighting highlighting = Highlighting.of(request, schema);
     List<BranchSearch> branches =
         highlighting.plain(request).searches().stream()

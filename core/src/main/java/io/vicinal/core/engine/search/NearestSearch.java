@@ -13,6 +13,7 @@ import io.vicinal.api.Selection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.api.internal.search.AlikeRequests;
+import io.vicinal.api.internal.search.RerankGuard;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -61,6 +62,7 @@ public final class NearestSearch {
     int deepest = 1;
     for (SearchRequest request : requests) {
       request.check(schema);
+      RerankGuard.requireAbsent(request.selection().rerank());
       // The rounds of a grouped search get wider.
       deepest =
           Math.max(

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.OffsetUnit;
+import io.vicinal.api.Rerank;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.server.cli.convention.VersionProvider;
@@ -89,6 +90,26 @@ public final class SearchCommand extends ReadCommand {
               + " as offsets in code points.")
   private boolean highlight;
 
+  @ArgGroup(exclusive = false)
+  private @Nullable RerankOptions rerank;
+
+  /** The model and its field are given together. */
+  static final class RerankOptions {
+    @Option(
+        names = "--rerank",
+        required = true,
+        paramLabel = "MODEL",
+        description = "Rerank the best 50 hits, or k if that is more, with a model of the node.")
+    private @Nullable String model;
+
+    @Option(
+        names = "--rerank-field",
+        required = true,
+        paramLabel = "NAME",
+        description = "The string column that the model of --rerank reads.")
+    private @Nullable String field;
+  }
+
   /** Exactly one of these is given. */
   static final class Query {
     @Option(
@@ -164,6 +185,14 @@ public final class SearchCommand extends ReadCommand {
     }
     if (highlight) {
       search.putPOJO("highlight", OffsetUnit.CODE_POINTS);
+    }
+    if (rerank != null) {
+      require(query.vector == null && query.like == null, "--rerank without a text to search for");
+      search
+          .putObject("rerank")
+          .put("model", rerank.model)
+          .put("field", rerank.field)
+          .put("candidates", Math.max(neighbors, Rerank.DEFAULT_CANDIDATES));
     }
     boolean isHybrid = query.hybrid != null;
     show(

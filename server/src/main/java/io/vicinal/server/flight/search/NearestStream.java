@@ -167,7 +167,7 @@ public final class NearestStream {
           keywords == null || keywords.hybrid() != null ? options.vectorField(schema) : null;
       QueryGroups groups =
           new QueryGroups(
-              options.selection().size(),
+              QueryGroups.rowsOf(options.selection()),
               options.projection(),
               rowBytes(neighbors),
               admission::stepBytes);

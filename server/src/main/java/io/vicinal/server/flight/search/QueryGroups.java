@@ -3,6 +3,7 @@ package io.vicinal.server.flight.search;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Projection;
 import io.vicinal.api.SearchResult;
+import io.vicinal.api.Selection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.server.flight.scan.RecordSize;
 import java.util.List;
@@ -45,6 +46,11 @@ public final class QueryGroups {
     this.rowsOfAQuery = rowsOfAQuery;
     this.rows = fields.equals(Projection.ID_ONLY) ? MOST_ROWS : FIRST_ROWS;
     this.recordBytes = Math.max(1, rowBytes);
+  }
+
+  /** The rows that a query counts for. A reranked query takes so long that it is sent by itself. */
+  public static int rowsOf(Selection selection) {
+    return selection.rerank().isPresent() ? MOST_ROWS : selection.size();
   }
 
   /** Queries of the next group, one at least. */

@@ -1,0 +1,48 @@
+package io.vicinal.protocol.search;
+
+import io.vicinal.api.Rerank;
+import io.vicinal.protocol.json.Required;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link Rerank} as a document: {@code {"model": "ms-marco", "field": "body"}}.
+ *
+ * @param query what the texts are scored against; the text of the search if absent
+ * @param candidates {@value Rerank#DEFAULT_CANDIDATES} if absent
+ * @param minScore the lowest score that is returned; any if absent
+ */
+public record RerankDocument(
+    String model,
+    String field,
+    @Nullable String query,
+    @Nullable Integer candidates,
+    @Nullable Float minScore) {
+
+  /** Refuses a document without a model or a field. */
+  public RerankDocument {
+    model = Required.present(model, "model");
+    field = Required.present(field, "field");
+  }
+
+  /** The document of a value. */
+  public static RerankDocument of(Rerank rerank) {
+    return new RerankDocument(
+        rerank.model(),
+        rerank.field(),
+        rerank.query().orElse(null),
+        rerank.candidates(),
+        rerank.minScore().orElse(null));
+  }
+
+  /** The value, which refuses what is outside its range. */
+  public Rerank toRerank() {
+    return new Rerank(
+        model,
+        field,
+        Optional.ofNullable(query),
+        Objects.requireNonNullElse(candidates, Rerank.DEFAULT_CANDIDATES),
+        Optional.ofNullable(minScore));
+  }
+}
