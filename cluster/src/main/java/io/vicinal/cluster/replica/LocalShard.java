@@ -415,9 +415,14 @@ public abstract sealed class LocalShard implements ServedShard
     };
   }
 
-  /** Says whether the writers of this shard pass the node's {@link WriteThrottle}. */
-  public void throttleWrites(boolean isThrottled) {
-    this.isThrottled = isThrottled;
+  /** Makes the writers of this shard pass the node's {@link WriteThrottle}. */
+  public void throttleWrites() {
+    isThrottled = true;
+  }
+
+  /** Ends {@link #throttleWrites}. */
+  public void unthrottleWrites() {
+    isThrottled = false;
   }
 
   @Override

@@ -93,7 +93,9 @@ final class FormerShards {
       }
       isFailing = true;
     } finally {
-      schedule.swept(clock.nanoTime(), hasLeftovers, false);
+      schedule.swept(
+          clock.nanoTime(),
+          hasLeftovers ? SweepSchedule.Remains.GARBAGE : SweepSchedule.Remains.NONE);
       isSweeping = false;
     }
   }

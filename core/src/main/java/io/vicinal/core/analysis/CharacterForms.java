@@ -22,7 +22,8 @@ final class CharacterForms {
   /** The soft hyphen, the word joiners, and the marks of the writing direction. */
   private static final Pattern INVISIBLE =
       Pattern.compile(
-          "[\\x{AD}\\x{61C}\\x{200E}\\x{200F}\\x{202A}-\\x{202E}\\x{2060}\\x{2066}-\\x{2069}\\x{FEFF}]");
+          "[\\x{AD}\\x{61C}\\x{200E}\\x{200F}\\x{202A}-\\x{202E}"
+              + "\\x{2060}\\x{2066}-\\x{2069}\\x{FEFF}]");
 
   private static final Pattern APOSTROPHE =
       Pattern.compile("[\\x{B4}\\x{2BC}\\x{2018}\\x{2019}\\x{201B}\\x{2032}]");

@@ -80,6 +80,9 @@ final class ByteInput {
   }
 
   long getVarlong() {
+    if (next < limit && buffer[next] >= 0) {
+      return buffer[next++];
+    }
     long value = 0;
     for (int shift = 0; ; shift += 7) {
       byte part = getByte();

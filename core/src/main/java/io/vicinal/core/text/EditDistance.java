@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
  * Finds the terms that differ from a word by few edits. An edit inserts, deletes or replaces a
  * character, or swaps two neighbors (the optimal string alignment distance). For one thread.
  *
+ * <p>A term with another first character may differ by one edit only. Two typos of which one is in
+ * the first character are rare, and a search for them would read most of the dictionary.
+ *
  * <p>The table of distances has a row for each character of a term, so terms with a common
  * beginning share their rows. Once no cell of a row is within the limit, the dictionary skips to
  * the next beginning that can still match. That intersects the dictionary with a Levenshtein
@@ -48,7 +51,9 @@ final class EditDistance {
 
   /** The edits between the word and a term; more than the limit if they exceed it. */
   int to(String term) {
-    return follow(term) < 0 ? table[depth][word.length] : limit + 1;
+    return follow(term) < 0 && table[depth][word.length] <= allowed()
+        ? table[depth][word.length]
+        : limit + 1;
   }
 
   /** The edits between a term and the nearest beginning of the word, as {@link #to} counts them. */
@@ -75,6 +80,11 @@ final class EditDistance {
     }
   }
 
+  /** The limit for the terms that begin as the path does. */
+  private int allowed() {
+    return limit > 1 && path[0] != word[0] ? 1 : limit;
+  }
+
   /** Makes a term the path. Returns its first character that ends all hope of a match, or −1. */
   private int follow(String term) {
     int known = depth;
@@ -85,7 +95,7 @@ final class EditDistance {
       if (depth >= known || path[depth] != character) {
         known = 0;
         path[depth] = character;
-        if (computeRow(depth + 1) > limit) {
+        if (computeRow(depth + 1) > allowed()) {
           return character;
         }
       }
@@ -127,14 +137,14 @@ final class EditDistance {
 
   /** The least character after another with which the path can go on. */
   private int nextCharacter(int after) {
-    if (least[depth] < limit) {
+    if (least[depth] < allowed()) {
       int next = after + 1 == Character.MIN_SURROGATE ? Character.MAX_SURROGATE + 1 : after + 1;
       return next > Character.MAX_CODE_POINT ? NONE : next;
     }
     // No edit is left, so the character must continue the word.
     int next = NONE;
     for (int j = Math.max(0, depth - limit); j <= Math.min(word.length - 1, depth + limit); j++) {
-      if (table[depth][j] <= limit && word[j] > after) {
+      if (table[depth][j] <= allowed() && word[j] > after) {
         next = Math.min(next, word[j]);
       }
     }

@@ -44,6 +44,11 @@ final class PostingCursor {
     this.rows = new int[most + 1];
   }
 
+  /** A new cursor of the same term. */
+  PostingCursor fromStart() {
+    return new PostingCursor(index, term);
+  }
+
   /** How many rows have the term. */
   int size() {
     return term.rows();
@@ -79,6 +84,23 @@ final class PostingCursor {
     posting = at;
     row = rows[at];
     return row;
+  }
+
+  /**
+   * Sets the bit {@code row − from} of each row from {@code from} on and before {@code to}, and
+   * says whether there is any.
+   */
+  boolean mark(int from, int to, long[] bits) {
+    boolean hasAny = advance(from) < to;
+    while (row < to) {
+      int end = postingFrom(to);
+      for (int at = posting; at < end; at++) {
+        int place = rows[at] - from;
+        bits[place >>> 6] |= 1L << place;
+      }
+      goTo(end);
+    }
+    return hasAny;
   }
 
   /** The rows of the present block, and then {@link #END}. The caller does not change them. */

@@ -2,6 +2,7 @@ package io.vicinal.core.text;
 
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Holds one term of a query during the search of an index. For one thread. */
 final class ScoredTerm {
@@ -21,10 +22,20 @@ final class ScoredTerm {
   /** The greatest score, likewise. */
   float bound;
 
+  private @Nullable PostingCursor scout;
+
   ScoredTerm(PostingCursor cursor, float weight, List<Integer> positions) {
     this.cursor = cursor;
     this.weight = weight;
     this.positions = positions;
+  }
+
+  /** A second cursor, which reads the rows of a window before the first one scores some of them. */
+  PostingCursor scout() {
+    if (scout == null) {
+      scout = cursor.fromStart();
+    }
+    return scout;
   }
 
   /** The least norm that a row may have at which the cursors of some terms all stand. */

@@ -37,7 +37,15 @@ final class TermDictionary {
   private int left;
   private byte[] bytes = new byte[32];
   private int length;
-  private Term term = Term.NONE;
+
+  /** The bytes that the present term shares with the one before it in its block. */
+  private int shared;
+
+  // The parts of the present Term. Most terms are passed over, so it is made on request.
+  private int rows;
+  private long start;
+  private int postingBytes;
+  private long positions;
 
   /** Stands before the first term. */
   TermDictionary(ByteInput.Region terms) {
@@ -59,19 +67,18 @@ final class TermDictionary {
       }
       input.seek(file.getLong(index + nextBlock++ * INDEX_ENTRY_BYTES + Long.BYTES));
       left = input.getVarint();
-      term = Term.NONE;
+      start = Term.NONE.start();
+      positions = Term.NONE.positions();
     }
     left--;
-    int shared = input.getVarint();
+    shared = input.getVarint();
     length = Objects.checkIndex(shared + input.getVarint(), Tokens.MOST_TERM_BYTES + 1);
     bytes = length > bytes.length ? Arrays.copyOf(bytes, length) : bytes;
     input.getBytes(bytes, shared, length);
-    term =
-        new Term(
-            input.getVarint(),
-            term.start() + input.getVarlong(),
-            input.getVarint(),
-            term.positions() + input.getVarlong());
+    rows = input.getVarint();
+    start += input.getVarlong();
+    postingBytes = input.getVarint();
+    positions += input.getVarlong();
     return true;
   }
 
@@ -86,16 +93,16 @@ final class TermDictionary {
   }
 
   Term term() {
-    return term;
+    return new Term(rows, start, postingBytes, positions);
   }
 
   /** Whether the present term begins with some bytes. */
-  boolean startsWith(byte[] start) {
-    return length >= start.length && Arrays.equals(bytes, 0, start.length, start, 0, start.length);
+  boolean startsWith(byte[] head) {
+    return length >= head.length && Arrays.equals(bytes, 0, head.length, head, 0, head.length);
   }
 
   Optional<Term> find(byte[] wanted) {
-    return seekCeiling(wanted) && compareTo(wanted) == 0 ? Optional.of(term) : Optional.empty();
+    return seekCeiling(wanted) && compareTo(wanted) == 0 ? Optional.of(term()) : Optional.empty();
   }
 
   /** Goes to the first term that is not less than some bytes, and says whether there is one. */
@@ -143,9 +150,15 @@ final class TermDictionary {
   }
 
   private boolean scanTo(byte[] wanted) {
-    while (next()) {
-      if (compareTo(wanted) >= 0) {
-        return true;
+    // A term that shares the byte at which the last one fell short falls short too.
+    for (int equal = Integer.MAX_VALUE; next(); ) {
+      if (shared <= equal) {
+        equal = Arrays.mismatch(bytes, 0, length, wanted, 0, wanted.length);
+        if (equal < 0
+            || equal == wanted.length
+            || (equal < length && Byte.compareUnsigned(bytes[equal], wanted[equal]) > 0)) {
+          return true;
+        }
       }
     }
     return false;

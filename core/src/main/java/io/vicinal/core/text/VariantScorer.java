@@ -1,25 +1,40 @@
 package io.vicinal.core.text;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /**
  * Scores the rows of a window for words that have variants. A word adds the score of its best term
  * in the row, so a row gains nothing from several spellings of one word. For one thread.
  *
  * <p>As in {@link AnyTermScorer}, only <em>essential</em> terms propose rows, and the others are
- * looked up in the rows that they could still lift far enough. If a row needs all words, the
- * essential terms are those of the rarest word.
+ * looked up in the rows that they could still lift far enough. Where a row needs several words, the
+ * rows of these words are intersected instead.
  */
 final class VariantScorer {
+  /**
+   * A required word is looked up, and not intersected, if it has so many times the rarest's rows.
+   */
+  private static final int SKIPPING_RATIO = 24;
+
+  private static final int NO_NORM = -1;
+
   private final List<Word> words = new ArrayList<>();
   private final Map<ScoredTerm, Word> wordOf = new IdentityHashMap<>();
   private final boolean needsAll;
   private final Window window;
+
+  /** The words that a competitive row of the present window has, the rarest first. */
+  private final List<Word> required = new ArrayList<>();
+
+  /** No row of the present window scores more. */
+  private double greatest;
 
   /** By the rows of the window, for the word that proposes; 0 between two words. */
   private final float[] best;
@@ -41,6 +56,13 @@ final class VariantScorer {
   private static final class Word {
     final List<ScoredTerm> terms;
     final long size;
+
+    /** The terms that the window may have, and the greatest of their bounds. */
+    final ScoredTerm[] present;
+
+    int presentCount;
+    float greatest;
+
     final List<ScoredTerm> essential = new ArrayList<>();
     final List<ScoredTerm> others = new ArrayList<>();
 
@@ -55,8 +77,43 @@ final class VariantScorer {
     Word(List<ScoredTerm> terms, Window window) {
       this.terms = terms;
       this.size = postings(terms);
+      this.present = new ScoredTerm[terms.size()];
       this.rows = new int[(int) Math.min(size, window.capacity())];
       this.scores = new float[rows.length];
+    }
+
+    void enterWindow() {
+      presentCount = 0;
+      greatest = 0;
+      for (ScoredTerm term : terms) {
+        if (term.density > 0) {
+          present[presentCount++] = term;
+          greatest = Math.max(greatest, term.bound);
+        }
+      }
+    }
+
+    void retain(Predicate<ScoredTerm> isWanted) {
+      int kept = 0;
+      for (int i = 0; i < presentCount; i++) {
+        present[kept] = present[i];
+        kept += isWanted.test(present[i]) ? 1 : 0;
+      }
+      presentCount = kept;
+    }
+
+    /** The best score of its terms in a row of some norm, or a bound of that without the norm. */
+    float score(int row, Window window, int norm) {
+      float score = 0;
+      for (int i = 0; i < presentCount; i++) {
+        PostingCursor cursor = present[i].cursor;
+        if (present[i].bound > score && cursor.advance(row) == row) {
+          score =
+              Math.max(
+                  score, window.score(present[i], norm == NO_NORM ? cursor.leastNorm() : norm));
+        }
+      }
+      return score;
     }
 
     void skip(ScoredTerm term) {
@@ -84,10 +141,11 @@ final class VariantScorer {
     this.known = new float[rows.length];
   }
 
-  /** About the heap that the words take. */
+  /** About the heap that the words and their scouts take. */
   static long bytes(List<List<ScoredTerm>> terms, Window window) {
-    return (Integer.BYTES + Float.BYTES)
-        * terms.stream().mapToLong(word -> Math.min(postings(word), window.capacity())).sum();
+    return PostingCursor.BYTES * terms.stream().mapToLong(List::size).sum()
+        + (Integer.BYTES + Float.BYTES)
+            * terms.stream().mapToLong(word -> Math.min(postings(word), window.capacity())).sum();
   }
 
   private static long postings(List<ScoredTerm> terms) {
@@ -95,13 +153,82 @@ final class VariantScorer {
   }
 
   void score() {
+    greatest = 0;
     for (Word word : words) {
-      word.essential.clear();
-      word.others.clear();
-      word.bound = 0;
-      word.count = 0;
+      word.enterWindow();
+      greatest += word.greatest;
     }
-    double skipped = needsAll ? leadByRarestWord() : partition();
+    if (!window.isCompetitive(greatest)) {
+      return;
+    }
+    required.clear();
+    for (Word word : words) {
+      double ofOthers = greatest - word.greatest;
+      word.retain(term -> window.isCompetitive(ofOthers + term.bound));
+      if (needsAll || !window.isCompetitive(ofOthers)) {
+        required.add(word);
+      }
+    }
+    if (required.size() > 1) {
+      intersect();
+    } else {
+      unite();
+    }
+  }
+
+  /**
+   * Scores the rows that have all required words. Cursors that leapfrog would mispredict a branch
+   * at nearly every step, so the words are intersected as bit sets.
+   */
+  private void intersect() {
+    Word rarest = required.get(0);
+    mark(rarest, proposed);
+    for (Word word : required.subList(1, required.size())) {
+      if (word.size / SKIPPING_RATIO < rarest.size) {
+        mark(word, ofWord);
+        for (int at = 0; at < proposed.length; at++) {
+          proposed[at] &= ofWord[at];
+        }
+        Arrays.fill(ofWord, 0);
+      }
+    }
+    for (int at = 0; at < proposed.length; at++) {
+      for (long left = proposed[at]; left != 0; left &= left - 1) {
+        scoreRow(window.from() + at * Long.SIZE + Long.numberOfTrailingZeros(left));
+      }
+      proposed[at] = 0;
+    }
+  }
+
+  /** Also forgets the terms that turn out to have no row in the window. */
+  private void mark(Word word, long[] bits) {
+    word.retain(term -> term.scout().mark(window.from(), window.to(), bits));
+  }
+
+  /** Bounds come first, word by word. They spare most rows the other words and the norm. */
+  private void scoreRow(int row) {
+    if (!window.mayAccept(row)) {
+      return;
+    }
+    double bound = greatest;
+    for (int i = 0; i < words.size(); i++) {
+      float score = words.get(i).score(row, window, NO_NORM);
+      bound += (double) score - words.get(i).greatest;
+      if (!window.isCompetitive(bound) || (score == 0 && needsAll)) {
+        return;
+      }
+    }
+    int norm = window.norm(row);
+    double sum = 0;
+    for (Word word : words) {
+      sum += word.score(row, window, norm);
+    }
+    window.offer(row, sum);
+  }
+
+  /** Scores the rows that the essential terms propose. */
+  private void unite() {
+    double skipped = partition();
     for (Word word : words) {
       if (!word.essential.isEmpty()) {
         propose(word);
@@ -122,11 +249,11 @@ final class VariantScorer {
   private double partition() {
     List<ScoredTerm> present = new ArrayList<>();
     for (Word word : words) {
-      for (ScoredTerm term : word.terms) {
-        if (term.density > 0) {
-          present.add(term);
-        }
-      }
+      word.essential.clear();
+      word.others.clear();
+      word.bound = 0;
+      word.count = 0;
+      present.addAll(Arrays.asList(word.present).subList(0, word.presentCount));
     }
     present.sort(ScoredTerm.CHEAPEST_TO_SKIP);
     double skipped = 0;
@@ -138,29 +265,6 @@ final class VariantScorer {
       } else {
         word.skip(term);
         skipped = withTerm;
-      }
-    }
-    return skipped;
-  }
-
-  /** Skips the terms of all words but the rarest, and returns what they can add. */
-  private double leadByRarestWord() {
-    double skipped = 0;
-    for (Word word : words.subList(1, words.size())) {
-      for (ScoredTerm term : word.terms) {
-        if (term.density > 0) {
-          word.skip(term);
-        }
-      }
-      if (word.others.isEmpty()) {
-        return 0;
-      }
-      skipped += word.bound;
-    }
-    Word rarest = words.get(0);
-    for (ScoredTerm term : rarest.terms) {
-      if (term.density > 0 && window.isCompetitive(skipped + term.bound)) {
-        rarest.essential.add(term);
       }
     }
     return skipped;
@@ -221,7 +325,7 @@ final class VariantScorer {
       double bound = bounds[i] + known[i];
       rows[kept] = rows[i];
       bounds[kept] = bound;
-      kept += window.isCompetitive(bound) && (!needsAll || known[i] > 0) ? 1 : 0;
+      kept += window.isCompetitive(bound) ? 1 : 0;
     }
     count = kept;
   }

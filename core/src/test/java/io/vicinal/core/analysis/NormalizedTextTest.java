@@ -76,7 +76,8 @@ class NormalizedTextTest {
         "english+unicode | a claim¹ here | claim | claim",
         "french+unicode | de l’e\u0301te\u0301 indien | indien | indien",
         "cjk+unicode | a ｶﾞｽ b | ガス | ｶﾞｽ",
-        "standard+unicode | a \u1112\u1161\u11ab\u1100\u1173\u11af b | 한글 | \u1112\u1161\u11ab\u1100\u1173\u11af",
+        "standard+unicode | a \u1112\u1161\u11ab\u1100\u1173\u11af b | 한글 |"
+            + " \u1112\u1161\u11ab\u1100\u1173\u11af",
         "trigram+unicode | oﬃce | ice | ﬃce",
         "whitespace+unicode | an _id and e‑mail | e-mail | e‑mail",
         "english+unaccent | her résumés | resume | résumés",

@@ -105,7 +105,7 @@ final class VariantOracle {
       CharacterRunAutomaton near =
           new CharacterRunAutomaton(new LevenshteinAutomata(word, true).toAutomaton(edits));
       for (String term : frequencies.keySet()) {
-        if (near.run(term)) {
+        if (near.run(term) && (edits < 2 || term.codePointAt(0) == word.codePointAt(0))) {
           steps.put(term, edits);
         } else if (isUnfinished && term.startsWith(word)) {
           steps.put(term, 1);

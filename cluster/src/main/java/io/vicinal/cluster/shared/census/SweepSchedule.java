@@ -30,12 +30,23 @@ public final class SweepSchedule {
     pause = 0;
   }
 
-  public synchronized void swept(long now, boolean hasLeftovers, boolean isPurging) {
-    long longest = (isPurging ? LONGEST_IN_PURGE : LONGEST).toNanos();
+  /** Notes a sweep, and lengthens the pause before the next one. */
+  public synchronized void swept(long now, Remains remains) {
+    long doubled = Math.max(SHORTEST.toNanos(), 2 * pause);
     sweptAt = now;
     pause =
-        hasLeftovers
-            ? Math.min(longest, Math.max(SHORTEST.toNanos(), 2 * pause))
-            : LONGEST.toNanos();
+        switch (remains) {
+          case NONE -> LONGEST.toNanos();
+          case GARBAGE -> Math.min(LONGEST.toNanos(), doubled);
+          case PURGED_DATA -> Math.min(LONGEST_IN_PURGE.toNanos(), doubled);
+        };
+  }
+
+  /** Says what a sweep could not delete yet. */
+  public enum Remains {
+    NONE,
+    GARBAGE,
+    /** A purge waits for some of the garbage. */
+    PURGED_DATA
   }
 }

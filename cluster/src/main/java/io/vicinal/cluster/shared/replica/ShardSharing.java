@@ -146,7 +146,11 @@ public final class ShardSharing {
     if (!leads || !exchange.isShared() || access.isEmpty() || isCurrent) {
       uploadedAt = now;
     }
-    shard.throttleWrites(now - uploadedAt > LONGEST_LAG.toNanos());
+    if (now - uploadedAt > LONGEST_LAG.toNanos()) {
+      shard.throttleWrites();
+    } else {
+      shard.unthrottleWrites();
+    }
   }
 
   private static <T> T required(Optional<T> partOfStore) {
@@ -309,7 +313,11 @@ public final class ShardSharing {
     if (isPurging && !leftovers.delayPurge() && ledger.applied().changed() == sweptChange) {
       ledger.submit(new LedgerChange.Purged(before.purge()));
     }
-    sweeps.swept(clock.nanoTime(), leftovers.exist(), isPurging && leftovers.delayPurge());
+    SweepSchedule.Remains remains =
+        isPurging && leftovers.delayPurge()
+            ? SweepSchedule.Remains.PURGED_DATA
+            : SweepSchedule.Remains.GARBAGE;
+    sweeps.swept(clock.nanoTime(), leftovers.exist() ? remains : SweepSchedule.Remains.NONE);
   }
 
   /** Sweeps now if this replica leads and has left garbage, which a clone may have given up. */
