@@ -44,6 +44,9 @@
     <module>embedding</module>
     <module>spark-datasource/3.5</module>
     <module>deploy/operator</module>
+    <module>integrations/mapping</module>
+    <module>integrations/langchain4j</module>
+    <module>integrations/spring-ai</module>
     <module>benchmarks</module>
     <module>examples</module>
     <module>architecture-tests</module>
@@ -89,6 +92,8 @@
     <junit.version>5.14.4</junit.version>
     <jvector.version>4.0.2</jvector.version>
     <kafka.version>4.4.0</kafka.version>
+    <langchain4j.version>1.25.0</langchain4j.version>
+    <langchain4j.jackson.version>2.23.0</langchain4j.jackson.version>
     <lincheck.version>3.7</lincheck.version>
     <logback.ecs.version>1.7.0</logback.ecs.version>
     <logback.version>1.5.38</logback.version>
@@ -122,6 +127,10 @@
     <spark40.version>4.0.0</spark40.version>
     <spark40.hadoop.version>3.4.1</spark40.hadoop.version>
     <spark41.version>4.1.0</spark41.version>
+    <spring.ai.version>2.1.1</spring.ai.version>
+    <spring.ai.test.version>2.0.3</spring.ai.test.version>
+    <spring.boot.version>4.2.1</spring.boot.version>
+    <spring.boot.protobuf.version>4.36.2</spring.boot.protobuf.version>
     <zstd.version>1.5.7-28</zstd.version>
 
     <!-- Flags that every JVM of ours runs with: Arrow reads java.nio's address field. -->
@@ -233,6 +242,11 @@
       <dependency>
         <groupId>io.vicinal</groupId>
         <artifactId>vicinal-embedding</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vicinal</groupId>
+        <artifactId>vicinal-store-mapping</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -81,7 +81,8 @@ def test_the_poms_are_complete_and_need_nothing_unpublished(release: Path) -> No
     artifacts = {folder.name for folder in (release / "repository/io/vicinal").iterdir()}
     engines = ["flink-1.20", "flink-2.2", "flink-2.3", "spark-3.5_2.12"]
     engines += ["spark-4.0_2.13", "spark-4.1_2.13", "spark-4.2_2.13"]
-    assert {f"vicinal-{name}" for name in ["client", *engines]} <= artifacts
+    libraries = ["client", "langchain4j", "spring-ai"]
+    assert {f"vicinal-{name}" for name in [*libraries, *engines]} <= artifacts
     for artifact in artifacts:
         pom = ElementTree.parse(published(release, artifact, ".pom"))
         required = ["name", "description", "url", "licenses", "developers", "scm"]

@@ -40,8 +40,10 @@ class JavaApiTest {
           "io.vicinal.flink.source",
           "io.vicinal.formats",
           "io.vicinal.kafka.connect",
+          "io.vicinal.langchain4j",
           "io.vicinal.spark",
-          "io.vicinal.spark.applications");
+          "io.vicinal.spark.applications",
+          "io.vicinal.springai");
 
   private final Path temporary;
 

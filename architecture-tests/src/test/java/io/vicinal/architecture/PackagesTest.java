@@ -57,6 +57,8 @@ class PackagesTest {
               "picocli",
               Set.of("server", "tools", "kafka-connector", "deploy", "examples", "benchmarks")),
           Map.entry("io.fabric8", Set.of("deploy")),
+          Map.entry("dev.langchain4j", Set.of("integrations")),
+          Map.entry("org.springframework", Set.of("integrations")),
           Map.entry("ai.djl", Set.of("embedding")),
           Map.entry("ai.onnxruntime", Set.of("embedding")),
           Map.entry("org.junit", Set.of("test-kit")),
