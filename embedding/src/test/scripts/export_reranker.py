@@ -37,6 +37,7 @@ def write_reference(folder):
 def export(model, folder):
     sample = model.tokenizer(TEXTS[:3], TEXTS[3:6], padding=True, return_tensors="pt")
     inputs = list(sample)
+    axes = {each: {0: "pairs", 1: "tokens"} for each in inputs}
     (folder / "onnx").mkdir()
     torch.onnx.export(
         Graph(model.model, inputs).eval(),
@@ -44,7 +45,7 @@ def export(model, folder):
         folder / "onnx/model.onnx",
         input_names=inputs,
         output_names=["logits"],
-        dynamic_axes={"logits": {0: "pairs"}} | {each: {0: "pairs", 1: "tokens"} for each in inputs},
+        dynamic_axes={**axes, "logits": {0: "pairs"}},
         dynamo=False,
     )
 

@@ -77,14 +77,17 @@ def misspelled(texts: Iterable[str]) -> list[str]:
             word = chance.choice(words)
             at = chance.randrange(word.start(), word.end() - 1)
             here, after = text[at], text[at + 1]
-            other = chance.choice(sorted({each for each in text.lower() if each.isalpha()} - {here}))
+            letters = {each for each in text.lower() if each.isalpha()}
+            other = chance.choice(sorted(letters - {here}))
             two = chance.choice([after, other + here + after, other + after, after + here])
             text = text[:at] + two + text[at + 2 :]
         edited.append(text)
     return edited
 
 
-def _ndcg(analyzer: str, corpus: Rows, queries: Rows, judged: Rows, work: pathlib.Path) -> list[str]:
+def _ndcg(
+    analyzer: str, corpus: Rows, queries: Rows, judged: Rows, work: pathlib.Path
+) -> list[str]:
     """For each kind of query in KINDS."""
     relevant = collections.defaultdict(set)
     for each in judged:

@@ -61,7 +61,9 @@ class TextSearchIT {
     cluster
         .node("a")
         .updateSchema(
-            "eight", List.of(new SchemaChange.SetProperty("text.body.statistics", Optional.of("partition"))));
+            "eight",
+            List.of(
+                new SchemaChange.SetProperty("text.body.statistics", Optional.of("partition"))));
     VectorCollection alone = cluster.node("a").createCollection(CollectionSpec.of("alone", SCHEMA));
     alone.upsert(
         Points.all(cluster.node("a").collection("eight")).values().stream()
