@@ -30,6 +30,8 @@ def test_every_kind_of_search_sends_its_reranking(db, name):
         notes.search([1, 0], rerank=rerank)
     with pytest.raises(vicinal.VicinalError, match="lacks the reranking model 'absent'"):
         notes.hybrid_search({"body": "ox", "vector": [1, 0]}, rerank=rerank)
+    with pytest.raises(vicinal.VicinalError, match="lacks the reranking model 'absent'"):
+        notes.search([1, 0], 1, mmr=0.5, rerank=vicinal.Rerank("absent", "body", query="ox"))
     with pytest.raises(vicinal.InvalidInputError, match="expected a Rerank"):
         notes.search([1, 0], rerank="absent")
 

@@ -251,11 +251,11 @@ class Documents:
         if len(filters) == 1:
             return self.search(query, k, filters[0], **options)
         count = _search.candidates(k, options)
-        nearest = {**options, "mmr": None, "mmr_candidates": None, "offset": 0}
+        nearest = {**options, "mmr": None, "mmr_candidates": None, "rerank": None, "offset": 0}
         found = [hit for each in filters for hit in self.search(query, count, each, **nearest)]
         if not options.get("group_by"):
             found = sorted(found, key=lambda hit: hit[1])[:count]
-            if count == k and options.get("mmr") is None:
+            if count == k and options.get("mmr") is None and not options.get("rerank"):
                 return found
         return self.search(query, k, self.has_id(entry.id for entry, _ in found).sql, **options)
 

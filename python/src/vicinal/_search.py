@@ -28,6 +28,7 @@ Operator: TypeAlias = Literal["any", "all", "phrase"]
 MAX_BATCH_QUERIES = 1024
 _MAX_BATCH_BYTES = 1 << 20
 # A node reads four batches ahead, so with fewer a send never waits for this thread to read.
+_RERANKED = 50  # The node's default.
 _IN_FLIGHT = 3
 _ACTION = "search-table"
 _LENGTH = struct.Struct("<i")
@@ -340,6 +341,8 @@ class Search:
 def candidates(k: int, options: Mapping[str, Any]) -> int:
     """How many of the nearest records or groups decide the result."""
     offset: int = options.get("offset") or 0
+    if isinstance(rerank := options.get("rerank"), Rerank):
+        k, offset = rerank.candidates or _RERANKED, 0
     if options.get("mmr_candidates") is not None:
         return int(options["mmr_candidates"])
     return k + offset if options.get("mmr") is None else min(1000, max(20, 5 * k) + offset)

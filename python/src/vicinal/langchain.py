@@ -188,6 +188,11 @@ def _require_vector_mode(options: Mapping[str, Any]) -> None:
             f"Cannot give relevance scores in mode {mode!r}: its scores have no fixed scale."
             " Call similarity_search_with_score"
         )
+    if options.get("rerank"):
+        raise InvalidInputError(
+            "Cannot give relevance scores with rerank: a model's scores have no fixed scale."
+            " Call similarity_search_with_score"
+        )
 
 
 def _document(entry: Entry) -> Document:

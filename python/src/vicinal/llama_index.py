@@ -184,6 +184,8 @@ def _search(
     k = query.similarity_top_k
     if query.mode not in _KEYWORD_MODES:
         found = documents.search_any(vector, k, where, **options)
+        if options.get("rerank"):
+            return [(entry, -distance) for entry, distance in found]
         return [(entry, documents.similarity(distance)) for entry, distance in found]
     words = documents.match(query.query_str or "", options.pop("operator", "any"))
     if query.mode == VectorStoreQueryMode.TEXT_SEARCH:

@@ -14,9 +14,9 @@ import java.util.Optional;
  *     none if empty
  * @param prefix whether the last word also matches the words that begin with it. A word that is
  *     followed by a space is complete
- * @param fuzzy whether a word of four characters or more also matches the words that differ from it
- *     by one edit, and a word of eight characters or more those that differ by two edits. A phrase
- *     cannot be fuzzy
+ * @param fuzzy whether a term of four characters or more also matches the terms that differ from it
+ *     by one edit, and a term of eight characters or more those that differ by two edits. With an
+ *     analyzer that stems, the terms are the stems. A phrase cannot be fuzzy
  */
 public record MatchQuery(
     String text, Operator operator, Optional<OffsetUnit> highlight, boolean prefix, boolean fuzzy)

@@ -113,7 +113,9 @@ public enum Feature {
   /** A text index normalizes its characters. */
   TEXT_NORMALIZATION(17),
 
-  /** Nodes find the variants of the words of prefix and fuzzy queries. */
+  /**
+   * Nodes find the variants of the words of prefix and fuzzy queries, and count terms by partition.
+   */
   TEXT_VARIANTS(17);
 
   /** The newest format version that this release supports. */

@@ -31,6 +31,7 @@ import io.vicinal.testkit.Seed;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -67,7 +68,7 @@ class TextSearchIT {
     VectorCollection alone = cluster.node("a").createCollection(CollectionSpec.of("alone", SCHEMA));
     alone.upsert(
         Points.all(cluster.node("a").collection("eight")).values().stream()
-            .filter(record -> record.attributes().get("n").equals(4L))
+            .filter(record -> Objects.equals(record.attributes().get("n"), 4L))
             .toList());
     SearchRequest request = SearchRequest.nearest("body", MatchQuery.of("x w1").withPrefix(), 20);
     for (String node : nodes) {

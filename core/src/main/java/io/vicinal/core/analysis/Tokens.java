@@ -27,7 +27,7 @@ public final class Tokens {
   /** The analyzers cut a word after 255 characters, and a stem may be a little longer. */
   public static final int MOST_TERM_BYTES = 2048;
 
-  /** Letters that continue a word in any script, and that no stemmer takes for an ending. */
+  /** Letters that continue a word in most scripts, and that no stemmer takes for an ending. */
   private static final String NO_ENDING = "qwqw";
 
   private Tokens() {}
@@ -126,10 +126,19 @@ public final class Tokens {
     // Stemmers also fold accents and double letters, which Analyzer.normalize leaves out.
     List<Token> tokens = of(analysis, text + NO_ENDING);
     Token last = tokens.isEmpty() ? new Token("", 0) : tokens.get(tokens.size() - 1);
+    if (last.term().equals(NO_ENDING) && tokens.size() > 1 && endsInLetter(text)) {
+      // Scripts such as Katakana and Thai end a word before a Latin letter.
+      return Optional.of(tokens.get(tokens.size() - 2))
+          .filter(word -> word.position() == last.position() - 1);
+    }
     int length = last.term().length() - NO_ENDING.length();
     return length > 0 && last.term().endsWith(NO_ENDING)
         ? Optional.of(new Token(last.term().substring(0, length), last.position()))
         : Optional.empty();
+  }
+
+  private static boolean endsInLetter(String text) {
+    return Character.isAlphabetic(text.codePointBefore(text.length()));
   }
 
   /** Whether the terms of an analyzer are stems, which may be shorter than their words. */

@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 
@@ -26,7 +25,7 @@ final class VariantScorer {
   private static final int NO_NORM = -1;
 
   private final List<Word> words = new ArrayList<>();
-  private final Map<ScoredTerm, Word> wordOf = new IdentityHashMap<>();
+  private final IdentityHashMap<ScoredTerm, Word> wordOf = new IdentityHashMap<>();
   private final boolean needsAll;
   private final Window window;
 

@@ -2,6 +2,7 @@ package io.vicinal.core.text;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -21,7 +22,7 @@ record WordPattern(String term, @Nullable String prefix, int edits, boolean hasS
   private static final int LEAST_FOR_ONE_EDIT = 4;
   private static final int LEAST_FOR_TWO_EDITS = 8;
   private static final int SHORTEST_STEM = 3;
-  private static final int SHORTEST_EDITED_STEM = 5;
+  private static final int LONG_STEM = 5;
 
   /** The edits of a fuzzy term. A number or a code with another digit means something else. */
   static int editsOf(String term) {
@@ -83,7 +84,7 @@ record WordPattern(String term, @Nullable String prefix, int edits, boolean hasS
   private boolean isEditedStem(String other, EditDistance distance) {
     return hasStems
         && edits > 0
-        && other.codePointCount(0, other.length()) >= SHORTEST_EDITED_STEM
+        && other.codePointCount(0, other.length()) >= LONG_STEM
         && distance.toBeginning(other) == 1;
   }
 
@@ -91,12 +92,23 @@ record WordPattern(String term, @Nullable String prefix, int edits, boolean hasS
     return prefix != null && other.startsWith(prefix);
   }
 
-  /** The beginnings of the word that have at least a third of its characters. */
+  /**
+   * The beginnings of the word that may be its stem. A short stem has at least half of the word's
+   * characters, and any other a third. A number or a code has no stem.
+   */
   private List<String> stems() {
     int[] word = (prefix == null ? term : prefix).codePoints().toArray();
-    return IntStream.range(
-            Math.max(SHORTEST_STEM, (word.length + 2) / 3), hasStems ? word.length : 0)
+    if (!hasStems || Arrays.stream(word).anyMatch(Character::isDigit)) {
+      return List.of();
+    }
+    int shortest = Math.min((word.length + 1) / 2, Math.max(LONG_STEM, (word.length + 2) / 3));
+    // The English stemmer makes "make" of "making", and "studi" of "studying".
+    List<String> lastLetters = prefix == null ? List.of("") : List.of("", "e", "i");
+    return IntStream.range(Math.max(SHORTEST_STEM, shortest), word.length)
         .mapToObj(length -> new String(word, 0, length))
+        .flatMap(beginning -> lastLetters.stream().map(beginning::concat))
+        .filter(stem -> !isCompletion(stem))
+        .distinct()
         .toList();
   }
 }

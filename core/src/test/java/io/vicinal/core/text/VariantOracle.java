@@ -7,7 +7,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.apache.lucene.analysis.core.WhitespaceAnalyzer;
 import org.apache.lucene.document.Field;
@@ -121,14 +123,16 @@ final class VariantOracle {
             .limit(steps.containsKey(word) ? 51 : 50)
             .toList();
     Map<String, Double> weights = new HashMap<>();
+    ToIntFunction<String> stepsOf = term -> Objects.requireNonNull(steps.get(term));
     for (String term : chosen) {
+      int own = stepsOf.applyAsInt(term);
       double least =
           chosen.stream()
-              .filter(other -> steps.get(other) <= steps.get(term))
+              .filter(other -> stepsOf.applyAsInt(other) <= own)
               .mapToDouble(this::idf)
               .min()
               .orElseThrow();
-      weights.put(term, least * Math.pow(0.4, steps.get(term) - steps.get(chosen.get(0))));
+      weights.put(term, least * Math.pow(0.4, own - stepsOf.applyAsInt(chosen.get(0))));
     }
     return weights;
   }

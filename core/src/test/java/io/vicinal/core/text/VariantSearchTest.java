@@ -220,10 +220,10 @@ class VariantSearchTest {
     return notes.search(request).neighbors().stream()
         .map(
             hit ->
-                hit.highlights().get("body").stream()
+                hit.highlights().getOrDefault("body", List.of()).stream()
                     .map(
                         range ->
-                            ((String) hit.record().attributes().get("body"))
+                            String.valueOf(hit.record().attributes().get("body"))
                                 .substring(range.start(), range.end()))
                     .collect(Collectors.joining("+")))
         .toList();
@@ -235,6 +235,9 @@ class VariantSearchTest {
     "ENGLISH, generalizations",
     "ENGLISH, happiness",
     "ENGLISH, theories",
+    "ENGLISH, making",
+    "ENGLISH, studying",
+    "STANDARD, コンピュータ",
     "ENGLISH, conﬁguration",
     "GERMAN, Überführungen",
     "FRENCH, développement",
@@ -299,6 +302,9 @@ class VariantSearchTest {
         .containsExactly("carpet", "carpet", "carpel");
     assertThat(marked(notes, MatchQuery.of("carpet").withPrefix()))
         .containsExactly("carpet", "carpet");
+    for (String longer : List.of("20195", "catalog")) {
+      assertThat(marked(notes, MatchQuery.of(longer).withPrefix().withFuzzy())).isEmpty();
+    }
     assertThat(marked(notes, MatchQuery.of("2018 cot").withFuzzy())).isEmpty();
     assertThat(marked(notes, new MatchQuery("rise of the", Operator.ALL).withPrefix()))
         .containsExactly("rise");

@@ -196,10 +196,24 @@ final class DocumentTable {
    * nested metadata, unless a document has that very key.
    */
   List<FieldReference> places(String key) {
+    return typedPlaces(key).stream().map(Place::field).toList();
+  }
+
+  /** Those of the places that take the literals of the first one. The node refuses the others. */
+  List<FieldReference> comparablePlaces(String key) {
+    List<Place> places = typedPlaces(key);
+    AttributeType first = family(places.get(0).type());
+    return places.stream()
+        .filter(place -> place.type() == ScalarType.JSON || family(place.type()).equals(first))
+        .map(Place::field)
+        .toList();
+  }
+
+  private List<Place> typedPlaces(String key) {
     Attribute own = columns.get(key);
     if (own != null && (!own.nullable() || schema.partitionKey().equals(Optional.of(key)))) {
       // It was not added later, and a second place would make a search ask every shard.
-      return List.of(FieldReference.of(key));
+      return List.of(new Place(FieldReference.of(key), own.type()));
     }
     List<Place> places = new ArrayList<>(placesOf(List.of(key)));
     List<String> steps = List.of(key.split("\\.", -1));
@@ -210,12 +224,7 @@ final class DocumentTable {
       throw new VicinalException(
           ErrorCode.UNKNOWN_FIELD, "Cannot filter: " + noColumn("'" + key + "'"));
     }
-    // The node refuses a literal that does not fit the type of one of the places.
-    AttributeType first = family(places.get(0).type());
-    return places.stream()
-        .filter(place -> place.type() == ScalarType.JSON || family(place.type()).equals(first))
-        .map(Place::field)
-        .toList();
+    return places;
   }
 
   private record Place(FieldReference field, AttributeType type) {}

@@ -90,10 +90,11 @@ final class FilterTranslator {
   }
 
   private Translation test(String key, Function<FieldReference, Filter> test) {
-    List<FieldReference> places = places(key);
+    Filter absent = absent(places(key));
+    List<FieldReference> places = table.comparablePlaces(key);
     Filter matches = atFirstValue(places, test);
     Filter differs = atFirstValue(places, at -> new Filter.Not(test.apply(at)));
-    return new Translation(matches, matches, either(differs, absent(places)));
+    return new Translation(matches, matches, either(differs, absent));
   }
 
   private List<FieldReference> places(String key) {

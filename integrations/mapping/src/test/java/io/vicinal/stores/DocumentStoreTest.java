@@ -2,12 +2,15 @@ package io.vicinal.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.Attribute;
+import io.vicinal.api.AttributeType;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
@@ -175,6 +178,27 @@ class DocumentStoreTest {
     assertThat(found(equal("year", 2020))).containsExactlyInAnyOrder("before", "after");
     assertThat(found(new Not(equal("year", 2020)))).containsExactly("without");
     assertThat(found(new Missing("year"))).containsExactly("without");
+  }
+
+  @Test
+  void doesNotTakeAValueOfAnotherTypeInAMapForAMissingOne() {
+    AttributeType strings = new AttributeType.Map(ScalarType.STRING, ScalarType.STRING, true);
+    database.createCollection(
+        CollectionSpec.of(
+            "docs",
+            new CollectionSchema(
+                IdType.STRING,
+                List.of(VectorField.of("embedding", 2, Metric.COSINE)),
+                List.of(
+                    new Attribute("text", ScalarType.STRING),
+                    new Attribute("metadata", strings)))));
+    add("before", Map.of("year", "2020"));
+    database.addAttributes("docs", List.of(new Attribute("year", ScalarType.INT64)));
+
+    assertThat(found(new Missing("year"))).isEmpty();
+    assertThatThrownBy(() -> store.deleteWhere(new Not(equal("year", 2020))))
+        .hasMessageContaining("before");
+    assertThat(all()).hasSize(1);
   }
 
   @Test

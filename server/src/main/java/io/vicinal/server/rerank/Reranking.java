@@ -1,6 +1,7 @@
 package io.vicinal.server.rerank;
 
 import io.vicinal.api.Attribute;
+import io.vicinal.api.AttributeType;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.MatchQuery;
@@ -52,7 +53,7 @@ final class Reranking {
       CollectionSchema schema,
       Projection wanted) {
     Attribute field = schema.attribute(rerank.field());
-    if (field.type() != ScalarType.STRING) {
+    if (field.type() != ScalarType.STRING && !(field.type() instanceof AttributeType.Text)) {
       throw refused(
           "field '%s' of rerank has the type %s; expected a string column"
               .formatted(field.name(), field.type()));

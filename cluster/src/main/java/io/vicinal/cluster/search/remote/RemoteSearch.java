@@ -73,12 +73,13 @@ public final class RemoteSearch<R> {
   /** Asks for the term statistics of some texts, in the way that {@link #nearest} asks for hits. */
   public static Map<RemoteTarget, CompletableFuture<PeerResults<TextStatistics>>> termStatistics(
       List<RemoteTarget> targets, List<FieldMatch> texts, ReadOptions options) {
-    if (texts.stream().anyMatch(text -> text.query().prefix() || text.query().fuzzy())) {
-      targets
-          .get(0)
-          .replicas()
-          .features()
-          .require(Feature.TEXT_VARIANTS, "a prefix or fuzzy query");
+    RemoteTarget any = targets.get(0);
+    for (FieldMatch text : texts) {
+      if (text.query().prefix() || text.query().fuzzy()) {
+        any.replicas().features().require(Feature.TEXT_VARIANTS, "a prefix or fuzzy query");
+      } else if (text.counted(any.reader().schema()).isPresent()) {
+        any.replicas().features().require(Feature.TEXT_VARIANTS, "the statistics of a partition");
+      }
     }
     return new RemoteSearch<TextStatistics>(some -> statisticsRequest(some, texts))
         .ask(targets, options);
