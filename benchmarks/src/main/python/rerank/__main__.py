@@ -23,7 +23,7 @@ def parser() -> commandline.Parser:
         metavar="FOLDER",
         help="a cross-encoder, such as embedding/src/test/scripts/export_reranker.py writes",
     )
-    options.add_out(made, "the figures go")
+    options.add_out(made.add_argument, "the figures go")
     return made
 
 
