@@ -30,7 +30,8 @@ class AliasCommandTest {
 
       assertThat(client.collection("books@monday").spec().name()).isEqualTo("secret");
       assertThat(outcome("alias set open secret").err()).contains("'open' exists");
-      assertThat(outcome("alias set other books").err()).contains("no collection 'books'");
+      assertThat(outcome("alias set other books").err()).contains("'books' is itself an alias");
+      assertThat(outcome("alias set other absent").err()).contains("no collection 'absent'");
       assertRefused(
           ErrorCode.INVALID_ARGUMENT, () -> client.dropCollection("books"), "is an alias");
       assertRefused(
