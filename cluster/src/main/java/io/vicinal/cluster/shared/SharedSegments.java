@@ -36,6 +36,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -48,6 +49,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class SharedSegments implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(SharedSegments.class);
+
+  private static final int CLOSE_SECONDS = 5;
 
   /** Transfers mostly wait for the store, and each holds a few MiB of heap. */
   private static final int THREADS = 4;
@@ -341,5 +344,17 @@ public final class SharedSegments implements AutoCloseable {
     transfers.shutdownNow();
     evictions.shutdown();
     renewals.shutdownNow();
+    awaitTransfers();
+  }
+
+  /** An upload to a folder ignores the interrupt, and would write after the node has stopped. */
+  private void awaitTransfers() {
+    try {
+      if (!transfers.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+        logger.warn("Stopping while a transfer of shared segments still waits for the store");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }
