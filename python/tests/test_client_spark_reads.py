@@ -101,7 +101,7 @@ def slow(cases):
 
 @pytest.fixture(scope="module")
 def plain(jarless, node, db):
-    """The rows that the collection `typed` has, with a null in each column."""
+    """The rows that the collection `typed_rows` has, with a null in each column."""
     columns = ["concat('k', id) AS `the key`"]
     for name, (_, kind, values) in COLUMNS.items():
         casts = [f"CAST({each} AS {kind})" for each in [*values.split(" | "), "NULL"]]
@@ -110,11 +110,11 @@ def plain(jarless, node, db):
     types = {name: each[0] for name, each in COLUMNS.items() if each[0]}
     vectors = {"v": vicinal.Vector(2, nullable=True)}
     db.create_collection(
-        "typed", key="the key", vectors=vectors, types={"the key": "string", **types}, shards=3
+        "typed_rows", key="the key", vectors=vectors, types={"the key": "string", **types}, shards=3
     )
-    write(frame, node, "typed")
+    write(frame, node, "typed_rows")
     yield frame
-    db.drop_collection("typed")
+    db.drop_collection("typed_rows")
 
 
 def keys(frame):
@@ -133,7 +133,7 @@ def texts(frame, columns):
 
 
 def test_every_type_comes_back_as_it_was_written(jarless, node, plain):
-    frame = read(jarless, node, "typed").load()
+    frame = read(jarless, node, "typed_rows").load()
 
     assert dict(frame.dtypes) == dict(plain.dtypes)
     assert texts(frame, plain.columns) == texts(plain, plain.columns)
@@ -146,8 +146,8 @@ def test_every_type_passes_through_both_sides_of_a_join(jarless, node, plain):
     queries = plain.where("v IS NOT NULL OR seen IS NULL")
     one = jarless.sql("SELECT array(1F, 1F) AS q")
 
-    left = search(queries, "typed", "v", uri=node.uri, **options)
-    right = search(one, "typed", "q", uri=node.uri, k=ROWS, columns=plain.columns)
+    left = search(queries, "typed_rows", "v", uri=node.uri, **options)
+    right = search(one, "typed_rows", "q", uri=node.uri, k=ROWS, columns=plain.columns)
 
     assert texts(left, plain.columns) == texts(queries, plain.columns)
     assert texts(right, plain.columns) == texts(plain.where("v IS NOT NULL"), plain.columns)
@@ -155,7 +155,7 @@ def test_every_type_passes_through_both_sides_of_a_join(jarless, node, plain):
 
 @pytest.mark.parametrize("condition", [*PUSHED, *slow(MORE_PUSHED)])
 def test_a_pushed_filter_means_what_it_means_in_spark(condition, jarless, node, plain, capsys):
-    frame = read(jarless, node, "typed", pushFilters=True).load().where(condition)
+    frame = read(jarless, node, "typed_rows", pushFilters=True).load().where(condition)
     expected = keys(plain.where(condition))
 
     assert 0 < len(expected) < ROWS
@@ -165,7 +165,7 @@ def test_a_pushed_filter_means_what_it_means_in_spark(condition, jarless, node, 
 
 @pytest.mark.parametrize("condition", [*KEPT, *slow(MORE_KEPT)])
 def test_other_filters_stay_in_spark(condition, jarless, node, plain, capsys):
-    frame = read(jarless, node, "typed", pushFilters=True).load().where(condition)
+    frame = read(jarless, node, "typed_rows", pushFilters=True).load().where(condition)
     expected = keys(plain.where(condition))
 
     assert 0 < len(expected) < ROWS
@@ -175,7 +175,7 @@ def test_other_filters_stay_in_spark(condition, jarless, node, plain, capsys):
 
 def test_a_dataframe_serves_several_queries(jarless, node, plain):
     options = {"columns": "SEEN, the key", "filter": '"Tiny" >= 0'}
-    frame, expected = read(jarless, node, "typed", **options).load(), plain.where("tiny >= 0")
+    frame, expected = read(jarless, node, "typed_rows", **options).load(), plain.where("tiny >= 0")
 
     assert frame.columns == ["seen", "the key"]
     assert keys(frame.where("seen").union(frame.where("NOT seen"))) == keys(
@@ -187,7 +187,7 @@ def test_a_dataframe_serves_several_queries(jarless, node, plain):
 @pytest.mark.slow
 def test_spark_still_keeps_pushed_filters_for_other_queries(jarless, node, plain):
     """Once this fails, `push-filters` can be the default on that release of Spark."""
-    frame = read(jarless, node, "typed", pushFilters=True).load()
+    frame = read(jarless, node, "typed_rows", pushFilters=True).load()
 
     seen = keys(frame.where("seen"))
 
@@ -251,7 +251,7 @@ def test_sparse_fields_are_hidden_unless_shown(jarless, node, db, name):
 )
 def test_refuses_an_option_that_it_cannot_apply(options, message, jarless, node, plain):
     with pytest.raises(PySparkException, match=message):
-        read(jarless, node, "typed", **options).load().collect()
+        read(jarless, node, "typed_rows", **options).load().collect()
 
 
 def test_the_example_of_the_manual(jarless, node, db, name):

@@ -50,8 +50,8 @@ READS = [
     (f"{COLLECTION}/scan", {"orderBy": [{"field": "n"}], "fields": "all"}),
     (f"{COLLECTION}/facets", {"fields": ["n"]}),
 ]
-# These need a second cluster or a second model. No key of theirs depends on another.
-NOT_SENT = {"FederationMember", "ModelChangeRequest"}
+# These need a second cluster or another model. No key of theirs depends on another.
+NOT_SENT = {"FederationMember", "ModelChangeRequest", "Rerank"}
 
 
 class Description:

@@ -43,8 +43,12 @@ public record KeywordOptions(
     implements Serializable {
   private static final long serialVersionUID = 1L;
 
-  /** Refuses a fuzzy phrase. */
+  /**
+   * Refuses a fuzzy phrase. A flag that is off becomes absent, since older nodes refuse its key.
+   */
   public KeywordOptions {
+    prefix = Boolean.TRUE.equals(prefix) ? true : null;
+    fuzzy = Boolean.TRUE.equals(fuzzy) ? true : null;
     MatchQuery unused = new MatchKeys(operator, prefix, fuzzy, null).query("");
   }
 

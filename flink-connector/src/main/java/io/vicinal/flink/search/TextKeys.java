@@ -5,7 +5,6 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.KeywordOptions;
 import io.vicinal.protocol.search.FusedDocument.FusionName;
 import io.vicinal.protocol.search.FusionOptions;
-import io.vicinal.protocol.search.MatchKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,8 +85,8 @@ final class TextKeys {
           new KeywordOptions(
               keys.get(FIELD),
               keys.get(OPERATOR),
-              MatchKeys.flag(keys.get(PREFIX)),
-              MatchKeys.flag(keys.get(FUZZY)),
+              keys.get(PREFIX),
+              keys.get(FUZZY),
               hybrid ? fusion(keys) : null);
       return Optional.of(new TextSearch(keywords, hybrid && shape == QueryShape.TEXT));
     } catch (VicinalException | IllegalArgumentException e) {

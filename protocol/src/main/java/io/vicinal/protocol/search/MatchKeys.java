@@ -24,15 +24,10 @@ public record MatchKeys(
     return query instanceof MatchQuery terms
         ? new MatchKeys(
             terms.operator(),
-            flag(terms.prefix()),
-            flag(terms.fuzzy()),
+            terms.prefix() ? true : null,
+            terms.fuzzy() ? true : null,
             terms.highlight().orElse(null))
         : new MatchKeys(null, null, null, null);
-  }
-
-  /** The key of a flag, which is absent unless the flag is on. */
-  public static @Nullable Boolean flag(boolean isOn) {
-    return isOn ? true : null;
   }
 
   /** The key {@code match} of any query. */

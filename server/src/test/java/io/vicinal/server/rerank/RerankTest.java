@@ -131,7 +131,8 @@ class RerankTest {
     assertThat(
             node.post(
                     "/v1/collections/notes/search",
-                    "{'match': 'ox zzz', 'k': 1, 'rerank': {'model': 'lengths', 'field': 'body'}}")
+                    "{'match': 'ox zzz', 'k': 1,"
+                        + " 'rerank': {'model': 'lengths', 'field': 'body', 'candidates': 50}}")
                 .json()
                 .at("/results/0/neighbors")
                 .toString())

@@ -7,7 +7,6 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.KeywordOptions;
 import io.vicinal.protocol.search.FusedDocument.FusionName;
 import io.vicinal.protocol.search.FusionOptions;
-import io.vicinal.protocol.search.MatchKeys;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.StoredTypes;
 import io.vicinal.spark.functions.VectorType;
@@ -116,8 +115,8 @@ final class SearchArguments {
     return new KeywordOptions(
         null,
         arguments.choice("operator", MatchQuery.Operator.values()).orElse(null),
-        MatchKeys.flag(arguments.flag("prefix").orElse(false)),
-        MatchKeys.flag(arguments.flag("fuzzy").orElse(false)),
+        arguments.flag("prefix").orElse(false),
+        arguments.flag("fuzzy").orElse(false),
         function == SearchFunction.HYBRID_SEARCH ? fusion() : null);
   }
 
