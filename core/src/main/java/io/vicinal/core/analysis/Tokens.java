@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.lucene.analysis.TokenStream;
 import org.apache.lucene.analysis.tokenattributes.OffsetAttribute;
@@ -135,6 +137,31 @@ public final class Tokens {
     return length > 0 && last.term().endsWith(NO_ENDING)
         ? Optional.of(new Token(last.term().substring(0, length), last.position()))
         : Optional.empty();
+  }
+
+  /**
+   * The words of a short text from which the stemmer removes an ending, by their terms. They are
+   * normalized like terms. A term that several words have gets the first.
+   */
+  public static Map<String, String> withEndings(TextAnalysis analysis, String text) {
+    if (!areStems(analysis.analyzer())) {
+      return Map.of();
+    }
+    Map<String, String> written = new HashMap<>();
+    visit(
+        analysis,
+        text,
+        (term, position, start, end) -> {
+          written.putIfAbsent(UTF_8.decode(term).toString(), text.substring(start, end));
+          return true;
+        });
+    Map<String, String> words = new HashMap<>();
+    written.forEach(
+        (term, word) ->
+            unfinishedWord(analysis, word)
+                .filter(whole -> whole.term().startsWith(term))
+                .ifPresent(whole -> words.put(term, whole.term())));
+    return words;
   }
 
   private static boolean endsInLetter(String text) {

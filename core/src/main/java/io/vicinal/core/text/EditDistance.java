@@ -49,11 +49,12 @@ final class EditDistance {
     }
   }
 
-  /** The edits between the word and a term; more than the limit if they exceed it. */
-  int to(String term) {
-    return follow(term) < 0 && table[depth][word.length] <= allowed()
-        ? table[depth][word.length]
-        : limit + 1;
+  /**
+   * The edits between so many first characters of the word and a term; more than the limit if they
+   * exceed it.
+   */
+  int to(String term, int length) {
+    return follow(term) < 0 && table[depth][length] <= allowed() ? table[depth][length] : limit + 1;
   }
 
   /** The edits between a term and the nearest beginning of the word, as {@link #to} counts them. */

@@ -11,7 +11,7 @@ import java.util.function.IntConsumer;
  */
 final class Intersection {
   /** The commoner term is skipped through if it has so many times the rows of the rarer. */
-  private static final int SKIPPING_RATIO = 24;
+  static final int SKIPPING_RATIO = 24;
 
   private final Window window;
 

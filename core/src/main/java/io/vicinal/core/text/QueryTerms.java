@@ -68,9 +68,19 @@ public record QueryTerms(
       }
     }
     List<QueryTerm> terms = new ArrayList<>();
-    positions.forEach((term, places) -> terms.add(term(term, places, null, query, field)));
+    Map<String, String> spellings =
+        query.fuzzy() ? Tokens.withEndings(analysis, query.text()) : Map.of();
+    positions.forEach(
+        (term, places) -> terms.add(term(term, spellings, places, null, query, field)));
     if (last != null && unfinished.isPresent()) {
-      terms.add(term(last.term(), List.of(last.position()), unfinished.get().term(), query, field));
+      terms.add(
+          term(
+              last.term(),
+              spellings,
+              List.of(last.position()),
+              unfinished.get().term(),
+              query,
+              field));
     }
     if (query.fuzzy() && terms.size() > MOST_FUZZY_TERMS) {
       throw new VicinalException(
@@ -83,15 +93,20 @@ public record QueryTerms(
 
   private static QueryTerm term(
       String term,
+      Map<String, String> spellings,
       List<Integer> positions,
       @Nullable String prefix,
       MatchQuery query,
       TextField field) {
     int edits = query.fuzzy() ? WordPattern.editsOf(term) : 0;
+    String spelled = spellings.getOrDefault(term, term);
+    if (WordPattern.editsOf(spelled) == 0) {
+      spelled = term;
+    }
     WordPattern pattern =
-        prefix == null && edits == 0
+        prefix == null && edits == 0 && spelled.equals(term)
             ? null
-            : new WordPattern(term, prefix, edits, Tokens.areStems(field.analyzer()));
+            : new WordPattern(term, spelled, prefix, edits, Tokens.areStems(field.analyzer()));
     return new QueryTerm(term.getBytes(UTF_8), positions, pattern);
   }
 

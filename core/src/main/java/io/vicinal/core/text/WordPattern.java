@@ -13,12 +13,14 @@ import org.jspecify.annotations.Nullable;
  * Describes the {@linkplain Variant variants} of one word of a prefix or fuzzy query.
  *
  * @param term the word's own term
+ * @param spelled the term and the ending that the stemmer has removed from it, if any
  * @param prefix what its completions begin with; null for a word that is complete
  * @param edits by how many its variants may differ from the term
  * @param hasStems whether the index has stems. The analyzer does not recognize an ending that is
  *     unfinished or misspelled, so the beginnings of the word are then variants too
  */
-record WordPattern(String term, @Nullable String prefix, int edits, boolean hasStems) {
+record WordPattern(
+    String term, String spelled, @Nullable String prefix, int edits, boolean hasStems) {
   private static final int LEAST_FOR_ONE_EDIT = 4;
   private static final int LEAST_FOR_TWO_EDITS = 8;
   private static final int SHORTEST_STEM = 3;
@@ -35,7 +37,7 @@ record WordPattern(String term, @Nullable String prefix, int edits, boolean hasS
 
   /** Gives an action the kind of each variant in a dictionary, which then stands at the variant. */
   void forEach(TermDictionary dictionary, Consumer<Variant.Kind> action) {
-    EditDistance distance = new EditDistance(term, edits);
+    EditDistance distance = distance();
     if (prefix != null) {
       byte[] start = prefix.getBytes(UTF_8);
       byte[] own = term.getBytes(UTF_8);
@@ -48,11 +50,11 @@ record WordPattern(String term, @Nullable String prefix, int edits, boolean hasS
       }
     }
     List<String> stems = stems();
-    if (edits > 0) {
+    if (isFuzzy()) {
       distance.forEach(
           dictionary,
           other -> {
-            int found = distance.to(other);
+            int found = toTerm(other, distance);
             if (found == 0 || isCompletion(other)) {
               return;
             }
@@ -64,7 +66,7 @@ record WordPattern(String term, @Nullable String prefix, int edits, boolean hasS
           });
     }
     for (String stem : stems) {
-      if (distance.to(stem) > edits && dictionary.find(stem.getBytes(UTF_8)).isPresent()) {
+      if (toTerm(stem, distance) > edits && dictionary.find(stem.getBytes(UTF_8)).isPresent()) {
         action.accept(Variant.Kind.STEM);
       }
     }
@@ -72,20 +74,44 @@ record WordPattern(String term, @Nullable String prefix, int edits, boolean hasS
 
   /** Tests for the word's own term and its variants, for one thread. */
   Predicate<String> matcher(boolean withStems) {
-    EditDistance distance = new EditDistance(term, edits);
+    EditDistance distance = distance();
     List<String> stems = stems();
     return other ->
         isCompletion(other)
-            || distance.to(other) <= edits
+            || toTerm(other, distance) <= edits
             || (withStems && (stems.contains(other) || isEditedStem(other, distance)));
   }
 
-  /** A typo within a stem can also change how much of the ending the stemmer removes. */
+  private boolean isFuzzy() {
+    return edits > 0 || !spelled.equals(term);
+  }
+
+  /** One table gives the distances to the term and to the word as it is spelled. */
+  private EditDistance distance() {
+    return new EditDistance(spelled, isFuzzy() ? Math.max(1, edits) : 0);
+  }
+
+  private int toTerm(String other, EditDistance distance) {
+    return distance.to(other, term.codePointCount(0, term.length()));
+  }
+
+  /**
+   * A typo within a stem can also change how much of the ending the stemmer removes. English makes
+   * "wahl" of "wahle", and "whale" of "whale".
+   */
   private boolean isEditedStem(String other, EditDistance distance) {
-    return hasStems
-        && edits > 0
-        && other.codePointCount(0, other.length()) >= LONG_STEM
-        && distance.toBeginning(other) == 1;
+    if (!hasStems || !isFuzzy()) {
+      return false;
+    }
+    int length = other.codePointCount(0, other.length());
+    if (length >= LONG_STEM) {
+      return distance.toBeginning(other) == 1;
+    }
+    // Many short stems are near to some beginning, so only a short ending may be left over.
+    int whole = spelled.codePointCount(0, spelled.length());
+    int shortest = Math.min(whole - 1, term.codePointCount(0, term.length()));
+    return length > SHORTEST_STEM
+        && IntStream.rangeClosed(shortest, whole).anyMatch(end -> distance.to(other, end) == 1);
   }
 
   private boolean isCompletion(String other) {

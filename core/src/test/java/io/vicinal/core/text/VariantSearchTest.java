@@ -48,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Prefix and fuzzy queries, and the statistics of partitions. */
 class VariantSearchTest {
@@ -267,10 +268,10 @@ class VariantSearchTest {
     assertThat(marked(notes, MatchQuery.of("kmp zrt").withPrefix())).isEmpty();
   }
 
-  @Test
-  void findsAWordWithAnyOneEditThoughItsStemIsShorter() {
-    String word = "regulations";
-    EmbeddedCollection notes = create(TextAnalyzer.ENGLISH, "strict " + word, "strict rules");
+  @ParameterizedTest
+  @ValueSource(strings = {"regulations", "whale", "whales", "table", "house"})
+  void findsAWordWithAnyOneEditThoughThatChangesItsStem(String word) {
+    EmbeddedCollection notes = create(TextAnalyzer.ENGLISH, "strict " + word, "strict laws");
 
     for (int at = 0; at < word.length() - 1; at++) {
       String before = word.substring(0, at);
