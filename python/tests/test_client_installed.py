@@ -64,6 +64,7 @@ def test_the_extras_pass_the_tests_of_their_frameworks(tmp_path):
     tests = PACKAGE / "tests/frameworks"
     extras = f"{PACKAGE}[langchain,llama-index]"
     python = install(tmp_path, extras, "-r", tests / "requirements.txt")
-    options = ["-p", "no:cacheprovider", "-o", "pythonpath=", "--asyncio-mode=auto"]
+    test_kit = f"pythonpath={ROOT}/test-kit/src/main/python"
+    options = ["-p", "no:cacheprovider", "-o", test_kit, "--asyncio-mode=auto"]
     report = run(python, "-m", "pytest", *options, *tests.glob("test_*.py"), cwd=tmp_path)
     assert "skipped" not in report

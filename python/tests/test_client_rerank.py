@@ -1,24 +1,9 @@
 """Reranking, by an endpoint that prefers the texts that are as long as the query."""
 
-import json
-import threading
-from http.server import BaseHTTPRequestHandler, HTTPServer
-
+import length_reranker
 import pytest
 import vicinal
 from client_node import Node
-
-
-class Endpoint(BaseHTTPRequestHandler):
-    def do_POST(self):
-        request = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        results = [
-            {"index": index, "relevance_score": 10 - abs(len(text) - len(request["query"]))}
-            for index, text in enumerate(request["documents"])
-        ]
-        self.send_response(200)
-        self.end_headers()
-        self.wfile.write(json.dumps({"results": results}).encode())
 
 
 def test_every_kind_of_search_sends_its_reranking(db, name):
@@ -38,23 +23,17 @@ def test_every_kind_of_search_sends_its_reranking(db, name):
 
 @pytest.mark.slow  # Starts a node.
 def test_hits_come_in_the_order_of_the_model(tmp_path):
-    folder = tmp_path / "models/lengths"
-    folder.mkdir(parents=True)
     rows = [{"id": n, "body": "ox" + "!" * n, "vector": [1.0, n]} for n in range(9)]
-    with HTTPServer(("127.0.0.1", 0), Endpoint) as endpoint:
-        threading.Thread(target=endpoint.serve_forever, daemon=True).start()
-        settings = {"url": f"http://127.0.0.1:{endpoint.server_port}", "model": "m"}
-        (folder / "endpoint.json").write_text(json.dumps(settings))
-        with (
-            Node(tmp_path, f"reranking.models={folder.parent}") as node,
-            vicinal.connect(node.uri) as db,
-        ):
-            notes = db.create_collection("notes", rows, text={"body": "standard"})
-            rerank = vicinal.Rerank("lengths", "body", min_score=10)
+    with (
+        length_reranker.serving(tmp_path) as folder,
+        Node(tmp_path, f"reranking.models={folder.parent}") as node,
+        vicinal.connect(node.uri) as db,
+    ):
+        notes = db.create_collection("notes", rows, text={"body": "standard"})
+        rerank = vicinal.Rerank("lengths", "body", min_score=10)
 
-            words = notes.search(vicinal.Match("ox zzz"), rerank=rerank)
-            hybrid = notes.hybrid_search({"body": "ox zz", "vector": [1, 0]}, rerank=rerank)
-        endpoint.shutdown()
+        words = notes.search(vicinal.Match("ox zzz"), rerank=rerank)
+        hybrid = notes.hybrid_search({"body": "ox zz", "vector": [1, 0]}, rerank=rerank)
 
     assert [(hit["id"], hit["_distance"]) for hit in words] == [(4, -10)]
     assert [(hit["id"], hit["_score"]) for hit in hybrid] == [(3, 10)]

@@ -125,6 +125,20 @@ def test_applications_take_a_composite_key(spark, vicinal_spark):
     assert matches.collect() == [(1, ("b", 1), 0)]
 
 
+def test_matches_entities_by_the_scores_of_a_reranker(spark, vicinal_spark, tmp_path):
+    import length_reranker
+
+    left = spark.sql("SELECT 7 AS id, 'a whale' AS title, array(1F, 0F) AS v")
+    right = spark.sql("SELECT * FROM VALUES (1, 'ox', array(1F, 0F)), (2, 'storms', array(0F, 1F)) AS t(id, name, v)")
+
+    with length_reranker.serving(tmp_path) as model:
+        matches = vicinal_spark.match_entities(left, right, "v", metric="l2", k=2, keep="one_to_one",
+                                               rerank=model, rerank_texts=("title", "name"))
+        assert matches.collect() == [(7, 2, -9)]
+    with pytest.raises(ValueError, match="expected rerank_texts or left_text"):
+        vicinal_spark.match_entities(left, right, "v", rerank=model)
+
+
 def test_names_the_keywords_that_a_function_has(vicinal_spark):
     with pytest.raises(TypeError, match=r"match_entities\(\) has no keyword 'id'.* left_id, right_id"):
         vicinal_spark.match_entities(None, None, "v", id="key")

@@ -42,12 +42,7 @@ public final class Reranker implements AutoCloseable {
    *     INVALID_CONFIGURATION} if the model is not there or has a part that is not supported
    */
   public static Reranker open(Path folder, int threads) {
-    if (threads < 1 || threads > SentenceEmbedder.MAX_THREADS) {
-      throw new VicinalException(
-          ErrorCode.INVALID_ARGUMENT,
-          "threads of a reranker: expected 1 to %d, found %d"
-              .formatted(SentenceEmbedder.MAX_THREADS, threads));
-    }
+    SentenceEmbedder.checkThreads("a reranker", threads);
     return new Reranker(
         EndpointFile.isIn(folder)
             ? new RerankClient(EndpointFile.readReranker(folder), Clock.systemUTC())

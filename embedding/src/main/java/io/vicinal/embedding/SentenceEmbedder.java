@@ -54,12 +54,16 @@ public final class SentenceEmbedder implements AutoCloseable {
    *     not run on this platform
    */
   public static SentenceEmbedder open(String model, int threads) {
+    checkThreads("an embedder", threads);
+    return new SentenceEmbedder(load(model, threads));
+  }
+
+  static void checkThreads(String owner, int threads) {
     if (threads < 1 || threads > MAX_THREADS) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          "threads of an embedder: expected 1 to " + MAX_THREADS + ", found " + threads);
+          "threads of %s: expected 1 to %d, found %d".formatted(owner, MAX_THREADS, threads));
     }
-    return new SentenceEmbedder(load(model, threads));
   }
 
   /**
