@@ -44,6 +44,9 @@
     <module>embedding</module>
     <module>spark-datasource/3.5</module>
     <module>deploy/operator</module>
+    <module>stores/parent</module>
+    <module>stores/azure</module>
+    <module>stores/gcs</module>
     <module>integrations/mapping</module>
     <module>integrations/langchain4j</module>
     <module>integrations/spring-ai</module>
@@ -65,6 +68,9 @@
     <avro.version>1.12.1</avro.version>
     <awaitility.version>4.3.0</awaitility.version>
     <aws.version>2.59.7</aws.version>
+    <azure.blob.version>12.35.0</azure.blob.version>
+    <azure.http.version>1.1.6</azure.http.version>
+    <azure.identity.version>1.18.4</azure.identity.version>
     <brotli.version>0.1.2</brotli.version>
     <d3.version>7.9.0</d3.version>
     <errorprone.version>2.42.0</errorprone.version>
@@ -80,6 +86,9 @@
     <flink120.cdc.version>3.5.0</flink120.cdc.version>
     <flink120.kafka.version>3.4.0-1.20</flink120.kafka.version>
     <flink22.version>2.2.1</flink22.version>
+    <gcs.version>2.78.0</gcs.version>
+    <gcs.opentelemetry.version>1.62.0</gcs.opentelemetry.version>
+    <gcs.protobuf.version>4.33.6</gcs.protobuf.version>
     <googlejavaformat.version>1.28.0</googlejavaformat.version>
     <grpc.version>1.85.1</grpc.version>
     <hadoop.version>3.4.2</hadoop.version>

@@ -146,6 +146,21 @@
       <artifactId>vicinal-test-kit</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The contract of stores, and the trials that bin/torture also runs on S3. -->
+    <dependency>
+      <groupId>io.vicinal</groupId>
+      <artifactId>vicinal-core</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.vicinal</groupId>
+      <artifactId>vicinal-cluster</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>

@@ -72,14 +72,14 @@ service:
   annotations: {}
 
 backups:
-  # A cron schedule in UTC for cluster backups to config.backups.s3.uri. Off if empty.
+  # A cron schedule in UTC for cluster backups to the bucket in config.backups. Off if empty.
   schedule: ""
   keepLast: 14
   # Reads each backup back before older ones are pruned.
   verify: true
   # Ends a job that is stuck, which would hold back all later ones.
   deadlineSeconds: 72000
-  # A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Or annotate the service account.
+  # A Secret with variables such as AWS_ACCESS_KEY_ID or AZURE_CLIENT_SECRET. Or annotate the service account.
   credentialsSecret: ""
 
 monitoring:

@@ -37,8 +37,8 @@
 {{- if dig "tls" "client-authorities" "" $config }}
   {{- fail "config.tls.client-authorities would lock out the probes, which have no certificate; remove it" }}
 {{- end }}
-{{- if and .Values.backups.schedule (not (dig "backups" "s3" "uri" "" $config)) }}
-  {{- fail "backups.schedule is set without a store; expected config.backups.s3.uri, as in s3://bucket/prefix" }}
+{{- if and .Values.backups.schedule (not (include "vicinal.backupStore" .)) }}
+  {{- fail "backups.schedule is set without a store; expected config.backups.s3.uri, as in s3://bucket/prefix, or the same for azure or gcs" }}
 {{- end }}
 {{- $cron := `^(([0-9*?,/-]+\s+){3}[\w*?,/-]+\s+[\w*?,/-]+|@(yearly|annually|monthly|weekly|daily|midnight|hourly|every \S+))$` }}
 {{- if and .Values.backups.schedule (not (regexMatch $cron (trim .Values.backups.schedule))) }}

@@ -39,3 +39,14 @@ Clients before 0.4.0 refuse a changed number of shards, so no upgrade turns spli
 {{- end }}
 {{- toYaml $config }}
 {{- end }}
+
+{{/* The backup store of the schedule: the first cloud with a location, or nothing. */}}
+{{- define "vicinal.backupStore" -}}
+{{- $stores := list }}
+{{- range list "s3" "azure" "gcs" }}
+  {{- if dig "backups" . "uri" "" ($.Values.config | default dict) }}
+    {{- $stores = append $stores . }}
+  {{- end }}
+{{- end }}
+{{- first $stores | default "" }}
+{{- end }}

@@ -28,7 +28,7 @@ spec:
                 - backup
                 - cluster
                 - create
-                - --store=s3
+                - --store={{ include "vicinal.backupStore" . }}
                 - --prefix=scheduled-
                 - --keep-last={{ .Values.backups.keepLast }}
                 {{- if .Values.backups.verify }}

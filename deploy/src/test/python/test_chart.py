@@ -181,3 +181,11 @@ def test_accepts_equal_quantities_in_other_units_and_a_schedule_with_names() -> 
 def test_refuses(values: str, message: str) -> None:
     with pytest.raises(HelmError, match=message):
         render(OWN_TLS, f"--set={values}")
+
+
+@pytest.mark.parametrize(("store", "uri"), [
+    ("s3", "s3://b"), ("azure", "abfss://c@a.dfs.core.windows.net"), ("gcs", "gs://b")])
+def test_the_schedule_backs_up_to_the_cloud_that_is_configured(store: str, uri: str) -> None:
+    rendered = render(OWN_TLS, f"--set=config.backups.{store}.uri={uri},backups.schedule=@daily")
+
+    assert f"--store={store}" in str(rendered)

@@ -6,9 +6,10 @@ import tarfile
 from collections.abc import Iterator
 from pathlib import Path
 
-# The programs of bin/vicinal, and their modules.
+# The programs of bin/vicinal and the node's optional stores, and their modules.
 PROGRAMS = {
     "server": "server", "tools": "tools", "kafka": "kafka-connector", "operator": "deploy/operator",
+    "azure": "stores/azure", "gcs": "stores/gcs",
 }
 
 

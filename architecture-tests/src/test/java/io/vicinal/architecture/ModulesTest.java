@@ -45,6 +45,7 @@ class ModulesTest {
           Map.entry(
               "flink-connector",
               Set.of("api", "arrow", "formats", "core", "protocol", "client", "embedding")),
+          Map.entry("stores", Set.of("api", "core")),
           Map.entry("integrations", Set.of("api", "client", "integrations")),
           Map.entry("kafka-connector", Set.of("api", "protocol", "client", "formats", "embedding")),
           Map.entry(

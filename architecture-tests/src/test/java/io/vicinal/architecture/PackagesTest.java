@@ -50,6 +50,8 @@ class PackagesTest {
               Set.of("flink-connector", "kafka-connector", "examples", "benchmarks")),
           Map.entry("org.eclipse.jetty", Set.of("server")),
           Map.entry("software.amazon", Set.of("server")),
+          Map.entry("com.azure", Set.of("stores")),
+          Map.entry("com.google.cloud", Set.of("stores")),
           Map.entry("org.apache.parquet", Set.of("tools", "arrow", "formats")),
           Map.entry(
               "org.apache.hadoop", Set.of("tools", "spark-datasource", "examples", "benchmarks")),

@@ -8,6 +8,7 @@ import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.server.Node;
+import io.vicinal.server.config.CloudOptions;
 import io.vicinal.server.config.LakeLocation;
 import io.vicinal.server.config.LogFormat;
 import io.vicinal.server.config.LogLevel;
@@ -246,6 +247,7 @@ public final class TestNode implements AutoCloseable {
             NodeConfiguration.Cluster.NONE,
             NodeConfiguration.Federation.NONE,
             lake(),
+            CloudOptions.DEFAULTS,
             new NodeConfiguration.Log(LogFormat.TEXT, LogLevel.INFO),
             new NodeConfiguration.Shutdown(Duration.ZERO, Duration.ofSeconds(10))));
   }

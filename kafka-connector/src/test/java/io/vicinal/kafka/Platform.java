@@ -6,6 +6,7 @@ import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.examples.broker.KafkaBroker;
 import io.vicinal.server.Node;
+import io.vicinal.server.config.CloudOptions;
 import io.vicinal.server.config.LogFormat;
 import io.vicinal.server.config.LogLevel;
 import io.vicinal.server.config.NodeConfiguration;
@@ -271,6 +272,7 @@ public final class Platform implements AutoCloseable {
             NodeConfiguration.Cluster.NONE,
             NodeConfiguration.Federation.NONE,
             NodeConfiguration.Lake.NONE,
+            CloudOptions.DEFAULTS,
             new NodeConfiguration.Log(LogFormat.TEXT, LogLevel.INFO),
             new NodeConfiguration.Shutdown(Duration.ZERO, Duration.ofSeconds(10))));
   }

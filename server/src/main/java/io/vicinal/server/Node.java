@@ -52,7 +52,7 @@ import io.vicinal.server.model.ModelChanges;
 import io.vicinal.server.rest.BackupService;
 import io.vicinal.server.rest.RestService;
 import io.vicinal.server.rest.Served;
-import io.vicinal.server.s3.S3SegmentStore;
+import io.vicinal.server.store.ObjectStores;
 import io.vicinal.server.tls.TlsIdentity;
 import java.time.Clock;
 import java.time.Duration;
@@ -316,7 +316,7 @@ public final class Node implements AutoCloseable {
   }
 
   private SharedLocation openSharedStore(NodeConfiguration.Sharing place) {
-    SegmentStore store = S3SegmentStore.orMounted(place, System.getenv());
+    SegmentStore store = ObjectStores.open(place, configuration.clouds());
     sharedStore = store;
     return new SharedLocation(
         store, configuration.dataDirectory(), place.cacheBytes(), place.versions());
@@ -476,7 +476,8 @@ public final class Node implements AutoCloseable {
     Encryption encryption =
         configuration.cluster().members().isEmpty() ? given : given.changedLater();
     NodeBackups open =
-        NodeBackups.open(configuration.backups(), encryption, () -> started(database));
+        NodeBackups.open(
+            configuration.backups(), configuration.clouds(), encryption, () -> started(database));
     backups = open;
     // A former key is thrown away when the collections do without it. So they stay under theirs
     // until the backups and the shared segments can follow; the watch changes them all.

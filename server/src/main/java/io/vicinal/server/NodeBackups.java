@@ -6,12 +6,14 @@ import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.encryption.KeyEncryptionKey;
 import io.vicinal.server.backup.BackupJobs;
+import io.vicinal.server.backup.BucketStore;
 import io.vicinal.server.backup.ConfiguredStore;
 import io.vicinal.server.backup.DirectoryStore;
-import io.vicinal.server.backup.S3Store;
+import io.vicinal.server.config.CloudOptions;
+import io.vicinal.server.config.LakeLocation;
 import io.vicinal.server.config.NodeConfiguration;
-import io.vicinal.server.config.Options;
 import io.vicinal.server.rest.BackupService;
+import io.vicinal.server.store.ObjectStores;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +37,7 @@ record NodeBackups(List<ConfiguredStore> stores, Supplier<ShardedDatabase> datab
    */
   static NodeBackups open(
       NodeConfiguration.Backups options,
+      CloudOptions clouds,
       Encryption encryption,
       Supplier<ShardedDatabase> database) {
     List<ConfiguredStore> stores = new ArrayList<>();
@@ -43,11 +46,11 @@ record NodeBackups(List<ConfiguredStore> stores, Supplier<ShardedDatabase> datab
           .directory()
           .ifPresent(
               path -> stores.add(DirectoryStore.open(path, options.compression(), encryption)));
-      if (options.s3Uri().isPresent()) {
+      for (LakeLocation location : options.inBuckets()) {
         stores.add(
-            S3Store.open(
-                options.s3Uri().get(),
-                options.s3(),
+            BucketStore.open(
+                location,
+                new ObjectStores(options.s3(), clouds),
                 () -> database.get().admin().dataDirectories(),
                 options.compression(),
                 encryption));
@@ -64,11 +67,8 @@ record NodeBackups(List<ConfiguredStore> stores, Supplier<ShardedDatabase> datab
     if (stores.isEmpty()) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          "this node has no backups; set "
-              + Options.BACKUPS_DIRECTORY.key()
-              + " or "
-              + Options.BACKUPS_S3_URI.key()
-              + ", and start it again");
+          "this node has no backups; set backups.directory, backups.s3.uri, backups.azure.uri or"
+              + " backups.gcs.uri, and start it again");
     }
     String wanted = name.orElse(stores.get(0).name());
     for (ConfiguredStore store : stores) {

@@ -3,6 +3,7 @@ package io.vicinal.spark;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.server.Node;
+import io.vicinal.server.config.CloudOptions;
 import io.vicinal.server.config.LogFormat;
 import io.vicinal.server.config.LogLevel;
 import io.vicinal.server.config.NodeConfiguration;
@@ -90,6 +91,7 @@ public final class SparkFixture implements AutoCloseable {
         NodeConfiguration.Cluster.NONE,
         NodeConfiguration.Federation.NONE,
         NodeConfiguration.Lake.NONE,
+        CloudOptions.DEFAULTS,
         new NodeConfiguration.Log(LogFormat.TEXT, LogLevel.INFO),
         new NodeConfiguration.Shutdown(Duration.ZERO, Duration.ofSeconds(10)));
   }

@@ -32,7 +32,7 @@ public final class Minio implements AutoCloseable {
   /** Installs the program from conda-forge unless it is there already, and returns its path. */
   public static Path install() throws IOException {
     Process installer =
-        new ProcessBuilder("python3", "" + installer(), "minio", PACKAGE)
+        new ProcessBuilder("python3", "" + script("conda_forge.py"), "minio", PACKAGE)
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     String folder = new String(installer.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -42,11 +42,11 @@ public final class Minio implements AutoCloseable {
     return Path.of(folder.strip(), "minio");
   }
 
-  /** This class is in the module's folder {@code target}, as a file or in a jar. */
-  private static Path installer() throws IOException {
+  /** A Python file of this module, whose classes are in its folder {@code target}. */
+  static Path script(String name) throws IOException {
     try {
       Path built = Path.of(Minio.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-      return built.resolveSibling("../src/main/python/conda_forge.py");
+      return built.resolveSibling("../src/main/python/" + name);
     } catch (URISyntaxException e) {
       throw new IOException("Cannot find the module test-kit", e);
     }

@@ -79,8 +79,7 @@ final class MountedFiles implements RemoteFiles {
             target.slice(target.position(), Math.min(target.remaining(), PIECE_BYTES));
         int count = file.read(piece, position + target.position());
         if (count < 0) {
-          throw new DamagedFileException(
-              location(path), position, into.length + " more bytes", "the end of the file");
+          throw tooShort(path, position, into.length);
         }
         target.position(target.position() + count);
       }

@@ -3,6 +3,7 @@ package io.vicinal.core.remote;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.io.DamagedFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -28,6 +29,17 @@ public interface RemoteFiles {
   /** The error for a file that is not there. */
   default DamagedFileException missing(String path) {
     return new DamagedFileException(location(path), 0, "a file", "none of that name");
+  }
+
+  /** The error for a file that ends before the given number of bytes from a position on. */
+  default DamagedFileException tooShort(String path, long position, int bytes) {
+    return new DamagedFileException(
+        location(path), position, bytes + " more bytes", "the end of the file");
+  }
+
+  /** The files below a folder, given by its parts. */
+  default RemoteFiles below(List<String> folder) {
+    return folder.isEmpty() ? this : new PrefixedFiles(this, String.join("/", folder));
   }
 
   /** The files below a folder of a mounted file system. */

@@ -37,11 +37,19 @@ public interface SegmentStore extends ObjectStore, AutoCloseable {
   /** Begins an object whose key no other object has. */
   OpenUpload upload(String key);
 
-  /** The uploads of any process below a prefix that are neither finished nor aborted. */
+  /**
+   * The uploads of any process below a prefix that are neither finished nor aborted. A store that
+   * cannot list them lists none, and must discard them by itself.
+   */
   List<Upload> unfinished(String prefix);
 
   /** A reader of the objects, for one download. */
   RemoteFiles reader();
+
+  /** The objects below a folder, given by its parts. Closing them closes this store. */
+  default SegmentStore below(List<String> folder) {
+    return folder.isEmpty() ? this : new PrefixedStore(this, String.join("/", folder));
+  }
 
   @Override
   void close();

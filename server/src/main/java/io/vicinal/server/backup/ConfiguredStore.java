@@ -10,7 +10,7 @@ import io.vicinal.core.encryption.KeyEncryptionKey;
  * A store that the node's configuration names. Its medium may fail, or come later than the node:
  * then requests are refused, and the next one tries again. Thread safe.
  */
-public sealed interface ConfiguredStore extends AutoCloseable permits DirectoryStore, S3Store {
+public sealed interface ConfiguredStore extends AutoCloseable permits DirectoryStore, BucketStore {
   /** What callers name it by. */
   String name();
 

@@ -21,17 +21,17 @@ import java.util.stream.Collectors;
  * @param bucket empty for a file system
  * @param path its parts, from the root on
  */
-public record LakeLocation(Optional<String> bucket, List<String> path) {
+public record LakeLocation(Optional<Bucket> bucket, List<String> path) {
   /** What one looks like, for messages. */
   public static final String EXPECTED =
-      "s3://BUCKET/PATH or file:/PATH, of at most 900 bytes, without '?', '\\', control characters"
-          + " and the parts '', '.' and '..'";
+      "s3://BUCKET/PATH, gs://BUCKET/PATH, abfss://CONTAINER@ACCOUNT.dfs.core.windows.net/PATH or"
+          + " file:/PATH, of at most 900 bytes, without '?', '\\', control characters and the parts"
+          + " '', '.' and '..'";
 
   private static final int MOST_BYTES = 900;
 
-  /** Spark's users know a bucket as {@code s3a}. */
   private static final Pattern FORM =
-      Pattern.compile("(?:s3a?://(\\w[\\w.-]*)|file:(?://)?(?=/))(/[^?\\\\\\p{Cc}\\p{Cs}]*)?");
+      Pattern.compile("(?:(\\w+://[^/]+)|file:(?://)?(?=/))(/[^?\\\\\\p{Cc}\\p{Cs}]*)?");
 
   /** A dot, a slash or a backslash, percent-encoded any number of times. */
   private static final Pattern ENCODED = Pattern.compile("(?i)%(?:25)*(?:(2e)|2f|5c)");
@@ -50,9 +50,11 @@ public record LakeLocation(Optional<String> bucket, List<String> path) {
     String rest = Objects.requireNonNullElse(form.group(2), "/").substring(1);
     List<String> path =
         rest.isEmpty() ? List.of() : List.of(rest.replaceFirst("/\\z", "").split("/", -1));
-    return path.stream().anyMatch(part -> part.isEmpty() || isRelative(part))
+    Optional<Bucket> bucket = Optional.ofNullable(form.group(1)).flatMap(Bucket::parse);
+    return (form.group(1) != null && bucket.isEmpty())
+            || path.stream().anyMatch(part -> part.isEmpty() || isRelative(part))
         ? Optional.empty()
-        : Optional.of(new LakeLocation(Optional.ofNullable(form.group(1)), path));
+        : Optional.of(new LakeLocation(bucket, path));
   }
 
   /** Also if it is so only for a proxy or a store that decodes a path once too often. */
@@ -87,8 +89,6 @@ public record LakeLocation(Optional<String> bucket, List<String> path) {
   @Override
   public String toString() {
     String below = path.stream().map(part -> "/" + part).collect(Collectors.joining());
-    return bucket
-        .map(name -> "s3://" + name + below)
-        .orElse("file:" + (below.isEmpty() ? "/" : below));
+    return bucket.map(each -> each + below).orElse("file:" + (below.isEmpty() ? "/" : below));
   }
 }

@@ -12,7 +12,6 @@ import io.vicinal.core.encryption.KeyEncryptionKey;
 import io.vicinal.core.encryption.KeyReference;
 import io.vicinal.core.memory.MemoryBudget;
 import java.net.InetAddress;
-import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,6 +35,7 @@ import java.util.stream.Stream;
  * @param cluster which nodes it works with
  * @param federation which other clusters it may read
  * @param lake which directories it may attach
+ * @param clouds how it reaches the stores of Azure and Google
  * @param log what it logs
  * @param shutdown how it stops
  */
@@ -51,6 +51,7 @@ public record NodeConfiguration(
     Cluster cluster,
     Federation federation,
     Lake lake,
+    CloudOptions clouds,
     Log log,
     Shutdown shutdown) {
 
@@ -212,16 +213,38 @@ public record NodeConfiguration(
    * @param compression of the files of new ones
    * @param s3Uri the bucket and prefix of the store {@code s3}
    * @param s3 how that is reached
+   * @param azureUri the container and prefix of the store {@code azure}
+   * @param gcsUri the bucket and prefix of the store {@code gcs}
    */
   public record Backups(
-      Optional<Path> directory, Compression compression, Optional<URI> s3Uri, S3Options s3) {
+      Optional<Path> directory,
+      Compression compression,
+      Optional<LakeLocation> s3Uri,
+      S3Options s3,
+      Optional<LakeLocation> azureUri,
+      Optional<LakeLocation> gcsUri) {
     /** There are none. */
-    public static final Backups NONE =
-        new Backups(
-            Optional.empty(),
-            Compression.NONE,
-            Optional.empty(),
-            S3Options.ofBackups(Settings.of()));
+    public static final Backups NONE = of(Settings.of());
+
+    private static Backups of(Settings settings) {
+      return new Backups(
+          settings.value(Options.BACKUPS_DIRECTORY),
+          settings.value(Options.BACKUPS_COMPRESSION),
+          settings.value(Options.BACKUPS_S3_URI),
+          S3Options.ofBackups(settings),
+          settings.value(Options.BACKUPS_AZURE_URI),
+          settings.value(Options.BACKUPS_GCS_URI));
+    }
+
+    /** The locations in object stores, the default one first. */
+    public List<LakeLocation> inBuckets() {
+      return Stream.of(s3Uri, azureUri, gcsUri).flatMap(Optional::stream).toList();
+    }
+
+    /** The option that names the location of backups in a cloud. */
+    public static String optionOf(Bucket.Cloud cloud) {
+      return "backups." + cloud.label() + ".uri";
+    }
   }
 
   /**
@@ -295,15 +318,13 @@ public record NodeConfiguration(
     /** The store that some settings name, if they do. */
     public static Optional<Sharing> of(Settings settings) {
       Optional<LakeLocation> location = settings.value(Options.SHARED_LOCATION);
-      Optional<LakeLocation> backups =
-          settings.value(Options.BACKUPS_S3_URI).flatMap(uri -> LakeLocation.parse(uri.toString()));
       // Both would keep their owner and their keys under the same names.
-      if (location.isPresent() && location.equals(backups)) {
+      if (location.isPresent() && Backups.of(settings).inBuckets().contains(location.get())) {
+        String other = Backups.optionOf(location.get().bucket().orElseThrow().cloud());
         throw new VicinalException(
             ErrorCode.INVALID_CONFIGURATION,
             "%s is %s, as %s is; expected a prefix of its own"
-                .formatted(
-                    Options.SHARED_LOCATION.key(), location.get(), Options.BACKUPS_S3_URI.key()));
+                .formatted(Options.SHARED_LOCATION.key(), location.get(), other));
       }
       return location.map(
           place ->
@@ -532,11 +553,7 @@ public record NodeConfiguration(
                 settings.value(Options.TLS_CERTIFICATE),
                 settings.value(Options.TLS_KEY),
                 settings.value(Options.TLS_CLIENT_AUTHORITIES)),
-            new Backups(
-                settings.value(Options.BACKUPS_DIRECTORY),
-                settings.value(Options.BACKUPS_COMPRESSION),
-                settings.value(Options.BACKUPS_S3_URI),
-                S3Options.ofBackups(settings)),
+            Backups.of(settings),
             new Engine(
                 settings.value(Options.MERGE_PACE),
                 settings.value(Options.SNAPSHOT_MEMORY),
@@ -565,6 +582,7 @@ public record NodeConfiguration(
                 settings.value(Options.CLUSTER_AUTHORITIES)),
             new Federation(settings.value(Options.FEDERATION_CLUSTERS_FILE)),
             Lake.of(settings),
+            CloudOptions.of(settings),
             new Log(
                 settings.value(Options.LOG_FORMAT),
                 settings.value(Options.LOG_LEVEL),

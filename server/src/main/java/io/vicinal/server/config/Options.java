@@ -123,10 +123,10 @@ public final class Options {
           "Compression of new backups: none or zstd.");
 
   /** Where backups are in an object store. */
-  public static final Option<Optional<URI>> BACKUPS_S3_URI =
+  public static final Option<Optional<LakeLocation>> BACKUPS_S3_URI =
       new Option<>(
           "backups.s3.uri",
-          ValueType.bucketUri(),
+          ValueType.bucket(Bucket.Cloud.S3, "s3://BUCKET"),
           "",
           "Bucket and prefix for backups, as in s3://bucket/prefix. Use the same value on all"
               + " nodes.");
@@ -181,8 +181,25 @@ public final class Options {
           "backups.s3.attempts",
           ValueType.integer(1, 1000),
           "12",
-          "Maximum number of attempts for each S3 request before the job fails. The pause between"
-              + " attempts grows to 20 seconds.");
+          "Maximum number of attempts for each request to S3, Azure or Google Cloud Storage before"
+              + " the job fails. The pause between attempts grows to 20 seconds.");
+
+  /** Where backups are in Azure Blob Storage. */
+  public static final Option<Optional<LakeLocation>> BACKUPS_AZURE_URI =
+      new Option<>(
+          "backups.azure.uri",
+          ValueType.bucket(Bucket.Cloud.AZURE, "abfss://CONTAINER@ACCOUNT.dfs.core.windows.net"),
+          "",
+          "Container and prefix for backups in Azure Blob Storage, as in"
+              + " abfss://container@account.dfs.core.windows.net/prefix.");
+
+  /** Where backups are in Google Cloud Storage. */
+  public static final Option<Optional<LakeLocation>> BACKUPS_GCS_URI =
+      new Option<>(
+          "backups.gcs.uri",
+          ValueType.bucket(Bucket.Cloud.GCS, "gs://BUCKET"),
+          "",
+          "Bucket and prefix for backups in Google Cloud Storage, as in gs://bucket/prefix.");
 
   /** How fast merged segments are written. */
   public static final Option<Long> MERGE_PACE =
@@ -493,8 +510,8 @@ public final class Options {
           "lake.s3.attempts",
           ValueType.integer(1, 1000),
           "5",
-          "Maximum number of attempts for each S3 request before the read fails. The pause between"
-              + " attempts grows to one second.");
+          "Maximum number of attempts for each request to S3, Azure or Google Cloud Storage before"
+              + " the read fails. The pause between attempts grows to one second.");
 
   /** When the store counts as stalled. */
   public static final Option<Duration> LAKE_S3_TIMEOUT =
@@ -502,7 +519,8 @@ public final class Options {
           "lake.s3.timeout",
           ValueType.interval(),
           "3s",
-          "How long the node waits for data from the object store before an attempt fails.");
+          "How long the node waits for data from S3, Azure or Google Cloud Storage before an attempt"
+              + " fails.");
 
   /** Where shared collections keep their segments. */
   public static final Option<Optional<LakeLocation>> SHARED_LOCATION =
@@ -572,8 +590,35 @@ public final class Options {
           "shared.s3.attempts",
           ValueType.integer(1, 1000),
           "5",
-          "Maximum number of attempts for each S3 request before an upload or a download starts"
-              + " over.");
+          "Maximum number of attempts for each request to S3, Azure or Google Cloud Storage before"
+              + " an upload or a download starts over.");
+
+  /** The keys of Azure's accounts. */
+  public static final Option<Optional<Path>> AZURE_CREDENTIALS_FILE =
+      new Option<>(
+          "azure.credentials-file",
+          ValueType.optionalPath(),
+          "",
+          "File with one connection string on each line, for the Azure storage accounts that the"
+              + " node uses. If empty, the node signs in with its Microsoft Entra identity.");
+
+  /** The key for Google's buckets. */
+  public static final Option<Optional<Path>> GCS_CREDENTIALS_FILE =
+      new Option<>(
+          "gcs.credentials-file",
+          ValueType.optionalPath(),
+          "",
+          "File with the JSON key of a Google service account. If empty, the node uses Google's"
+              + " Application Default Credentials.");
+
+  /** Where Google's store answers. */
+  public static final Option<Optional<URI>> GCS_ENDPOINT =
+      new Option<>(
+          "gcs.endpoint",
+          ValueType.endpoint(),
+          "",
+          "Address of a private endpoint or an emulator of Google Cloud Storage. Leave it empty for"
+              + " Google's public address.");
 
   /** Embedding models beside the built-in one. */
   public static final Option<Optional<Path>> EMBEDDING_MODELS =
@@ -660,6 +705,8 @@ public final class Options {
           BACKUPS_S3_AUTHORITIES,
           BACKUPS_S3_CREDENTIALS_FILE,
           BACKUPS_S3_ATTEMPTS,
+          BACKUPS_AZURE_URI,
+          BACKUPS_GCS_URI,
           MERGE_PACE,
           SCRUB_PERIOD,
           SCRUB_PACE,
@@ -709,6 +756,9 @@ public final class Options {
           SHARED_S3_AUTHORITIES,
           SHARED_S3_CREDENTIALS_FILE,
           SHARED_S3_ATTEMPTS,
+          AZURE_CREDENTIALS_FILE,
+          GCS_CREDENTIALS_FILE,
+          GCS_ENDPOINT,
           EMBEDDING_MODELS,
           RERANKING_MODELS,
           LOG_FORMAT,

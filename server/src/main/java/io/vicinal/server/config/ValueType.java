@@ -32,6 +32,7 @@ import java.util.stream.Collectors;
 public record ValueType<T>(
     String expected, Function<String, Optional<T>> parse, UnaryOperator<String> shown) {
   private static final Pattern MEASURE = Pattern.compile("(\\d{1,18}) ?([A-Za-z]*)");
+  private static final Pattern PREFIX = Pattern.compile("[\\w=-][\\w.=-]*");
 
   /** A type whose texts are no secrets. */
   ValueType(String expected, Function<String, Optional<T>> parse) {
@@ -48,11 +49,21 @@ public record ValueType<T>(
         text -> "something else, which is not shown");
   }
 
-  /** A bucket and a prefix, or nothing. */
-  static ValueType<Optional<URI>> bucketUri() {
-    return uri(
-        "s3://BUCKET or s3://BUCKET/PREFIX, of letters, digits, '_', '.', '=' and '-'",
-        "s3://\\w[\\w.-]*(/[\\w=-][\\w.=-]*)*/?");
+  /**
+   * A bucket of one cloud and a prefix, or nothing.
+   *
+   * @param form what such a bucket looks like, for messages
+   */
+  static ValueType<Optional<LakeLocation>> bucket(Bucket.Cloud cloud, String form) {
+    return new ValueType<>(
+        form + " or " + form + "/PREFIX, of letters, digits, '_', '.', '=' and '-'",
+        text ->
+            Optional.of(
+                    LakeLocation.parse(text)
+                        .filter(found -> found.bucket().map(Bucket::cloud).orElse(null) == cloud)
+                        .filter(found -> found.path().stream().allMatch(PREFIX.asMatchPredicate())))
+                .filter(found -> text.isEmpty() || found.isPresent()),
+        ValueType::shownUri);
   }
 
   /** A location in a bucket or a file system, or nothing. */
@@ -82,17 +93,12 @@ public record ValueType<T>(
         ValueType::shownUri);
   }
 
-  /** The address of a service, or nothing. */
+  /** The address of a service, or nothing. A wrong one is not shown if it may have credentials. */
   static ValueType<Optional<URI>> endpoint() {
-    return uri(
-        "an address such as https://s3.example.com:9000, without credentials",
-        "https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9a-fA-F:]+])(:\\d{1,5})?(/[\\w.-]+)*/?");
-  }
-
-  /** A wrong one is not shown if it may contain credentials. */
-  private static ValueType<Optional<URI>> uri(String expected, String pattern) {
+    String pattern =
+        "https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9a-fA-F:]+])(:\\d{1,5})?(/[\\w.-]+)*/?";
     return new ValueType<>(
-        expected,
+        "an address such as https://s3.example.com:9000, without credentials",
         text -> {
           try {
             Optional<URI> uri =

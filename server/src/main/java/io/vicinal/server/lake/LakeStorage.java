@@ -12,21 +12,25 @@ import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.memory.Reservation;
 import io.vicinal.core.remote.RangeCache;
 import io.vicinal.core.remote.RemoteFiles;
+import io.vicinal.core.remote.SegmentStore;
+import io.vicinal.server.config.Bucket;
 import io.vicinal.server.config.LakeLocation;
 import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.Options;
 import io.vicinal.server.logging.Redaction;
-import io.vicinal.server.s3.S3Reader;
+import io.vicinal.server.store.ObjectStores;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the locations that a node's configuration allows, through one cache. The cache and the
- * client of S3 are opened at their first use, so a node without attachments has neither. Thread
- * safe.
+ * clients of buckets are opened at their first use, so a node without attachments has neither.
+ * Thread safe.
  */
 final class LakeStorage implements AutoCloseable {
   private static final String CACHE = "lake-cache";
@@ -35,6 +39,7 @@ final class LakeStorage implements AutoCloseable {
   private static final int HEAP_PARTS = 4;
 
   private final NodeConfiguration.Lake options;
+  private final ObjectStores stores;
   private final Path cacheDirectory;
   private final boolean isEncrypted;
   private final MemoryBudget budget;
@@ -43,7 +48,7 @@ final class LakeStorage implements AutoCloseable {
   private volatile @Nullable Cache cache;
 
   // Guarded by this object's monitor.
-  private @Nullable S3Reader s3;
+  private final Map<Bucket, SegmentStore> buckets = new HashMap<>();
   private boolean closed;
 
   private record Cache(RangeCache ranges, DirectoryLock lock, Reservation memory) {}
@@ -57,6 +62,7 @@ final class LakeStorage implements AutoCloseable {
       NodeConfiguration node, MemoryBudget budget, Function<String, RemoteFiles> sharedVersions) {
     this.sharedVersions = sharedVersions;
     this.options = node.lake();
+    this.stores = new ObjectStores(options.s3(), node.clouds(), options.timeout(), System.getenv());
     this.cacheDirectory = options.cacheDirectory().orElse(node.dataDirectory().resolve(CACHE));
     this.isEncrypted = node.keys().key().isPresent();
     this.budget = budget;
@@ -122,7 +128,7 @@ final class LakeStorage implements AutoCloseable {
   private RemoteFiles files(LakeLocation location) {
     return location
         .bucket()
-        .map(bucket -> s3().files(bucket, location.path()))
+        .map(bucket -> opened(bucket).reader().below(location.path()))
         .orElseGet(() -> mounted(location));
   }
 
@@ -150,12 +156,9 @@ final class LakeStorage implements AutoCloseable {
     }
   }
 
-  private synchronized S3Reader s3() {
+  private synchronized SegmentStore opened(Bucket bucket) {
     requireOpen();
-    if (s3 == null) {
-      s3 = S3Reader.open(options.s3(), options.timeout(), System.getenv());
-    }
-    return s3;
+    return buckets.computeIfAbsent(bucket, each -> stores.open(each, Options.LAKE_LOCATIONS.key()));
   }
 
   private synchronized RangeCache ranges() {
@@ -212,8 +215,6 @@ final class LakeStorage implements AutoCloseable {
       open.memory().close();
       open.lock().close();
     }
-    if (s3 != null) {
-      s3.close();
-    }
+    buckets.values().forEach(SegmentStore::close);
   }
 }

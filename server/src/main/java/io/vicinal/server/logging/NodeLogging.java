@@ -33,6 +33,17 @@ public final class NodeLogging {
           "org.apache.http",
           "software.amazon");
 
+  /** Even their warnings can quote credentials. Their failures reach us as exceptions. */
+  private static final List<String> STORE_CLIENTS =
+      List.of(
+          "software.amazon.awssdk",
+          "org.apache.hc",
+          "com.azure",
+          "com.microsoft.aad",
+          "com.google.api",
+          "com.google.auth",
+          "com.google.cloud");
+
   private NodeLogging() {}
 
   /** Replaces whatever was configured before. */
@@ -50,9 +61,7 @@ public final class NodeLogging {
     Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     root.setLevel(level);
     root.addAppender(appender);
-    // Even its warnings quote lines of a credentials file. Its failures reach us as exceptions.
-    context.getLogger("software.amazon.awssdk").setLevel(Level.OFF);
-    context.getLogger("org.apache.hc").setLevel(Level.OFF);
+    STORE_CLIENTS.forEach(name -> context.getLogger(name).setLevel(Level.OFF));
     boolean verbose = Level.DEBUG.isGreaterOrEqual(level);
     if (!verbose) {
       appender.addFilter(new PeerFailures(System::nanoTime));

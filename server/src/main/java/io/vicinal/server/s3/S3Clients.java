@@ -3,6 +3,7 @@ package io.vicinal.server.s3;
 import io.grpc.util.AdvancedTlsX509TrustManager;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.remote.StoreTimes;
 import io.vicinal.server.config.S3Options;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,10 +26,6 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 /** Configures the SDK to use only what all compatible stores understand. */
 public final class S3Clients {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
-
-  /** Sockets have no timeout for writes. */
-  private static final Duration ATTEMPT_TIMEOUT = Duration.ofMinutes(3);
 
   private S3Clients() {}
 
@@ -46,13 +43,13 @@ public final class S3Clients {
     UrlConnectionHttpClient.Builder http =
         UrlConnectionHttpClient.builder()
             .connectionTimeout(CONNECT_TIMEOUT)
-            .socketTimeout(READ_TIMEOUT);
+            .socketTimeout(StoreTimes.PATIENT.silence());
     trust(options).ifPresent(trust -> http.tlsTrustManagersProvider(() -> trust));
-    RetryStrategy retries = retries(options.attempts(), pauses(Duration.ofSeconds(20)));
+    RetryStrategy retries = retries(options.attempts(), pauses(StoreTimes.PATIENT));
     return builder(options, region, credentials)
         .httpClientBuilder(http)
         .overrideConfiguration(
-            all -> all.retryStrategy(retries).apiCallAttemptTimeout(ATTEMPT_TIMEOUT))
+            all -> all.retryStrategy(retries).apiCallAttemptTimeout(StoreTimes.PATIENT.attempt()))
         .build();
   }
 
@@ -71,8 +68,8 @@ public final class S3Clients {
     return client;
   }
 
-  static BackoffStrategy pauses(Duration longest) {
-    return BackoffStrategy.exponentialDelayHalfJitter(Duration.ofMillis(50), longest);
+  static BackoffStrategy pauses(StoreTimes times) {
+    return BackoffStrategy.exponentialDelayHalfJitter(StoreTimes.FIRST_PAUSE, times.longestPause());
   }
 
   static RetryStrategy retries(int attempts, BackoffStrategy pauses) {

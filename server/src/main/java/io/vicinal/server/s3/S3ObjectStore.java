@@ -1,22 +1,19 @@
 package io.vicinal.server.s3;
 
 import io.vicinal.core.io.ObjectStore;
-import io.vicinal.server.config.LakeLocation;
+import io.vicinal.core.remote.ContentMd5;
 import io.vicinal.server.config.S3Options;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.regions.Region;
@@ -24,49 +21,31 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 
-/**
- * The objects below a prefix of a bucket, by PutObject, GetObject, ListObjectsV2 and DeleteObject.
- */
-public final class S3ObjectStore implements ObjectStore, AutoCloseable {
+/** The objects of a bucket, by PutObject, GetObject, ListObjectsV2 and DeleteObject. */
+final class S3ObjectStore implements ObjectStore, AutoCloseable {
   private final S3Client client;
   private final S3Errors errors;
-  private final String location;
   private final String bucket;
-  private final String root;
-
-  private S3ObjectStore(S3Client client, S3Errors errors, LakeLocation place) {
-    this.client = client;
-    this.errors = errors;
-    this.location = place.toString();
-    this.bucket = place.bucket().orElseThrow();
-    this.root = place.path().stream().map(part -> part + "/").collect(Collectors.joining());
-  }
 
   /**
    * Sends no request yet.
    *
-   * @param option the one that names the place, for messages
+   * @param option the one that names the bucket, for messages
    */
-  public static S3ObjectStore open(
-      LakeLocation place, String option, S3Options options, Map<String, String> environment) {
+  S3ObjectStore(String bucket, String option, S3Options options, Map<String, String> environment) {
     Region region = S3Clients.region(options, environment);
     S3Credentials credentials =
         S3Credentials.of(options.section(), options.credentialsFile(), region, environment);
-    return new S3ObjectStore(
-        S3Clients.forWrites(options, region, credentials),
+    this.client = S3Clients.forWrites(options, region, credentials);
+    this.errors =
         new S3Errors(
-            options.section(), credentials.origin(), "create the bucket, or correct " + option),
-        place);
-  }
-
-  /** What the keys of the bucket have before those of this store. */
-  String root() {
-    return root;
+            options.section(), credentials.origin(), "create the bucket, or correct " + option);
+    this.bucket = bucket;
   }
 
   @Override
   public String location() {
-    return location;
+    return "s3://" + bucket;
   }
 
   @Override
@@ -76,7 +55,7 @@ public final class S3ObjectStore implements ObjectStore, AutoCloseable {
         key,
         s3 ->
             s3.putObject(
-                request -> request.bucket(bucket).key(root + key).contentMD5(md5(content)),
+                request -> request.bucket(bucket).key(key).contentMD5(md5(content)),
                 body(content)));
   }
 
@@ -90,15 +69,8 @@ public final class S3ObjectStore implements ObjectStore, AutoCloseable {
         "application/octet-stream");
   }
 
-  /** The one checksum that every store verifies before it accepts an object. */
   static String md5(ByteBuffer content) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("MD5");
-      digest.update(content.duplicate());
-      return Base64.getEncoder().encodeToString(digest.digest());
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java has no MD5", e);
-    }
+    return Base64.getEncoder().encodeToString(ContentMd5.of(content));
   }
 
   @Override
@@ -109,8 +81,7 @@ public final class S3ObjectStore implements ObjectStore, AutoCloseable {
         s3 -> {
           try {
             return Optional.of(
-                s3.getObject(
-                    request -> request.bucket(bucket).key(root + key), S3ObjectStore::readWhole));
+                s3.getObject(request -> request.bucket(bucket).key(key), S3ObjectStore::readWhole));
           } catch (NoSuchKeyException e) {
             return Optional.empty();
           }
@@ -138,17 +109,12 @@ public final class S3ObjectStore implements ObjectStore, AutoCloseable {
         prefix,
         s3 ->
             s3
-                .listObjectsV2Paginator(request -> request.bucket(bucket).prefix(root + prefix))
+                .listObjectsV2Paginator(request -> request.bucket(bucket).prefix(prefix))
                 .contents()
                 .stream()
                 // Consoles and some stores show folders as objects.
                 .filter(object -> !object.key().endsWith("/"))
-                .map(
-                    object ->
-                        new Entry(
-                            object.key().substring(root.length()),
-                            object.lastModified(),
-                            object.eTag()))
+                .map(object -> new Entry(object.key(), object.lastModified(), object.eTag()))
                 .sorted(Comparator.comparing(Entry::key))
                 .toList());
   }
@@ -160,7 +126,7 @@ public final class S3ObjectStore implements ObjectStore, AutoCloseable {
         key,
         s3 -> {
           try {
-            return s3.deleteObject(request -> request.bucket(bucket).key(root + key));
+            return s3.deleteObject(request -> request.bucket(bucket).key(key));
           } catch (NoSuchKeyException e) {
             // AWS answers 204 in this case, but not every store does.
             return e;

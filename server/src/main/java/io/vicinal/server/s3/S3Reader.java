@@ -5,6 +5,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.remote.RangeCache;
 import io.vicinal.core.remote.RemoteFiles;
+import io.vicinal.core.remote.StoreTimes;
 import io.vicinal.server.config.S3Options;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,14 +13,12 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
@@ -47,12 +46,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  * client does for only five, and a range is signed and sent without the SDK's pipeline of
  * interceptors, endpoint rules and marshallers. Thread safe.
  */
-public final class S3Reader implements AutoCloseable {
-  private static final BackoffStrategy PAUSES = S3Clients.pauses(Duration.ofSeconds(1));
-
-  /** An answer that trickles in may take so many timeouts. */
-  private static final int TIMEOUTS_OF_ATTEMPT = 5;
-
+final class S3Reader implements AutoCloseable {
   /** A credentials file is not read for each request. */
   private static final long CREDENTIALS_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -70,6 +64,7 @@ public final class S3Reader implements AutoCloseable {
   private final S3Errors errors;
   private final int attempts;
   private final Duration attemptTimeout;
+  private final BackoffStrategy pauses;
   private volatile @Nullable Resolved resolved;
 
   private record Resolved(AwsCredentials keys, long at) {}
@@ -88,7 +83,9 @@ public final class S3Reader implements AutoCloseable {
     this.errors =
         new S3Errors(options.section(), credentials.origin(), "check the name of the bucket");
     this.attempts = options.attempts();
-    this.attemptTimeout = timeout.multipliedBy(TIMEOUTS_OF_ATTEMPT);
+    StoreTimes times = StoreTimes.prompt(timeout);
+    this.attemptTimeout = times.attempt();
+    this.pauses = S3Clients.pauses(times);
     Apache5HttpClient.Builder pool =
         Apache5HttpClient.builder()
             .maxConnections(RangeCache.MOST_REQUESTS)
@@ -102,7 +99,7 @@ public final class S3Reader implements AutoCloseable {
             .httpClient(http)
             .overrideConfiguration(
                 all ->
-                    all.retryStrategy(S3Clients.retries(attempts, PAUSES))
+                    all.retryStrategy(S3Clients.retries(attempts, pauses))
                         .apiCallAttemptTimeout(attemptTimeout))
             .build();
   }
@@ -112,17 +109,16 @@ public final class S3Reader implements AutoCloseable {
    *
    * @param timeout how long the store may be silent before an attempt fails
    */
-  public static S3Reader open(
-      S3Options options, Duration timeout, Map<String, String> environment) {
+  static S3Reader open(S3Options options, Duration timeout, Map<String, String> environment) {
     return new S3Reader(options, timeout, environment);
   }
 
   /**
-   * The objects below a folder of a bucket.
+   * The objects of a bucket.
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} for a directory bucket
    */
-  public RemoteFiles files(String bucket, List<String> folder) {
+  RemoteFiles files(String bucket) {
     if (DIRECTORY_BUCKET.matcher(bucket).matches()) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
@@ -131,11 +127,9 @@ public final class S3Reader implements AutoCloseable {
                   + " bucket")
               .formatted(bucket));
     }
-    String prefix = folder.stream().map(part -> part + "/").collect(Collectors.joining());
     // The SDK knows the endpoint and the addressing; only the last character is ours.
-    String url =
-        client.utilities().getUrl(object -> object.bucket(bucket).key(prefix + "_")).toString();
-    return new S3Files(this, bucket, prefix, url.substring(0, url.length() - 1));
+    String url = client.utilities().getUrl(object -> object.bucket(bucket).key("_")).toString();
+    return new S3Files(this, bucket, url.substring(0, url.length() - 1));
   }
 
   /** The lengths of the objects directly below a prefix, by the rest of their keys. */
@@ -164,11 +158,11 @@ public final class S3Reader implements AutoCloseable {
       try {
         return readOnce(object, position, into);
       } catch (RuntimeException e) {
-        if (attempt == attempts || !S3Errors.isTemporary(e)) {
+        if (attempt == attempts || !S3Errors.answer(e).isTemporary()) {
           throw errors.of("read " + location, e);
         }
       }
-      LockSupport.parkNanos(PAUSES.computeDelay(attempt + 1).toNanos());
+      LockSupport.parkNanos(pauses.computeDelay(attempt + 1).toNanos());
       if (Thread.currentThread().isInterrupted()) {
         throw new VicinalException(ErrorCode.UNAVAILABLE, "interrupted while reading " + location);
       }

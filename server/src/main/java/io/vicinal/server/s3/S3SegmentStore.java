@@ -3,9 +3,6 @@ package io.vicinal.server.s3;
 import io.vicinal.core.io.ObjectStore;
 import io.vicinal.core.remote.RemoteFiles;
 import io.vicinal.core.remote.SegmentStore;
-import io.vicinal.server.config.LakeLocation;
-import io.vicinal.server.config.NodeConfiguration;
-import io.vicinal.server.config.Options;
 import io.vicinal.server.config.S3Options;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -16,36 +13,27 @@ import java.util.Optional;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
 
-/** Adds multipart uploads and reads by range to the objects below a prefix of a bucket. */
+/** Adds multipart uploads and reads by range to the objects of a bucket. */
 public final class S3SegmentStore implements SegmentStore {
-  /** A search may wait for the read, and another attempt is often faster than a silent one. */
-  private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
-
+  private final String bucket;
   private final S3ObjectStore objects;
   private final S3Reader reader;
-  private final LakeLocation location;
 
-  private S3SegmentStore(S3ObjectStore objects, S3Reader reader, LakeLocation location) {
-    this.objects = objects;
-    this.reader = reader;
-    this.location = location;
-  }
-
-  /** The store of a configuration, which is a bucket or a mounted folder. Sends no request yet. */
-  public static SegmentStore orMounted(
-      NodeConfiguration.Sharing place, Map<String, String> environment) {
-    return place.location().bucket().isPresent()
-        ? open(place.location(), place.s3(), environment)
-        : SegmentStore.of(place.location().folder());
-  }
-
-  /** Sends no request yet. */
-  public static SegmentStore open(
-      LakeLocation location, S3Options options, Map<String, String> environment) {
-    return new S3SegmentStore(
-        S3ObjectStore.open(location, Options.SHARED_LOCATION.key(), options, environment),
-        S3Reader.open(options, READ_TIMEOUT, environment),
-        location);
+  /**
+   * Sends no request yet.
+   *
+   * @param option the one that names the bucket, for messages
+   * @param readTimeout how long the store may be silent while a search may be waiting
+   */
+  public S3SegmentStore(
+      String bucket,
+      String option,
+      S3Options options,
+      Duration readTimeout,
+      Map<String, String> environment) {
+    this.bucket = bucket;
+    this.objects = new S3ObjectStore(bucket, option, options, environment);
+    this.reader = S3Reader.open(options, readTimeout, environment);
   }
 
   @Override
@@ -81,7 +69,7 @@ public final class S3SegmentStore implements SegmentStore {
             key,
             client ->
                 client
-                    .createMultipartUpload(request -> request.bucket(bucket()).key(full(key)))
+                    .createMultipartUpload(request -> request.bucket(bucket).key(key))
                     .uploadId());
     return new Multipart(key, id);
   }
@@ -93,26 +81,16 @@ public final class S3SegmentStore implements SegmentStore {
         prefix,
         client ->
             client
-                .listMultipartUploadsPaginator(
-                    request -> request.bucket(bucket()).prefix(full(prefix)))
+                .listMultipartUploadsPaginator(request -> request.bucket(bucket).prefix(prefix))
                 .uploads()
                 .stream()
-                .<Upload>map(
-                    each -> new Multipart(each.key().substring(full("").length()), each.uploadId()))
+                .<Upload>map(each -> new Multipart(each.key(), each.uploadId()))
                 .toList());
   }
 
   @Override
   public RemoteFiles reader() {
-    return reader.files(bucket(), location.path());
-  }
-
-  private String bucket() {
-    return location.bucket().orElseThrow();
-  }
-
-  private String full(String key) {
-    return objects.root() + key;
+    return reader.files(bucket);
   }
 
   @Override
@@ -148,8 +126,8 @@ public final class S3SegmentStore implements SegmentStore {
                       .uploadPart(
                           request ->
                               request
-                                  .bucket(bucket())
-                                  .key(full(key))
+                                  .bucket(bucket)
+                                  .key(key)
                                   .uploadId(id)
                                   .partNumber(number)
                                   .contentMD5(S3ObjectStore.md5(part)),
@@ -167,8 +145,8 @@ public final class S3SegmentStore implements SegmentStore {
               client.completeMultipartUpload(
                   request ->
                       request
-                          .bucket(bucket())
-                          .key(full(key))
+                          .bucket(bucket)
+                          .key(key)
                           .uploadId(id)
                           .multipartUpload(whole -> whole.parts(parts))));
     }
@@ -181,7 +159,7 @@ public final class S3SegmentStore implements SegmentStore {
           client -> {
             try {
               return client.abortMultipartUpload(
-                  request -> request.bucket(bucket()).key(full(key)).uploadId(id));
+                  request -> request.bucket(bucket).key(key).uploadId(id));
             } catch (NoSuchUploadException e) {
               // It was finished or aborted since the listing.
               return e;

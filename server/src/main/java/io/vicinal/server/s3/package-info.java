@@ -1,4 +1,4 @@
-/** Clients, credentials and errors of S3, for backups and for attached directories. */
+/** Buckets of S3, through the AWS SDK. */
 @NullMarked
 package io.vicinal.server.s3;
 

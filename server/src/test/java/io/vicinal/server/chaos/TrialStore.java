@@ -8,15 +8,11 @@ import io.vicinal.core.io.ReadableFile;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.remote.SegmentStore;
 import io.vicinal.core.shared.JobFolder;
-import io.vicinal.server.config.NodeConfiguration;
-import io.vicinal.server.config.Setting;
-import io.vicinal.server.config.Settings;
-import io.vicinal.server.s3.S3SegmentStore;
+import io.vicinal.server.s3.ConfiguredSharing;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -35,13 +31,8 @@ final class TrialStore implements AutoCloseable {
 
   /** It closes the link in the end. */
   TrialStore(StoreLink link) {
-    List<Setting> settings = new ArrayList<>();
-    link.directOptions()
-        .forEach((key, value) -> settings.add(new Setting(key, value, "the trial")));
     this.link = link;
-    this.objects =
-        S3SegmentStore.orMounted(
-            NodeConfiguration.Sharing.of(Settings.of(settings)).orElseThrow(), Map.of());
+    this.objects = ConfiguredSharing.open(link.directOptions());
   }
 
   StoreLink link() {

@@ -25,9 +25,9 @@ final class S3ReaderTest {
             1);
     Map<String, String> keys = Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "secret");
     try (S3Reader reader = S3Reader.open(options, Duration.ofSeconds(1), keys)) {
-      assertThatThrownBy(() -> reader.files("lake--use1-az4--x-s3", List.of("books")))
+      assertThatThrownBy(() -> reader.files("lake--use1-az4--x-s3"))
           .hasMessageContainingAll("lake--use1-az4--x-s3", "S3 Express", "general purpose bucket");
-      assertThat(reader.files("lake-x-s3", List.of("books")).location("file"))
+      assertThat(reader.files("lake-x-s3").below(List.of("books")).location("file"))
           .isEqualTo("s3://lake-x-s3/books/file");
     }
   }

@@ -31,9 +31,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "backup",
     description = {
-      "Backs up snapshots to another disk or to S3, and restores them.",
-      "Backups are incremental. The node's options backups.directory and backups.s3.uri set where"
-          + " backups are stored. Each backup runs as a job: see vicinal jobs."
+      "Backs up snapshots to another disk or to an object store, and restores them.",
+      "Backups are incremental. The node's options under 'backups' set where backups are stored."
+          + " Each backup runs as a job: see vicinal jobs."
     },
     mixinStandardHelpOptions = true,
     versionProvider = VersionProvider.class,
@@ -310,7 +310,9 @@ public final class BackupCommand extends CommandGroup {
   static final class Claim implements Runnable {
     @Mixin private final NodeTarget target = new NodeTarget();
 
-    @Parameters(paramLabel = "STORE", description = "The backup store: directory or s3.")
+    @Parameters(
+        paramLabel = "STORE",
+        description = "The backup store: directory, s3, azure or gcs.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String store;
 

@@ -20,8 +20,8 @@ final class StoreOption {
       names = "--store",
       paramLabel = "NAME",
       description =
-          "The backup store: directory or s3. Default: directory if the node has a backup"
-              + " directory, otherwise s3.")
+          "The backup store: directory, s3, azure or gcs. Default: the first of these that the node"
+              + " has.")
   private @Nullable String store;
 
   /** Lists backups, with their details if the node knows of those. */

@@ -5,13 +5,14 @@ import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.recover.ClusterRecovery;
 import io.vicinal.core.remote.SegmentStore;
 import io.vicinal.server.cli.convention.VersionProvider;
+import io.vicinal.server.config.CloudOptions;
 import io.vicinal.server.config.LogFormat;
 import io.vicinal.server.config.LogLevel;
 import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.Settings;
 import io.vicinal.server.config.YamlFile;
 import io.vicinal.server.logging.NodeLogging;
-import io.vicinal.server.s3.S3SegmentStore;
+import io.vicinal.server.store.ObjectStores;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -114,7 +115,7 @@ final class RecoverCommand implements Runnable {
             Settings.ofEnvironment(System.getenv()));
     Optional<SegmentStore> store =
         NodeConfiguration.Sharing.of(settings)
-            .map(place -> S3SegmentStore.orMounted(place, System.getenv()));
+            .map(place -> ObjectStores.open(place, CloudOptions.of(settings)));
     try {
       recovery.run(store, this::print);
     } finally {

@@ -28,9 +28,10 @@ final class AttachCommand implements Runnable {
       index = "1",
       paramLabel = "LOCATION",
       description =
-          "The directory, as s3://BUCKET/PATH or file:/PATH. It must be under one of the prefixes"
-              + " in the node's option lake.locations. The location shared:COLLECTION makes a"
-              + " standby of another cluster's shared collection.")
+          "The directory, as s3://BUCKET/PATH, gs://BUCKET/PATH,"
+              + " abfss://CONTAINER@ACCOUNT.dfs.core.windows.net/PATH or file:/PATH. It must be"
+              + " under one of the prefixes in the node's option lake.locations. The location"
+              + " shared:COLLECTION makes a standby of another cluster's shared collection.")
   @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private String location;
 

@@ -11,11 +11,11 @@ import io.vicinal.core.backup.ShelvedBackup;
 import io.vicinal.core.backup.StoreOwner;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.encryption.KeyEncryptionKey;
+import io.vicinal.core.remote.SegmentStore;
+import io.vicinal.server.config.Bucket;
 import io.vicinal.server.config.LakeLocation;
-import io.vicinal.server.config.Options;
-import io.vicinal.server.config.S3Options;
-import io.vicinal.server.s3.S3ObjectStore;
-import java.net.URI;
+import io.vicinal.server.config.NodeConfiguration;
+import io.vicinal.server.store.ObjectStores;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
@@ -29,29 +29,33 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The store in {@code backups.s3}. The node starts without waiting for it. */
-public final class S3Store implements ConfiguredStore {
-  private static final Logger LOG = LoggerFactory.getLogger(S3Store.class);
+/** Keeps backups in a bucket of any cloud. The node starts without waiting for the bucket. */
+public final class BucketStore implements ConfiguredStore {
+  private static final Logger LOG = LoggerFactory.getLogger(BucketStore.class);
 
   /** Other nodes make and delete backups, too. */
   private static final long REFRESH_MINUTES = 10;
 
-  private final S3ObjectStore objects;
+  private final String name;
+  private final SegmentStore objects;
   private final Supplier<Set<UUID>> cluster;
   private final Compression compression;
   private final NewestBackups newest = new NewestBackups();
-  private final ExecutorService requests =
-      Executors.newCachedThreadPool(DatabaseThreads.named("s3"));
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(DatabaseThreads.named("s3-metrics"));
+  private final ExecutorService requests;
+  private final ScheduledExecutorService timer;
   private volatile Encryption encryption;
   private volatile BackupStore store;
 
-  private S3Store(
-      S3ObjectStore objects,
+  private BucketStore(
+      String name,
+      SegmentStore objects,
       Supplier<Set<UUID>> cluster,
       Compression compression,
       Encryption encryption) {
+    this.name = name;
+    this.requests = Executors.newCachedThreadPool(DatabaseThreads.named(name));
+    this.timer =
+        Executors.newSingleThreadScheduledExecutor(DatabaseThreads.named(name + "-metrics"));
     this.objects = objects;
     this.cluster = cluster;
     this.compression = compression;
@@ -65,19 +69,18 @@ public final class S3Store implements ConfiguredStore {
    * @param cluster see {@link StoreOwner}
    */
   public static ConfiguredStore open(
-      URI uri,
-      S3Options options,
+      LakeLocation location,
+      ObjectStores stores,
       Supplier<Set<UUID>> cluster,
       Compression compression,
       Encryption encryption) {
-    LakeLocation place = LakeLocation.parse(uri.toString()).orElseThrow();
-    S3ObjectStore objects =
-        S3ObjectStore.open(place, Options.BACKUPS_S3_URI.key(), options, System.getenv());
-    S3Store s3 = new S3Store(objects, cluster, compression, encryption);
+    Bucket.Cloud cloud = location.bucket().orElseThrow().cloud();
+    SegmentStore objects = stores.open(location, NodeConfiguration.Backups.optionOf(cloud));
+    BucketStore opened = new BucketStore(cloud.label(), objects, cluster, compression, encryption);
     Future<?> unused =
-        s3.timer.scheduleWithFixedDelay(
-            () -> s3.newest.refresh(s3.store), 0, REFRESH_MINUTES, TimeUnit.MINUTES);
-    return s3;
+        opened.timer.scheduleWithFixedDelay(
+            () -> opened.newest.refresh(opened.store), 0, REFRESH_MINUTES, TimeUnit.MINUTES);
+    return opened;
   }
 
   private BackupStore newStore() {
@@ -86,7 +89,7 @@ public final class S3Store implements ConfiguredStore {
 
   @Override
   public String name() {
-    return "s3";
+    return name;
   }
 
   @Override
@@ -124,7 +127,9 @@ public final class S3Store implements ConfiguredStore {
           objects.location()
               + " holds the backups of another cluster, which this one may only read. Choose"
               + " another prefix. Or, if this one replaces it, restore a backup and then run"
-              + " 'vicinal backup claim s3', which lets it prune them");
+              + " 'vicinal backup claim "
+              + name
+              + "', which lets it prune them");
     }
   }
 

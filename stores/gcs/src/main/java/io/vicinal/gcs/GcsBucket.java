@@ -1,0 +1,185 @@
+package io.vicinal.gcs;
+
+import com.google.api.client.http.HttpResponseException;
+import com.google.api.client.http.apache.v2.ApacheHttpTransport;
+import com.google.api.gax.retrying.RetrySettings;
+import com.google.auth.Credentials;
+import com.google.auth.oauth2.GoogleCredentials;
+import com.google.auth.oauth2.ServiceAccountCredentials;
+import com.google.cloud.NoCredentials;
+import com.google.cloud.http.HttpTransportOptions;
+import com.google.cloud.storage.BlobId;
+import com.google.cloud.storage.HttpStorageOptions;
+import com.google.cloud.storage.Storage;
+import com.google.cloud.storage.StorageException;
+import com.google.cloud.storage.StorageRetryStrategy;
+import io.vicinal.api.VicinalException;
+import io.vicinal.core.remote.RangeCache;
+import io.vicinal.core.remote.RenewedClient;
+import io.vicinal.core.remote.StoreErrors;
+import io.vicinal.core.remote.StoreErrors.Answer;
+import io.vicinal.core.remote.StoreProvider.Access;
+import io.vicinal.core.remote.StoreTimes;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Sends requests to one bucket, with the node's credentials. Thread safe. */
+final class GcsBucket implements AutoCloseable {
+  private static final String OPTION = "gcs.credentials-file";
+  private static final String DEFAULTS = "Google's Application Default Credentials";
+
+  private final Access access;
+  private final String source;
+  private final ApacheHttpTransport connections;
+  private final RenewedClient<Storage> patient;
+  private final RenewedClient<Storage> prompt;
+
+  /** One or more calls of the library. */
+  interface Request<T> {
+    T send(Storage client) throws IOException;
+  }
+
+  GcsBucket(Access access) {
+    this.access = access;
+    this.source =
+        access
+            .credentialsFile()
+            .map(file -> file + " (" + OPTION + ")")
+            .orElse(DEFAULTS + " (" + OPTION + " is not set)");
+    // A cold search sends hundreds of requests at once, and the JDK keeps only five connections.
+    this.connections =
+        new ApacheHttpTransport(
+            ApacheHttpTransport.newDefaultHttpClientBuilder()
+                .setMaxConnPerRoute(RangeCache.MOST_REQUESTS)
+                .setMaxConnTotal(RangeCache.MOST_REQUESTS)
+                .build());
+    this.patient = client(StoreTimes.PATIENT);
+    this.prompt = client(StoreTimes.prompt(access.readTimeout()));
+  }
+
+  String name() {
+    return access.bucket();
+  }
+
+  BlobId object(String key) {
+    return BlobId.of(name(), key);
+  }
+
+  /** Where an object is; the empty key is the bucket. */
+  String location(String key) {
+    return "gs://" + name() + (key.isEmpty() ? "" : "/" + key);
+  }
+
+  /** Makes a request, whose failure becomes an error that names the action and the object. */
+  <T> T send(String verb, String key, Request<T> request) {
+    return send(patient, verb, key, request);
+  }
+
+  /** Makes a request for which a search may be waiting. */
+  <T> T sendPromptly(String verb, String key, Request<T> request) {
+    return send(prompt, verb, key, request);
+  }
+
+  private <T> T send(RenewedClient<Storage> client, String verb, String key, Request<T> request) {
+    try {
+      return request.send(client.get());
+    } catch (IOException | RuntimeException e) {
+      throw error(verb + " " + location(key), e);
+    }
+  }
+
+  /** Only the message tells a missing object from a missing bucket. */
+  static boolean isNoObject(Exception failure) {
+    return StoreErrors.find(failure, StorageException.class)
+        .filter(refusal -> refusal.getCode() == 404)
+        .filter(refusal -> !String.valueOf(refusal.getMessage()).contains("bucket does not exist"))
+        .isPresent();
+  }
+
+  private VicinalException error(String request, Exception failure) {
+    Answer answer =
+        StoreErrors.find(failure, StorageException.class)
+            .filter(refusal -> refusal.getCode() != 0)
+            .map(each -> Answer.of(each.getCode(), Objects.toString(each.getReason(), "")))
+            // The service that exchanges a key for a token can refuse too.
+            .or(
+                () ->
+                    StoreErrors.find(failure, HttpResponseException.class)
+                        .map(refusal -> Answer.of(refusal.getStatusCode(), "")))
+            .orElseGet(() -> Answer.none(failure));
+    return new StoreErrors(
+            source,
+            "the JVM's trust store",
+            "gcs.endpoint",
+            "create the bucket, or correct its name")
+        .of(request, failure, answer);
+  }
+
+  private RenewedClient<Storage> client(StoreTimes times) {
+    int silence = (int) Math.min(times.silence().toMillis(), Integer.MAX_VALUE);
+    HttpTransportOptions transport =
+        HttpTransportOptions.newBuilder()
+            .setHttpTransportFactory(() -> connections)
+            .setConnectTimeout(silence)
+            .setReadTimeout(silence)
+            .build();
+    RetrySettings retries =
+        RetrySettings.newBuilder()
+            .setMaxAttempts(access.attempts())
+            .setInitialRetryDelayDuration(StoreTimes.FIRST_PAUSE)
+            .setRetryDelayMultiplier(2)
+            .setMaxRetryDelayDuration(times.longestPause())
+            .setTotalTimeoutDuration(times.attempt().multipliedBy(access.attempts()))
+            .build();
+    return new RenewedClient<>(
+        "gcs",
+        access.credentialsFile(),
+        key -> {
+          HttpStorageOptions.Builder options =
+              HttpStorageOptions.newBuilder()
+                  // No request needs a project, and the library would ask a metadata server for
+                  // one.
+                  .setProjectId("none")
+                  .setCredentials(credentials(key))
+                  .setTransportOptions(transport)
+                  .setRetrySettings(retries)
+                  // Each write may be repeated, also one without a precondition.
+                  .setStorageRetryStrategy(StorageRetryStrategy.getUniformStorageRetryStrategy());
+          access.endpoint().ifPresent(uri -> options.setHost(uri.toString().replaceAll("/$", "")));
+          return options.build().getService();
+        });
+  }
+
+  private Credentials credentials(Optional<String> key) {
+    try {
+      if (key.isPresent()) {
+        return ServiceAccountCredentials.fromStream(
+            new ByteArrayInputStream(key.get().getBytes(StandardCharsets.UTF_8)));
+      }
+      return access.endpoint().filter(uri -> uri.getScheme().equals("http")).isPresent()
+          ? NoCredentials.getInstance()
+          : GoogleCredentials.getApplicationDefault();
+    } catch (IOException | RuntimeException e) {
+      // The library's message can quote the key.
+      throw key.isPresent()
+          ? StoreErrors.noCredentials(
+              "gcs", "the file has no such key", "the JSON key of a service account in " + source)
+          : StoreErrors.noCredentials(
+              "gcs",
+              DEFAULTS + " were not found",
+              OPTION + ", GOOGLE_APPLICATION_CREDENTIALS, or a service account of the machine");
+    }
+  }
+
+  @Override
+  public void close() {
+    try {
+      connections.shutdown();
+    } catch (IOException e) {
+      throw error("close the connections to " + location(""), e);
+    }
+  }
+}
