@@ -29,6 +29,7 @@ import io.vicinal.core.engine.memory.DatabaseMemory;
 import io.vicinal.core.io.FaultyDirectory.Operation;
 import io.vicinal.core.io.FaultyDirectory.Unsynced;
 import io.vicinal.core.io.PowerFailure;
+import io.vicinal.core.remote.SegmentStore;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -80,8 +81,7 @@ final class ShardSimulation implements AutoCloseable {
   private final RecordHistory history;
   private final SimulatedGroup group;
   private final boolean isShared;
-  private final SimulatedSharing store =
-      new SimulatedSharing(clock, this::leadingShard, this::censusMembers);
+  private final SimulatedSharing store;
   private final List<SimulatedNode> nodes = new ArrayList<>();
   private @Nullable SimulatedNode unreachable;
   private int adoptions;
@@ -141,7 +141,9 @@ final class ShardSimulation implements AutoCloseable {
       CollectionSchema schema,
       RandomChanges changes,
       LoggedErrors errors,
-      SplittableRandom random) {
+      SplittableRandom random,
+      Optional<SegmentStore> real) {
+    this.store = new SimulatedSharing(real, clock, this::leadingShard, this::censusMembers);
     this.isShared = SharingRules.isShared(schema);
     this.changes = changes;
     this.errors = errors;

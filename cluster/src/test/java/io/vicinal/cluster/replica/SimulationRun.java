@@ -5,6 +5,7 @@ import io.vicinal.api.IndexType;
 import io.vicinal.api.internal.rules.SharingRules;
 import io.vicinal.cluster.replica.ShardSimulation.Event;
 import io.vicinal.cluster.replica.ShardSimulation.Step;
+import io.vicinal.core.remote.SegmentStore;
 import io.vicinal.testkit.Seed;
 import io.vicinal.testkit.Shrinking;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -40,12 +42,19 @@ final class SimulationRun {
 
   private final RandomChanges changes = new RandomChanges();
   private final Seed first;
+  private final Optional<SegmentStore> real;
   private int done;
   private int adoptions;
 
   /** A run that has done nothing. */
   SimulationRun(Seed first) {
+    this(first, Optional.empty());
+  }
+
+  /** The same with a real store, in which each simulation has a folder. */
+  SimulationRun(Seed first, Optional<SegmentStore> real) {
     this.first = first;
+    this.real = real;
   }
 
   /**
@@ -129,8 +138,9 @@ final class SimulationRun {
       List<Step> steps,
       LoggedErrors errors,
       Consumer<Supplier<String>> told) {
+    Optional<SegmentStore> folder = real.map(all -> all.below(List.of("" + UUID.randomUUID())));
     try (ShardSimulation simulation =
-        new ShardSimulation(schema, changes, errors, new SplittableRandom(limits))) {
+        new ShardSimulation(schema, changes, errors, new SplittableRandom(limits), folder)) {
       simulation.run(steps, told);
       adoptions += simulation.adoptions();
       return Optional.empty();

@@ -1,5 +1,7 @@
 package io.vicinal.cluster.shared;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.vicinal.core.remote.RemoteFiles;
 import io.vicinal.core.remote.SegmentStore;
 import java.nio.ByteBuffer;
@@ -13,9 +15,11 @@ import java.util.TreeMap;
 /**
  * One node's way to small objects in a map.
  *
+ * @param real a store that gets every change too, and must answer every read as the map does
  * @param hook runs before and after each request, so that a failed request may have had its effect
  */
-record MemoryStore(SortedMap<String, byte[]> objects, Runnable hook) implements SegmentStore {
+record MemoryStore(SortedMap<String, byte[]> objects, Optional<SegmentStore> real, Runnable hook)
+    implements SegmentStore {
   @Override
   public String location() {
     return "memory";
@@ -27,23 +31,35 @@ record MemoryStore(SortedMap<String, byte[]> objects, Runnable hook) implements 
     content.duplicate().get(bytes);
     hook.run();
     objects.put(key, bytes);
+    real.ifPresent(store -> store.put(key, content));
     hook.run();
   }
 
   @Override
   public Optional<ByteBuffer> get(String key) {
     hook.run();
+    Optional<ByteBuffer> found = stored(key);
+    real.ifPresent(store -> assertThat(store.get(key)).as(key).isEqualTo(found));
+    return found;
+  }
+
+  private Optional<ByteBuffer> stored(String key) {
     return Optional.ofNullable(objects.get(key)).map(bytes -> ByteBuffer.wrap(bytes.clone()));
   }
 
   @Override
   public List<Entry> list(String prefix) {
-    return below(prefix).keySet().stream().map(key -> new Entry(key, Instant.EPOCH, "")).toList();
+    return listed(prefix).keySet().stream().map(key -> new Entry(key, Instant.EPOCH, "")).toList();
   }
 
-  private Map<String, byte[]> below(String prefix) {
+  private Map<String, byte[]> listed(String prefix) {
     hook.run();
     Map<String, byte[]> found = new TreeMap<>(objects.subMap(prefix, prefix + Character.MAX_VALUE));
+    real.ifPresent(
+        store ->
+            assertThat(store.list(prefix))
+                .extracting(Entry::key)
+                .containsExactlyElementsOf(found.keySet()));
     hook.run();
     return found;
   }
@@ -52,6 +68,7 @@ record MemoryStore(SortedMap<String, byte[]> objects, Runnable hook) implements 
   public void delete(String key) {
     hook.run();
     objects.remove(key);
+    real.ifPresent(store -> store.delete(key));
     hook.run();
   }
 
@@ -82,7 +99,7 @@ record MemoryStore(SortedMap<String, byte[]> objects, Runnable hook) implements 
     @Override
     public Map<String, Long> list(String folder) {
       Map<String, Long> lengths = new TreeMap<>();
-      below(folder + "/")
+      listed(folder + "/")
           .forEach(
               (key, bytes) -> lengths.put(key.substring(folder.length() + 1), (long) bytes.length));
       return lengths;
@@ -90,7 +107,13 @@ record MemoryStore(SortedMap<String, byte[]> objects, Runnable hook) implements 
 
     @Override
     public void read(String path, long position, byte[] into) {
-      get(path).orElseThrow(() -> missing(path)).get((int) position, into);
+      hook.run();
+      stored(path).orElseThrow(() -> missing(path)).get((int) position, into);
+      if (real.isPresent()) {
+        byte[] range = new byte[into.length];
+        real.get().reader().read(path, position, range);
+        assertThat(range).as(path).isEqualTo(into);
+      }
     }
   }
 }

@@ -52,7 +52,12 @@ public final class SharedModel implements AutoCloseable {
 
   /** Starts the nodes in an empty folder. */
   public SharedModel(Path folder, Seed seed) throws IOException {
-    this.store = SegmentStore.of(Files.createDirectory(folder.resolve("bucket")));
+    this(folder, seed, SegmentStore.of(Files.createDirectory(folder.resolve("bucket"))));
+  }
+
+  /** The same with an empty store of any kind. */
+  public SharedModel(Path folder, Seed seed, SegmentStore store) {
+    this.store = store;
     this.pages = folder.resolve("pages");
     this.cluster =
         new TestCluster(

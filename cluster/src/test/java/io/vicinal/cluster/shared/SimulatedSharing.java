@@ -20,10 +20,12 @@ import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.engine.TimeSource;
 import io.vicinal.core.engine.collection.LocalCopies;
 import io.vicinal.core.engine.collection.SegmentExchange;
+import io.vicinal.core.remote.SegmentStore;
 import io.vicinal.core.shared.JobFolder;
 import io.vicinal.core.shared.SharedLedger;
 import io.vicinal.core.shared.SharedSegment;
 import io.vicinal.core.transaction.Step;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -53,6 +55,7 @@ public final class SimulatedSharing {
   private static final long JOB_IDS = 0x10b;
 
   private final SortedMap<String, byte[]> objects = new TreeMap<>();
+  private final Optional<SegmentStore> real;
   private final TimeSource clock;
   private final Supplier<Optional<LocalShard>> leader;
   private final Supplier<List<Node>> nodes;
@@ -73,9 +76,17 @@ public final class SimulatedSharing {
     }
   }
 
-  /** An empty store. */
+  /**
+   * An empty store.
+   *
+   * @param real an empty store that gets every request too
+   */
   public SimulatedSharing(
-      TimeSource clock, Supplier<Optional<LocalShard>> leader, Supplier<List<Node>> nodes) {
+      Optional<SegmentStore> real,
+      TimeSource clock,
+      Supplier<Optional<LocalShard>> leader,
+      Supplier<List<Node>> nodes) {
+    this.real = real;
     this.nodes = nodes;
     this.clock = clock;
     this.leader = leader;
@@ -99,10 +110,12 @@ public final class SimulatedSharing {
     }
     String key = keys.get(random.nextInt(keys.size()));
     byte[] bytes = objects.getOrDefault(key, new byte[0]);
+    MemoryStore store = new MemoryStore(objects, real, () -> {});
     if (bytes.length > 0 && random.nextBoolean()) {
       bytes[random.nextInt(bytes.length)] ^= 1;
+      store.put(key, ByteBuffer.wrap(bytes));
     } else {
-      objects.remove(key);
+      store.delete(key);
       incomplete.add(job(key));
     }
   }
@@ -162,7 +175,7 @@ public final class SimulatedSharing {
     private int stalledAdvances;
 
     private Replica(LocalShard shard, BackedDisk disk) {
-      MemoryStore way = new MemoryStore(objects, this::request);
+      MemoryStore way = new MemoryStore(objects, real, this::request);
       SharedStore store =
           new SharedStore(
               way, () -> CLUSTER, () -> {}, Set::of, new StoreKeys(way, Encryption.NONE));
