@@ -29,6 +29,12 @@ def server_command(java_options: Sequence[str]) -> list[str]:
         "-Dio.netty.noUnsafe=false",
         "-Dio.netty.leakDetection.level=disabled",
     ]
+    home = folder.parents[1]
+    for store in ("azure", "gcs"):
+        module = home / "lib" / store
+        if not module.is_dir():
+            module = home / "stores" / store / "target"
+        flags.append(f"-Dvicinal.store.{store}={module}")
     if version >= 23:
         flags.append("--sun-misc-unsafe-memory-access=allow")
     archive = folder / f"classes-{runtime}.jsa"

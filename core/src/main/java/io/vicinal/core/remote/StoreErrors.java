@@ -41,11 +41,17 @@ public record StoreErrors(String credentials, String trust, String address, Stri
 
     /** Says what went wrong. */
     public String reason(Throwable failure) {
-      return status == 0
-          ? find(failure, IOException.class)
-              .map(IOException::toString)
-              .orElse(failure.getClass().getSimpleName())
-          : "status " + status + (code.matches("\\w{1,64}") ? " " + code : "");
+      if (status != 0) {
+        return "status " + status + (code.matches("\\w{1,64}") ? " " + code : "");
+      }
+      for (Throwable each = failure; each != null; each = each.getCause()) {
+        // A plain wrapper repeats the message of the library's own exception.
+        boolean isWrapper = each.getClass() == IOException.class && each.getCause() != null;
+        if (each instanceof IOException && !isWrapper) {
+          return each.toString();
+        }
+      }
+      return failure.getClass().getSimpleName();
     }
   }
 
@@ -55,6 +61,11 @@ public record StoreErrors(String credentials, String trust, String address, Stri
    * @param request as in {@code read s3://bucket/key}
    */
   public VicinalException of(String request, Throwable failure, Answer answer) {
+    if (find(failure, InterruptedException.class).isPresent()) {
+      // Not every library restores the flag.
+      Thread.currentThread().interrupt();
+      return new VicinalException(ErrorCode.UNAVAILABLE, "cannot " + request + ": interrupted");
+    }
     return find(failure, VicinalException.class)
         .orElseGet(
             () ->

@@ -25,4 +25,10 @@ public record StoreTimes(Duration silence, Duration attempt, Duration longestPau
     return new StoreTimes(
         silence, silence.multipliedBy(TIMEOUTS_OF_ATTEMPT), Duration.ofSeconds(1));
   }
+
+  /** The pause after an attempt, of which the first is 1. */
+  public Duration pauseAfter(int attempt) {
+    Duration doubled = FIRST_PAUSE.multipliedBy(1L << Math.min(attempt - 1, Short.SIZE));
+    return doubled.compareTo(longestPause) < 0 ? doubled : longestPause;
+  }
 }

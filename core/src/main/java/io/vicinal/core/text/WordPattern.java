@@ -104,14 +104,17 @@ record WordPattern(
       return false;
     }
     int length = other.codePointCount(0, other.length());
-    if (length >= LONG_STEM) {
+    if (length >= LONG_STEM && edits > 0) {
       return distance.toBeginning(other) == 1;
     }
-    // Many short stems are near to some beginning, so only a short ending may be left over.
+    // Many stems are near to some beginning of a short term, so only two ends are tried.
     int whole = spelled.codePointCount(0, spelled.length());
-    int shortest = Math.min(whole - 1, term.codePointCount(0, term.length()));
-    return length > SHORTEST_STEM
-        && IntStream.rangeClosed(shortest, whole).anyMatch(end -> distance.to(other, end) == 1);
+    return length >= SHORTEST_STEM
+        && (toTerm(other, distance) == 1
+            || distance.to(other, whole) == 1
+            || (length > SHORTEST_STEM
+                && spelled.equals(term)
+                && distance.to(other, whole - 1) == 1));
   }
 
   private boolean isCompletion(String other) {

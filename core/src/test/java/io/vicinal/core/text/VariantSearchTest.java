@@ -288,6 +288,14 @@ class VariantSearchTest {
   }
 
   @Test
+  void findsAShortStemButNoStemThatOnlyResemblesAPartOfAnEnding() {
+    EmbeddedCollection notes = create(TextAnalyzer.ENGLISH, "dogs", "funny");
+
+    assertThat(marked(notes, MatchQuery.of("dgos").withFuzzy())).containsExactly("dogs");
+    assertThat(marked(notes, MatchQuery.of("running").withFuzzy())).isEmpty();
+  }
+
+  @Test
   void ranksTheWordAboveItsVariantsAndLeavesCodesAndShortWordsAlone() {
     EmbeddedCollection notes =
         create(

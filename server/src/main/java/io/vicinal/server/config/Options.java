@@ -597,7 +597,7 @@ public final class Options {
   public static final Option<Optional<Path>> AZURE_CREDENTIALS_FILE =
       new Option<>(
           "azure.credentials-file",
-          ValueType.optionalPath(),
+          ValueType.keyFile(),
           "",
           "File with one connection string on each line, for the Azure storage accounts that the"
               + " node uses. If empty, the node signs in with its Microsoft Entra identity.");
@@ -606,7 +606,7 @@ public final class Options {
   public static final Option<Optional<Path>> GCS_CREDENTIALS_FILE =
       new Option<>(
           "gcs.credentials-file",
-          ValueType.optionalPath(),
+          ValueType.keyFile(),
           "",
           "File with the JSON key of a Google service account. If empty, the node uses Google's"
               + " Application Default Credentials.");

@@ -112,7 +112,7 @@ public record ValueType<T>(
   }
 
   private static String shownUri(String text) {
-    return text.matches("[^@?]*") ? "'" + text + "'" : "something else, which is not shown";
+    return Secrets.mayBeIn(text) ? "something else, which is not shown" : "'" + text + "'";
   }
 
   /** Letters, digits, '_', '.' and '-', or nothing. */
@@ -134,6 +134,14 @@ public record ValueType<T>(
         text ->
             Optional.of(path().parse().apply(text))
                 .filter(path -> text.isEmpty() || path.isPresent()));
+  }
+
+  /** The path of a file with keys, or nothing. A key in its place is refused, and not shown. */
+  static ValueType<Optional<Path>> keyFile() {
+    return new ValueType<>(
+        "the path of a file, or nothing",
+        text -> Secrets.hasCloudKey(text) ? Optional.empty() : optionalPath().parse().apply(text),
+        text -> "something else, which is not shown");
   }
 
   /** A port, or 0 for any free one. */

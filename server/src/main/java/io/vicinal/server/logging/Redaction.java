@@ -1,6 +1,7 @@
 package io.vicinal.server.logging;
 
 import io.vicinal.cluster.metadata.ApiKeys;
+import io.vicinal.server.config.Secrets;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -23,11 +24,17 @@ public final class Redaction {
 
   /** A URI without its user and its query, where credentials may be. */
   public static String ofUri(String uri) {
+    if (Secrets.hasCloudKey(uri)) {
+      return "***";
+    }
+    if (!Secrets.mayBeIn(uri)) {
+      return uri;
+    }
     int query = uri.indexOf('?');
     if (uri.contains("@")) {
       return "***" + (query < 0 ? uri.substring(uri.lastIndexOf('@')) : "");
     }
-    return query < 0 ? uri : uri.substring(0, query) + "?***";
+    return uri.substring(0, query) + "?***";
   }
 
   /**

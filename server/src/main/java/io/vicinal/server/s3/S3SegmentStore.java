@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
 
@@ -17,7 +19,10 @@ import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
 public final class S3SegmentStore implements SegmentStore {
   private final String bucket;
   private final S3ObjectStore objects;
-  private final S3Reader reader;
+  private final Supplier<S3Reader> openReader;
+
+  /** Backups read no ranges, so this is opened at its first use. Guarded by this object. */
+  private @Nullable S3Reader reader;
 
   /**
    * Sends no request yet.
@@ -33,7 +38,7 @@ public final class S3SegmentStore implements SegmentStore {
       Map<String, String> environment) {
     this.bucket = bucket;
     this.objects = new S3ObjectStore(bucket, option, options, environment);
-    this.reader = S3Reader.open(options, readTimeout, environment);
+    this.openReader = () -> S3Reader.open(options, readTimeout, environment);
   }
 
   @Override
@@ -89,14 +94,19 @@ public final class S3SegmentStore implements SegmentStore {
   }
 
   @Override
-  public RemoteFiles reader() {
+  public synchronized RemoteFiles reader() {
+    if (reader == null) {
+      reader = openReader.get();
+    }
     return reader.files(bucket);
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
     objects.close();
-    reader.close();
+    if (reader != null) {
+      reader.close();
+    }
   }
 
   private final class Multipart implements OpenUpload {

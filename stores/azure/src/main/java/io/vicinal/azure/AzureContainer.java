@@ -1,29 +1,26 @@
 package io.vicinal.azure;
 
-import com.azure.core.exception.ClientAuthenticationException;
 import com.azure.core.http.HttpClient;
 import com.azure.core.http.jdk.httpclient.JdkHttpClientBuilder;
 import com.azure.identity.DefaultAzureCredentialBuilder;
 import com.azure.storage.blob.BlobContainerClient;
 import com.azure.storage.blob.BlobContainerClientBuilder;
-import com.azure.storage.blob.models.BlobStorageException;
 import com.azure.storage.common.policy.RequestRetryOptions;
 import com.azure.storage.common.policy.RetryPolicyType;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.remote.RenewedClient;
 import io.vicinal.core.remote.StoreErrors;
-import io.vicinal.core.remote.StoreErrors.Answer;
 import io.vicinal.core.remote.StoreProvider.Access;
 import io.vicinal.core.remote.StoreTimes;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
 /** Sends requests to one container, with the node's credentials. Thread safe. */
 final class AzureContainer {
   private static final String OPTION = "azure.credentials-file";
-  private static final String IDENTITY = "the node's Microsoft Entra identity";
 
   private final Access access;
   private final String name;
@@ -44,9 +41,9 @@ final class AzureContainer {
         access
             .credentialsFile()
             .map(file -> file + " (" + OPTION + ")")
-            .orElse(IDENTITY + " (" + OPTION + " is not set)");
-    this.patient = client(StoreTimes.PATIENT);
-    this.prompt = client(StoreTimes.prompt(access.readTimeout()));
+            .orElse("the node's Microsoft Entra identity (" + OPTION + " is not set)");
+    this.patient = client(StoreTimes.PATIENT, StoreTimes.PATIENT.attempt());
+    this.prompt = client(StoreTimes.prompt(access.readTimeout()), access.readTimeout());
   }
 
   /** Where a blob is; the empty key is the container. */
@@ -76,41 +73,24 @@ final class AzureContainer {
     try {
       return request.apply(client.get());
     } catch (RuntimeException e) {
-      throw error(verb + " " + location(key), e);
+      throw new AzureErrors(account, source).of(verb + " " + location(key), e);
     }
   }
 
-  private VicinalException error(String request, RuntimeException failure) {
-    if (StoreErrors.find(failure, ClientAuthenticationException.class).isPresent()) {
-      return StoreErrors.noCredentials(
-          "azure",
-          "cannot sign in with " + IDENTITY,
-          OPTION + ", AZURE_CLIENT_SECRET, a workload identity or a managed identity");
-    }
-    Answer answer =
-        StoreErrors.find(failure, BlobStorageException.class)
-            .map(each -> Answer.of(each.getStatusCode(), Objects.toString(each.getErrorCode(), "")))
-            .orElseGet(() -> Answer.none(failure));
-    return new StoreErrors(
-            source,
-            "the JVM's trust store",
-            "the address of the account '" + account + "'",
-            "create the container, or correct its name")
-        .of(request, failure, answer);
-  }
-
-  private RenewedClient<BlobContainerClient> client(StoreTimes times) {
+  /** The JDK's timeout for a response also covers the sending of the request's body. */
+  private RenewedClient<BlobContainerClient> client(StoreTimes times, Duration untilResponse) {
     HttpClient http =
         new JdkHttpClientBuilder()
             .connectionTimeout(times.silence())
             .readTimeout(times.silence())
-            .responseTimeout(times.attempt())
+            .responseTimeout(untilResponse)
             .build();
     RequestRetryOptions retries =
         new RequestRetryOptions(
             RetryPolicyType.EXPONENTIAL,
             access.attempts(),
-            times.attempt(),
+            // The SDK refuses less than a second.
+            Collections.max(List.of(times.attempt(), Duration.ofSeconds(1))),
             StoreTimes.FIRST_PAUSE,
             times.longestPause(),
             null);

@@ -3,9 +3,9 @@ package io.vicinal.azure;
 import com.azure.core.util.BinaryData;
 import com.azure.core.util.Context;
 import com.azure.storage.blob.models.BlobErrorCode;
+import com.azure.storage.blob.models.BlobProperties;
 import com.azure.storage.blob.models.BlobRequestConditions;
 import com.azure.storage.blob.models.BlobStorageException;
-import com.azure.storage.blob.options.BlockBlobCommitBlockListOptions;
 import com.azure.storage.blob.options.BlockBlobStageBlockOptions;
 import com.azure.storage.blob.specialized.BlockBlobClient;
 import io.vicinal.core.remote.ContentMd5;
@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.Consumer;
 
 /** Stages each part as a block, and commits the list of the blocks in the end. */
 final class BlockUpload implements SegmentStore.OpenUpload {
@@ -51,31 +51,49 @@ final class BlockUpload implements SegmentStore.OpenUpload {
 
   /**
    * Azure discards blocks only when the blob is committed or deleted. A plain delete could hit an
-   * upload that has just finished, so this first commits an empty blob where none exists.
+   * upload that has just finished. So this commits an empty blob where none exists, and then
+   * deletes the blob if it is empty, which that of a finished upload never is.
    */
   @Override
   public void abort() {
-    BlockBlobCommitBlockListOptions emptyUnlessFinished =
-        new BlockBlobCommitBlockListOptions(List.of())
-            .setRequestConditions(new BlobRequestConditions().setIfNoneMatch("*"));
-    send(
-        "abort the upload of",
-        blob -> {
-          try {
-            blob.commitBlockListWithResponse(emptyUnlessFinished, null, Context.NONE);
-            return blob.deleteIfExists();
-          } catch (BlobStorageException e) {
-            if (BlobErrorCode.BLOB_ALREADY_EXISTS.equals(e.getErrorCode())
-                || BlobErrorCode.CONDITION_NOT_MET.equals(e.getErrorCode())) {
-              return false;
-            }
-            throw e;
-          }
-        });
+    send("abort the upload of", BlockUpload::commitNothingUnlessFinished);
+    send("abort the upload of", BlockUpload::deleteIfEmpty);
   }
 
-  private void send(String verb, Function<BlockBlobClient, ?> request) {
+  private static void commitNothingUnlessFinished(BlockBlobClient blob) {
+    try {
+      blob.commitBlockList(List.of(), /* overwrite= */ false);
+    } catch (BlobStorageException e) {
+      // Both mean that the blob exists.
+      if (!BlobErrorCode.BLOB_ALREADY_EXISTS.equals(e.getErrorCode())
+          && !BlobErrorCode.CONDITION_NOT_MET.equals(e.getErrorCode())) {
+        throw e;
+      }
+    }
+  }
+
+  private static void deleteIfEmpty(BlockBlobClient blob) {
+    try {
+      BlobProperties found = blob.getProperties();
+      if (found.getBlobSize() == 0) {
+        BlobRequestConditions unchanged = new BlobRequestConditions().setIfMatch(found.getETag());
+        blob.deleteWithResponse(null, unchanged, null, Context.NONE);
+      }
+    } catch (BlobStorageException e) {
+      // Another node has deleted or committed the blob meanwhile.
+      if (e.getStatusCode() != 404 && e.getStatusCode() != 412) {
+        throw e;
+      }
+    }
+  }
+
+  private void send(String verb, Consumer<BlockBlobClient> request) {
     container.send(
-        verb, key, client -> request.apply(client.getBlobClient(key).getBlockBlobClient()));
+        verb,
+        key,
+        client -> {
+          request.accept(client.getBlobClient(key).getBlockBlobClient());
+          return key;
+        });
   }
 }

@@ -59,6 +59,10 @@ class AzureStoreIT extends SegmentStoreContract {
   }
 
   private static SegmentStore open(String name, Path credentials) {
+    return open(name, credentials, Duration.ofSeconds(60));
+  }
+
+  private static SegmentStore open(String name, Path credentials, Duration timeout) {
     return new AzureProvider()
         .open(
             new StoreProvider.Access(
@@ -66,7 +70,7 @@ class AzureStoreIT extends SegmentStoreContract {
                 Optional.of(credentials),
                 Optional.empty(),
                 2,
-                Duration.ofSeconds(60)));
+                timeout));
   }
 
   @Override
@@ -86,6 +90,17 @@ class AzureStoreIT extends SegmentStoreContract {
           .extracting(ObjectStore.Entry::key)
           .containsExactly("folders/segment/file");
       assertThat(all.reader().list("folders")).isEmpty();
+    }
+  }
+
+  @Test
+  void finishesAnAbortWhoseFirstAttemptHasLeftAnEmptyBlob() {
+    try (SegmentStore all = open()) {
+      all.put("aborted/file", text(""));
+
+      all.upload("aborted/file").abort();
+
+      assertThat(all.list("aborted/")).isEmpty();
     }
   }
 
@@ -136,7 +151,8 @@ class AzureStoreIT extends SegmentStoreContract {
     String line =
         line("lake", StoreEmulator.AZURE_KEY)
             .replace(":" + azurite.endpoint().getPort(), ":" + TestPorts.reserve());
-    try (SegmentStore down = open("data", Files.writeString(folder.resolve("down"), line))) {
+    try (SegmentStore down =
+        open("data", Files.writeString(folder.resolve("down"), line), Duration.ofMillis(100))) {
       assertUnavailable(down);
     }
   }

@@ -2,6 +2,8 @@ package io.vicinal.gcs;
 
 import com.google.api.client.http.HttpResponseException;
 import com.google.api.client.http.apache.v2.ApacheHttpTransport;
+import com.google.api.gax.retrying.BasicResultRetryAlgorithm;
+import com.google.api.gax.retrying.ResultRetryAlgorithm;
 import com.google.api.gax.retrying.RetrySettings;
 import com.google.auth.Credentials;
 import com.google.auth.oauth2.GoogleCredentials;
@@ -13,6 +15,7 @@ import com.google.cloud.storage.HttpStorageOptions;
 import com.google.cloud.storage.Storage;
 import com.google.cloud.storage.StorageException;
 import com.google.cloud.storage.StorageRetryStrategy;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.remote.RangeCache;
 import io.vicinal.core.remote.RenewedClient;
@@ -25,6 +28,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 
 /** Sends requests to one bucket, with the node's credentials. Thread safe. */
 final class GcsBucket implements AutoCloseable {
@@ -36,6 +40,7 @@ final class GcsBucket implements AutoCloseable {
   private final ApacheHttpTransport connections;
   private final RenewedClient<Storage> patient;
   private final RenewedClient<Storage> prompt;
+  private final StoreTimes promptTimes;
 
   /** One or more calls of the library. */
   interface Request<T> {
@@ -55,9 +60,13 @@ final class GcsBucket implements AutoCloseable {
             ApacheHttpTransport.newDefaultHttpClientBuilder()
                 .setMaxConnPerRoute(RangeCache.MOST_REQUESTS)
                 .setMaxConnTotal(RangeCache.MOST_REQUESTS)
+                .setRequestExecutor(new BoundedSending(StoreTimes.PATIENT.attempt()))
                 .build());
-    this.patient = client(StoreTimes.PATIENT);
-    this.prompt = client(StoreTimes.prompt(access.readTimeout()));
+    // Each write may be repeated, also one without a precondition.
+    this.patient =
+        client(StoreTimes.PATIENT, StorageRetryStrategy.getUniformStorageRetryStrategy());
+    this.promptTimes = StoreTimes.prompt(access.readTimeout());
+    this.prompt = client(promptTimes, new NoRetries());
   }
 
   String name() {
@@ -78,9 +87,23 @@ final class GcsBucket implements AutoCloseable {
     return send(patient, verb, key, request);
   }
 
-  /** Makes a request for which a search may be waiting. */
+  /**
+   * Makes a request for which a search may be waiting. The attempts are counted here, because the
+   * library would reopen a download that stalls or breaks off without end.
+   */
   <T> T sendPromptly(String verb, String key, Request<T> request) {
-    return send(prompt, verb, key, request);
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return send(prompt, verb, key, request);
+      } catch (VicinalException e) {
+        if (attempt == access.attempts()
+            || e.code() != ErrorCode.UNAVAILABLE
+            || Thread.currentThread().isInterrupted()) {
+          throw e;
+        }
+      }
+      LockSupport.parkNanos(promptTimes.pauseAfter(attempt).toNanos());
+    }
   }
 
   private <T> T send(RenewedClient<Storage> client, String verb, String key, Request<T> request) {
@@ -118,7 +141,7 @@ final class GcsBucket implements AutoCloseable {
         .of(request, failure, answer);
   }
 
-  private RenewedClient<Storage> client(StoreTimes times) {
+  private RenewedClient<Storage> client(StoreTimes times, StorageRetryStrategy strategy) {
     int silence = (int) Math.min(times.silence().toMillis(), Integer.MAX_VALUE);
     HttpTransportOptions transport =
         HttpTransportOptions.newBuilder()
@@ -146,8 +169,7 @@ final class GcsBucket implements AutoCloseable {
                   .setCredentials(credentials(key))
                   .setTransportOptions(transport)
                   .setRetrySettings(retries)
-                  // Each write may be repeated, also one without a precondition.
-                  .setStorageRetryStrategy(StorageRetryStrategy.getUniformStorageRetryStrategy());
+                  .setStorageRetryStrategy(strategy);
           access.endpoint().ifPresent(uri -> options.setHost(uri.toString().replaceAll("/$", "")));
           return options.build().getService();
         });
@@ -169,7 +191,7 @@ final class GcsBucket implements AutoCloseable {
               "gcs", "the file has no such key", "the JSON key of a service account in " + source)
           : StoreErrors.noCredentials(
               "gcs",
-              DEFAULTS + " were not found",
+              DEFAULTS + " are missing or unreadable",
               OPTION + ", GOOGLE_APPLICATION_CREDENTIALS, or a service account of the machine");
     }
   }
@@ -180,6 +202,25 @@ final class GcsBucket implements AutoCloseable {
       connections.shutdown();
     } catch (IOException e) {
       throw error("close the connections to " + location(""), e);
+    }
+  }
+
+  private static final class NoRetries implements StorageRetryStrategy {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public ResultRetryAlgorithm<?> getIdempotentHandler() {
+      return new BasicResultRetryAlgorithm<>() {
+        @Override
+        public boolean shouldRetry(Throwable failure, Object response) {
+          return false;
+        }
+      };
+    }
+
+    @Override
+    public ResultRetryAlgorithm<?> getNonidempotentHandler() {
+      return getIdempotentHandler();
     }
   }
 }

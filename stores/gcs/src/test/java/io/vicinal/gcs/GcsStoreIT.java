@@ -24,6 +24,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -125,6 +126,23 @@ class GcsStoreIT extends SegmentStoreContract {
         .as("two attempts of seven requests")
         .hasSize(14)
         .containsOnly("null");
+  }
+
+  @Test
+  void givesUpADownloadThatAlwaysBreaksOff() {
+    AtomicInteger downloads = new AtomicInteger();
+    mock.createContext(
+        "/download",
+        exchange -> {
+          downloads.incrementAndGet();
+          exchange.sendResponseHeaders(206, 100);
+          exchange.close();
+        });
+    try (SegmentStore breaking = open(mock.getAddress().getPort(), Optional.empty())) {
+      assertThatThrownBy(() -> breaking.reader().read("file", 0, new byte[100]))
+          .hasMessageContaining("repeat this when the store answers");
+    }
+    assertThat(downloads).hasValue(2);
   }
 
   @Test

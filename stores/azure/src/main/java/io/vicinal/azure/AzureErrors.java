@@ -1,0 +1,72 @@
+package io.vicinal.azure;
+
+import com.azure.core.exception.ClientAuthenticationException;
+import com.azure.identity.CredentialUnavailableException;
+import com.azure.storage.blob.models.BlobStorageException;
+import com.microsoft.aad.msal4j.MsalServiceException;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.core.remote.StoreErrors;
+import io.vicinal.core.remote.StoreErrors.Answer;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/**
+ * Turns failures of the Azure SDK into errors.
+ *
+ * @param source where the credentials come from
+ */
+record AzureErrors(String account, String source) {
+  /** Entra's number for a refusal, which is no secret, and which Microsoft's manual explains. */
+  private static final Pattern ENTRA_CODE = Pattern.compile("AADSTS\\d+");
+
+  /**
+   * The error of a request.
+   *
+   * @param request as in {@code read abfss://…}
+   */
+  VicinalException of(String request, RuntimeException failure) {
+    if (StoreErrors.find(failure, ClientAuthenticationException.class).isPresent()
+        && StoreErrors.find(failure, InterruptedException.class).isEmpty()) {
+      return ofSignIn(request, failure);
+    }
+    Answer answer =
+        StoreErrors.find(failure, BlobStorageException.class)
+            .map(each -> Answer.of(each.getStatusCode(), Objects.toString(each.getErrorCode(), "")))
+            .orElseGet(() -> Answer.none(failure));
+    return new StoreErrors(
+            source,
+            "the JVM's trust store",
+            "the address of the account '" + account + "'",
+            "create the container, or correct its name")
+        .of(request, failure, answer);
+  }
+
+  private VicinalException ofSignIn(String request, RuntimeException failure) {
+    if (failure instanceof CredentialUnavailableException) {
+      return StoreErrors.noCredentials(
+          "azure",
+          "no source of " + source + " has answered",
+          "azure.credentials-file, AZURE_CLIENT_SECRET, a workload identity or a managed identity");
+    }
+    Optional<String> code =
+        ENTRA_CODE.matcher("" + failure.getMessage()).results().map(MatchResult::group).findFirst();
+    Answer answer =
+        StoreErrors.find(failure, MsalServiceException.class)
+            .map(MsalServiceException::statusCode)
+            .map(status -> Answer.of(status, ""))
+            .orElseGet(() -> Answer.none(failure));
+    return new VicinalException(
+        answer.isTemporary() ? ErrorCode.UNAVAILABLE : ErrorCode.STORAGE_FAILURE,
+        "cannot %s: signing in with %s failed with %s; %s"
+            .formatted(
+                request,
+                source,
+                code.orElseGet(() -> answer.reason(failure)),
+                answer.isTemporary()
+                    ? "repeat this when Entra answers"
+                    : "check the identity's tenant, client id and secret"));
+  }
+}
