@@ -3,14 +3,12 @@ package io.vicinal.azure;
 import com.azure.core.exception.ClientAuthenticationException;
 import com.azure.identity.CredentialUnavailableException;
 import com.azure.storage.blob.models.BlobStorageException;
-import com.microsoft.aad.msal4j.MsalServiceException;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.remote.StoreErrors;
 import io.vicinal.core.remote.StoreErrors.Answer;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -51,22 +49,19 @@ record AzureErrors(String account, String source) {
           "no source of " + source + " has answered",
           "azure.credentials-file, AZURE_CLIENT_SECRET, a workload identity or a managed identity");
     }
-    Optional<String> code =
-        ENTRA_CODE.matcher("" + failure.getMessage()).results().map(MatchResult::group).findFirst();
-    Answer answer =
-        StoreErrors.find(failure, MsalServiceException.class)
-            .map(MsalServiceException::statusCode)
-            .map(status -> Answer.of(status, ""))
-            .orElseGet(() -> Answer.none(failure));
+    String attempt = "cannot " + request + ": signing in with " + source + " failed";
+    for (Throwable each = failure; each != null; each = each.getCause()) {
+      Matcher code = ENTRA_CODE.matcher("" + each.getMessage());
+      if (code.find()) {
+        return new VicinalException(
+            ErrorCode.STORAGE_FAILURE,
+            attempt + " with " + code.group() + "; check the identity's tenant, id and secret");
+      }
+    }
+    // The SDK does not pass on the status of a managed identity's answer, which may be an outage.
     return new VicinalException(
-        answer.isTemporary() ? ErrorCode.UNAVAILABLE : ErrorCode.STORAGE_FAILURE,
-        "cannot %s: signing in with %s failed with %s; %s"
-            .formatted(
-                request,
-                source,
-                code.orElseGet(() -> answer.reason(failure)),
-                answer.isTemporary()
-                    ? "repeat this when Entra answers"
-                    : "check the identity's tenant, client id and secret"));
+        ErrorCode.UNAVAILABLE,
+        "%s (%s); check that the node has that identity, or repeat this when Entra answers"
+            .formatted(attempt, Answer.none(failure).reason(failure)));
   }
 }
