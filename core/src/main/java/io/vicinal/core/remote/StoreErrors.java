@@ -51,7 +51,9 @@ public record StoreErrors(String credentials, String trust, String address, Stri
           return each.toString();
         }
       }
-      return failure.getClass().getSimpleName();
+      return find(failure, TimeoutException.class).isPresent()
+          ? "the request has timed out"
+          : failure.getClass().getSimpleName();
     }
   }
 

@@ -26,7 +26,9 @@ public record Variant(String term, Kind kind, long rows) {
     /** It differs by two edits. */
     TWO_EDITS(2),
     /** The word begins with it, and may have an ending that is unfinished or misspelled. */
-    STEM(2);
+    STEM(2),
+    /** An unfinished word begins with it, and it is too long to begin many unrelated words. */
+    LONG_STEM(2);
 
     /** How far it is from the word. Each step lowers its weight. */
     final int steps;

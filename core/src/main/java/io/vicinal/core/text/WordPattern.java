@@ -67,7 +67,7 @@ record WordPattern(
     }
     for (String stem : stems) {
       if (toTerm(stem, distance) > edits && dictionary.find(stem.getBytes(UTF_8)).isPresent()) {
-        action.accept(Variant.Kind.STEM);
+        action.accept(isLongStem(stem) ? Variant.Kind.LONG_STEM : Variant.Kind.STEM);
       }
     }
   }
@@ -79,7 +79,12 @@ record WordPattern(
     return other ->
         isCompletion(other)
             || toTerm(other, distance) <= edits
-            || (withStems && (stems.contains(other) || isEditedStem(other, distance)));
+            || (stems.contains(other) && (withStems || isLongStem(other)))
+            || (withStems && isEditedStem(other, distance));
+  }
+
+  private boolean isLongStem(String stem) {
+    return prefix != null && stem.codePointCount(0, stem.length()) >= LONG_STEM;
   }
 
   private boolean isFuzzy() {
@@ -104,7 +109,7 @@ record WordPattern(
       return false;
     }
     int length = other.codePointCount(0, other.length());
-    if (length >= LONG_STEM && edits > 0) {
+    if (length >= LONG_STEM && (edits > 0 || other.codePointAt(0) == term.codePointAt(0))) {
       return distance.toBeginning(other) == 1;
     }
     // Many stems are near to some beginning of a short term, so only two ends are tried.

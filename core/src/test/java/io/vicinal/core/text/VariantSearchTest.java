@@ -287,11 +287,22 @@ class VariantSearchTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"ENGLISH, historical, histori", "RUSSIAN, описанным, описанн"})
+  void completesAWordThoughItsBeginningHasAStemOfItsOwn(
+      TextAnalyzer analyzer, String word, String typed) {
+    EmbeddedCollection notes = create(analyzer, word, typed);
+
+    assertThat(marked(notes, MatchQuery.of(typed).withPrefix()))
+        .containsExactlyInAnyOrder(typed, word);
+  }
+
   @Test
   void findsAShortStemButNoStemThatOnlyResemblesAPartOfAnEnding() {
-    EmbeddedCollection notes = create(TextAnalyzer.ENGLISH, "dogs", "funny");
+    EmbeddedCollection notes = create(TextAnalyzer.ENGLISH, "dogs", "funny", "adaptive");
 
     assertThat(marked(notes, MatchQuery.of("dgos").withFuzzy())).containsExactly("dogs");
+    assertThat(marked(notes, MatchQuery.of("adative").withFuzzy())).containsExactly("adaptive");
     assertThat(marked(notes, MatchQuery.of("running").withFuzzy())).isEmpty();
   }
 

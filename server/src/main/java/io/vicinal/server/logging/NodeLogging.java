@@ -40,6 +40,7 @@ public final class NodeLogging {
           "org.apache.hc",
           "com.azure",
           "com.microsoft.aad",
+          "reactor",
           "com.google.api",
           "com.google.auth",
           "com.google.cloud");

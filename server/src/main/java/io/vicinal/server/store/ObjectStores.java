@@ -64,9 +64,8 @@ public record ObjectStores(
   }
 
   private SegmentStore ofModule(Bucket bucket, Optional<Path> credentials, Optional<URI> endpoint) {
-    return StoreModules.providerOf(bucket)
-        .open(
-            new StoreProvider.Access(
-                bucket.name(), credentials, endpoint, s3.attempts(), readTimeout));
+    return StoreModules.open(
+        bucket.cloud(),
+        new StoreProvider.Access(bucket.name(), credentials, endpoint, s3.attempts(), readTimeout));
   }
 }

@@ -2,6 +2,7 @@ package io.vicinal.server.store;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.remote.SegmentStore;
 import io.vicinal.core.remote.StoreProvider;
 import io.vicinal.server.config.Bucket;
 import java.io.IOException;
@@ -27,27 +28,34 @@ final class StoreModules {
   private StoreModules() {}
 
   /**
-   * The provider that opens a bucket.
+   * Opens a bucket with the module of its cloud.
    *
-   * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION} if its module is missing
+   * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION} if jars of it are missing
    */
-  static StoreProvider providerOf(Bucket bucket) {
-    return LOADED.computeIfAbsent(bucket.cloud(), cloud -> load(cloud.label(), bucket));
+  static SegmentStore open(Bucket.Cloud cloud, StoreProvider.Access access) {
+    try {
+      return LOADED.computeIfAbsent(cloud, StoreModules::load).open(access);
+    } catch (NoClassDefFoundError e) {
+      throw lacking(cloud, "the class " + e.getMessage() + " of the module");
+    }
   }
 
-  private static StoreProvider load(String module, Bucket bucket) {
-    String folder = System.getProperty("vicinal.store." + module);
+  private static StoreProvider load(Bucket.Cloud cloud) {
+    String folder = System.getProperty("vicinal.store." + cloud.label());
     URL[] jars = folder == null ? new URL[0] : jarsIn(Path.of(folder));
-    return ServiceLoader.load(StoreProvider.class, new URLClassLoader(module, jars, new NodeApi()))
+    ClassLoader module = new URLClassLoader(cloud.label(), jars, new NodeApi());
+    return ServiceLoader.load(StoreProvider.class, module)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.INVALID_CONFIGURATION,
-                    ("%s needs the module '%s', which this node lacks; expected the folder lib/%2$s"
-                            + " of a release. In a checkout, build the module with './mvnw package"
-                            + " -DskipTests -pl stores/%2$s -am'")
-                        .formatted(bucket, module)));
+        .orElseThrow(() -> lacking(cloud, "the module"));
+  }
+
+  private static VicinalException lacking(Bucket.Cloud cloud, String what) {
+    return new VicinalException(
+        ErrorCode.INVALID_CONFIGURATION,
+        ("this node lacks %s '%s', which one of its locations needs; expected the whole folder"
+                + " lib/%2$s of a release. In a checkout, build the module with './mvnw package"
+                + " -DskipTests -pl stores/%2$s -am'")
+            .formatted(what, cloud.label()));
   }
 
   /** In a checkout, the module's libraries are in a folder of their own. */

@@ -17,6 +17,8 @@ import io.vicinal.core.remote.StoreProvider;
 import io.vicinal.testkit.StoreEmulator;
 import io.vicinal.testkit.TestPorts;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -147,10 +149,24 @@ class AzureStoreIT extends SegmentStoreContract {
   }
 
   @Test
+  void failsAReadFromAStoreThatIsSilent() throws IOException {
+    try (ServerSocket silent = new ServerSocket(0, 9, InetAddress.getLoopbackAddress())) {
+      Path file = Files.writeString(folder.resolve("silent"), lineAt(silent.getLocalPort()));
+      try (SegmentStore frozen = open("data", file, Duration.ofMillis(100))) {
+        assertThatThrownBy(() -> frozen.reader().read("file", 0, new byte[1]))
+            .hasMessageContainingAll("timed out", "repeat this when the store answers");
+      }
+    }
+  }
+
+  private static String lineAt(int port) {
+    return line("lake", StoreEmulator.AZURE_KEY)
+        .replace(":" + azurite.endpoint().getPort(), ":" + port);
+  }
+
+  @Test
   void isUnavailableWhileTheStoreIsDown() throws IOException {
-    String line =
-        line("lake", StoreEmulator.AZURE_KEY)
-            .replace(":" + azurite.endpoint().getPort(), ":" + TestPorts.reserve());
+    String line = lineAt(TestPorts.reserve());
     try (SegmentStore down =
         open("data", Files.writeString(folder.resolve("down"), line), Duration.ofMillis(100))) {
       assertUnavailable(down);

@@ -2,6 +2,7 @@ package io.vicinal.gcs;
 
 import com.google.api.client.http.HttpResponseException;
 import com.google.api.client.http.apache.v2.ApacheHttpTransport;
+import com.google.api.gax.paging.Page;
 import com.google.api.gax.retrying.BasicResultRetryAlgorithm;
 import com.google.api.gax.retrying.ResultRetryAlgorithm;
 import com.google.api.gax.retrying.RetrySettings;
@@ -10,9 +11,11 @@ import com.google.auth.oauth2.GoogleCredentials;
 import com.google.auth.oauth2.ServiceAccountCredentials;
 import com.google.cloud.NoCredentials;
 import com.google.cloud.http.HttpTransportOptions;
+import com.google.cloud.storage.Blob;
 import com.google.cloud.storage.BlobId;
 import com.google.cloud.storage.HttpStorageOptions;
 import com.google.cloud.storage.Storage;
+import com.google.cloud.storage.Storage.BlobListOption;
 import com.google.cloud.storage.StorageException;
 import com.google.cloud.storage.StorageRetryStrategy;
 import io.vicinal.api.ErrorCode;
@@ -114,12 +117,16 @@ final class GcsBucket implements AutoCloseable {
     }
   }
 
-  /** Only the message tells a missing object from a missing bucket. */
-  static boolean isNoObject(Exception failure) {
-    return StoreErrors.find(failure, StorageException.class)
+  /** Whether a request has failed because its object is missing from a bucket that exists. */
+  boolean isNoObject(Storage client, String key, Exception failure) {
+    if (StoreErrors.find(failure, StorageException.class)
         .filter(refusal -> refusal.getCode() == 404)
-        .filter(refusal -> !String.valueOf(refusal.getMessage()).contains("bucket does not exist"))
-        .isPresent();
+        .isEmpty()) {
+      return false;
+    }
+    // A missing bucket has the same status, but then a listing fails too.
+    Page<Blob> unused = client.list(name(), BlobListOption.prefix(key), BlobListOption.pageSize(1));
+    return true;
   }
 
   private VicinalException error(String request, Exception failure) {

@@ -65,7 +65,7 @@ record GcsFiles(GcsBucket bucket) implements RemoteFiles {
       }
       return true;
     } catch (IOException e) {
-      if (GcsBucket.isNoObject(e)) {
+      if (bucket.isNoObject(client, path, e)) {
         throw missing(path);
       }
       throw e;

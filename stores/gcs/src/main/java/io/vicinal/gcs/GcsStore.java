@@ -49,7 +49,7 @@ final class GcsStore implements SegmentStore {
           try {
             return Optional.of(ByteBuffer.wrap(client.readAllBytes(bucket.object(key))));
           } catch (StorageException e) {
-            if (GcsBucket.isNoObject(e)) {
+            if (bucket.isNoObject(client, key, e)) {
               return Optional.empty();
             }
             throw e;

@@ -85,10 +85,13 @@ class GcsStoreIT extends SegmentStoreContract {
   }
 
   private static SegmentStore open(int port, Optional<Path> key) {
+    return open(StoreEmulator.NAME, port, key);
+  }
+
+  private static SegmentStore open(String bucket, int port, Optional<Path> key) {
     Optional<URI> endpoint = Optional.of(URI.create("http://127.0.0.1:" + port + "/"));
     return new GcsProvider()
-        .open(
-            new StoreProvider.Access(StoreEmulator.NAME, key, endpoint, 2, Duration.ofSeconds(60)));
+        .open(new StoreProvider.Access(bucket, key, endpoint, 2, Duration.ofSeconds(60)));
   }
 
   @Override
@@ -103,9 +106,7 @@ class GcsStoreIT extends SegmentStoreContract {
 
   @Test
   void takesAMissingBucketNeitherForAnEmptyOneNorForDamage() {
-    status = 404;
-    message = "The specified bucket does not exist.";
-    try (SegmentStore none = open(mock.getAddress().getPort(), Optional.empty())) {
+    try (SegmentStore none = open("none", emulator.endpoint().getPort(), Optional.empty())) {
       assertThatThrownBy(() -> none.get("file")).hasMessageContaining("create the bucket");
       assertThatThrownBy(() -> none.list("a/")).hasMessageContaining("create the bucket");
       assertThatThrownBy(() -> none.reader().read("file", 0, new byte[1]))
