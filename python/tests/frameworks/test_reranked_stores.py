@@ -31,7 +31,8 @@ def test_langchain(db, name):
 
     found = store.similarity_search_with_score("ox", 2, rerank=RERANK)
 
-    assert [(each.page_content, score) for each, score in found] == [(TEXTS[8], -10), (TEXTS[7], -9)]
+    assert [each.page_content for each, _ in found] == [TEXTS[8], TEXTS[7]]
+    assert [score for _, score in found] == [-10, -9]
     with pytest.raises(vicinal.InvalidInputError, match="no fixed scale"):
         store.similarity_search_with_relevance_scores("ox", 2, rerank=RERANK)
 

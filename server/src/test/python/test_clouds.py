@@ -60,8 +60,9 @@ class Cloud:
 @pytest.fixture(params=["azure", "gcs"])
 def cloud(request, tmp_path, docs):
     (port,) = free_ports(1)
-    (tmp_path / "store").mkdir()
-    command = [sys.executable, store_emulators.__file__, request.param, str(port), tmp_path / "store"]
+    data = tmp_path / "store"
+    data.mkdir()
+    command = [sys.executable, store_emulators.__file__, request.param, str(port), data]
     with (tmp_path / "store.log").open("w") as log:
         process = subprocess.Popen(command, stdout=log, stderr=log)
 
@@ -106,7 +107,7 @@ def test_a_node_attaches_shares_backs_up_and_restores(cloud, directory, start_no
     with start_node(*cloud.settings, cloud.sharing) as node, vicinal.connect(node.flight) as db:
         attached = db.attach_collection("lake", f"{cloud.lake}/my books")
         found = attached.search(np.full(16, 0.5, np.float32), k=5, columns=["text"]).to_arrow()
-        assert found["text"].to_pylist() == [f"{each:04d}" * 200 for each in found["id"].to_pylist()]
+        assert all(row["text"] == f"{row['id']:04d}" * 200 for row in found.to_pylist())
         assert len(found) == 5
         db.drop_collection("lake")
 

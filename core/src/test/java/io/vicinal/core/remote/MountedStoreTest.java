@@ -4,7 +4,11 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 
 class MountedStoreTest extends SegmentStoreContract {
-  @TempDir private Path root;
+  private final Path root;
+
+  MountedStoreTest(@TempDir Path root) {
+    this.root = root;
+  }
 
   @Override
   protected SegmentStore open() {

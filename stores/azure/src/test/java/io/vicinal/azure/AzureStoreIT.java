@@ -33,13 +33,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs against Azurite, Microsoft's emulator. */
 class AzureStoreIT extends SegmentStoreContract {
-  @TempDir private static Path folder;
+  private static Path folder;
   private static StoreEmulator azurite;
   private static BlobContainerClient container;
   private static Path keys;
 
   @BeforeAll
-  static void start() throws IOException, InterruptedException {
+  static void start(@TempDir Path files) throws IOException, InterruptedException {
+    folder = files;
     azurite = StoreEmulator.start("azure", folder);
     String line = line("lake", StoreEmulator.AZURE_KEY);
     keys =

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs against gcp-storage-emulator, and against a mock for the refusals that it never sends. */
 class GcsStoreIT extends SegmentStoreContract {
-  @TempDir private static Path folder;
+  private static Path folder;
   private static StoreEmulator emulator;
 
   private final List<String> authorizations = new CopyOnWriteArrayList<>();
@@ -44,7 +44,8 @@ class GcsStoreIT extends SegmentStoreContract {
   private volatile String message = "";
 
   @BeforeAll
-  static void start() throws IOException, InterruptedException {
+  static void start(@TempDir Path files) throws IOException, InterruptedException {
+    folder = files;
     emulator = StoreEmulator.start("gcs", folder);
   }
 
