@@ -519,8 +519,8 @@ public final class Options {
           "lake.s3.timeout",
           ValueType.interval(),
           "3s",
-          "How long the node waits for data from S3, Azure or Google Cloud Storage before an attempt"
-              + " fails.");
+          "How long the node waits for data from S3, Azure or Google Cloud Storage before an"
+              + " attempt fails.");
 
   /** Where shared collections keep their segments. */
   public static final Option<Optional<LakeLocation>> SHARED_LOCATION =

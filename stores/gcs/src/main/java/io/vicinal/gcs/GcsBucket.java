@@ -170,8 +170,7 @@ final class GcsBucket implements AutoCloseable {
         key -> {
           HttpStorageOptions.Builder options =
               HttpStorageOptions.newBuilder()
-                  // No request needs a project, and the library would ask a metadata server for
-                  // one.
+                  // No request needs a project, but the library would ask a metadata server.
                   .setProjectId("none")
                   .setCredentials(credentials(key))
                   .setTransportOptions(transport)
