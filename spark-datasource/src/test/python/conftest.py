@@ -60,7 +60,9 @@ def spark(jar, other_jars, node, tmp_path_factory):
     # The others come first: a class that we have as well would be theirs.
     master = os.environ.get("VICINAL_SPARK_MASTER", "local-cluster[1,2,1024]")
     extra = filter(None, [os.environ.get("VICINAL_EXTRA_JAR")])
-    session = start_spark(master, [*other_jars, *extra, jar], {"vec": node},
+    # Without its libraries, this jar is enough for a model behind an endpoint.
+    endpoints = TARGET.parents[1].glob("embedding/target/vicinal-embedding-*.jar")
+    session = start_spark(master, [*other_jars, *extra, jar, *endpoints], {"vec": node},
                           tmp_path_factory.mktemp("spark"))
     yield session
     session.stop()
