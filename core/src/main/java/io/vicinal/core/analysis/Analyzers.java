@@ -42,10 +42,19 @@ import org.apache.lucene.analysis.tr.TurkishAnalyzer;
 final class Analyzers {
   private static final Map<TextAnalyzer, Analyzer> MADE = new ConcurrentHashMap<>();
 
+  private static final Map<TextAnalyzer, Analyzer> NESTED = new ConcurrentHashMap<>();
+
   private Analyzers() {}
 
   static Analyzer of(TextAnalyzer kind) {
     return MADE.computeIfAbsent(kind, Analyzers::make);
+  }
+
+  /**
+   * A second analyzer of a kind. An analyzer has one stream for each thread, which may be in use.
+   */
+  static Analyzer nested(TextAnalyzer kind) {
+    return NESTED.computeIfAbsent(kind, Analyzers::make);
   }
 
   private static Analyzer make(TextAnalyzer kind) {

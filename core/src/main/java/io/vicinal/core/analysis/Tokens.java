@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.lucene.analysis.Analyzer;
 import org.apache.lucene.analysis.TokenStream;
 import org.apache.lucene.analysis.tokenattributes.OffsetAttribute;
 import org.apache.lucene.analysis.tokenattributes.PositionIncrementAttribute;
@@ -63,8 +64,11 @@ public final class Tokens {
 
   /** Gives a sink the tokens of a text, and says how many they are. */
   public static int split(TextAnalysis analysis, String text, Sink sink) {
-    String normalized = NormalizedText.of(text, analysis).text();
-    try (TokenStream stream = Analyzers.of(analysis.analyzer()).tokenStream("", normalized)) {
+    return split(Analyzers.of(analysis.analyzer()), analysis, text, sink);
+  }
+
+  private static int split(Analyzer analyzer, TextAnalysis analysis, String text, Sink sink) {
+    try (TokenStream stream = analyzer.tokenStream("", NormalizedText.of(text, analysis).text())) {
       TermToBytesRefAttribute term = stream.getAttribute(TermToBytesRefAttribute.class);
       PositionIncrementAttribute step = stream.addAttribute(PositionIncrementAttribute.class);
       stream.reset();
@@ -81,8 +85,8 @@ public final class Tokens {
     }
   }
 
-  /** Gives a visitor the same tokens as {@link #split}, until it wants no more. */
-  public static void visit(TextAnalysis analysis, String text, Visitor visitor) {
+  /** Gives a visitor the same tokens as {@link #split}, until it wants no more, and counts them. */
+  public static int visit(TextAnalysis analysis, String text, Visitor visitor) {
     NormalizedText normalized = NormalizedText.of(text, analysis);
     try (TokenStream stream =
         Analyzers.of(analysis.analyzer()).tokenStream("", normalized.text())) {
@@ -91,7 +95,8 @@ public final class Tokens {
       OffsetAttribute place = stream.addAttribute(OffsetAttribute.class);
       stream.reset();
       boolean wantsMore = true;
-      for (int position = -1; wantsMore && stream.incrementToken(); ) {
+      int count = 0;
+      for (int position = -1; wantsMore && stream.incrementToken(); count++) {
         position += step.getPositionIncrement();
         BytesRef bytes = term.getBytesRef();
         ByteBuffer buffer = ByteBuffer.wrap(bytes.bytes, bytes.offset, length(bytes));
@@ -103,15 +108,17 @@ public final class Tokens {
                 normalized.end(place.endOffset()));
       }
       stream.end();
+      return count;
     } catch (IOException e) {
       throw new UncheckedIOException("cannot analyze a text in memory", e);
     }
   }
 
-  /** The tokens of a short text, such as a query. */
+  /** The tokens of a short text, such as a query. A {@link Visitor} may call this. */
   public static List<Token> of(TextAnalysis analysis, String text) {
     List<Token> tokens = new ArrayList<>();
     split(
+        Analyzers.nested(analysis.analyzer()),
         analysis,
         text,
         (bytes, from, to, position) ->

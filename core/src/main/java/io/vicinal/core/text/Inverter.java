@@ -1,7 +1,7 @@
 package io.vicinal.core.text;
 
 import io.vicinal.api.internal.rules.TextAnalysis;
-import io.vicinal.core.analysis.Tokens;
+import io.vicinal.core.analysis.WholeWords;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class Inverter {
   private static final int FIRST_SLOTS = 256;
 
-  private final TextAnalysis analysis;
+  private final WholeWords words;
 
   /** With open addressing, and at most half full. */
   private @Nullable TokenList[] table = new TokenList[FIRST_SLOTS];
@@ -24,13 +24,12 @@ final class Inverter {
   private long bytes;
 
   Inverter(TextAnalysis analysis) {
-    this.analysis = analysis;
+    this.words = new WholeWords(analysis);
   }
 
   /** Adds a row after all others, and says how many tokens it has. */
   int add(int row, String text) {
-    return Tokens.split(
-        analysis,
+    return words.split(
         text,
         (term, from, to, position) -> {
           TokenList list = list(term, from, to);

@@ -106,13 +106,20 @@ public record QueryTerms(
     WordPattern pattern =
         prefix == null && edits == 0 && spelled.equals(term)
             ? null
-            : new WordPattern(term, spelled, prefix, edits, Tokens.areStems(field.analyzer()));
+            : new WordPattern(term, spelled, prefix, edits, TextAnalysis.of(field));
     return new QueryTerm(term.getBytes(UTF_8), positions, pattern);
   }
 
   /** Whether some term may have variants. */
   boolean expands() {
     return terms.stream().anyMatch(term -> term.pattern() != null);
+  }
+
+  /** Whether its last word is unfinished. */
+  boolean completes() {
+    return terms.stream()
+        .map(QueryTerm::pattern)
+        .anyMatch(pattern -> pattern != null && pattern.prefix() != null);
   }
 
   /** About the heap that it takes, with a {@link TextMatcher}. */

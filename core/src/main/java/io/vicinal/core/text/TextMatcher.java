@@ -7,6 +7,7 @@ import io.vicinal.api.MatchQuery.Operator;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.api.internal.rules.TextAnalysis;
 import io.vicinal.core.analysis.Tokens;
+import io.vicinal.core.analysis.WholeWords;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -65,7 +66,7 @@ public final class TextMatcher {
 
   /** Whether a text matches. */
   public boolean matches(String text) {
-    return new Pass(0, term -> true).matches(text);
+    return new Pass(text, 0, term -> true).matches();
   }
 
   /**
@@ -77,18 +78,19 @@ public final class TextMatcher {
    * that word.
    */
   public List<Highlight> highlights(String text) {
-    Pass near = new Pass(Highlight.MAX_PER_TEXT, term -> false);
-    List<Highlight> ranges = near.matches(text) ? near.ranges : List.of();
+    Pass near = new Pass(text, Highlight.MAX_PER_TEXT, term -> false);
+    List<Highlight> ranges = near.matches() ? near.ranges : List.of();
     if (near.patterns.keySet().stream().allMatch(near.seen::get)) {
       return ranges;
     }
-    Pass withStems = new Pass(Highlight.MAX_PER_TEXT, term -> !near.seen.get(term));
-    return withStems.matches(text) ? withStems.ranges : List.of();
+    Pass withStems = new Pass(text, Highlight.MAX_PER_TEXT, term -> !near.seen.get(term));
+    return withStems.matches() ? withStems.ranges : List.of();
   }
 
   /** Reads the tokens of one text. */
   private final class Pass implements Tokens.Visitor {
     private final RequestMeter meter = RequestMeter.current();
+    private final String text;
     private final int wanted;
     private final List<Highlight> ranges = new ArrayList<>();
     private final BitSet seen = new BitSet();
@@ -96,19 +98,26 @@ public final class TextMatcher {
     /** The terms with variants, by their numbers. */
     private final Map<Integer, Predicate<String>> patterns = new HashMap<>();
 
+    /** Null unless a prefix can match a whole word. */
+    private final @Nullable WholeWords words;
+
     /** The last tokens, by their positions modulo the length of the phrase. */
     private final @Nullable Token[] recent;
 
     private int tokens;
     private boolean isFull;
 
-    Pass(int wanted, IntPredicate takesStems) {
+    Pass(String text, int wanted, IntPredicate takesStems) {
       for (int term = 0; term < query.terms().size(); term++) {
         WordPattern pattern = query.terms().get(term).pattern();
         if (pattern != null) {
           patterns.put(term, pattern.matcher(takesStems.test(term)));
         }
       }
+      TextAnalysis analysis = TextAnalysis.of(query.field());
+      this.words =
+          query.completes() && WholeWords.areIndexed(analysis) ? new WholeWords(analysis) : null;
+      this.text = text;
       this.wanted = wanted;
       this.isFull = wanted == 0;
       this.recent =
@@ -118,7 +127,7 @@ public final class TextMatcher {
                   : 1 + phrase.get(0).position() - phrase.get(phrase.size() - 1).position()];
     }
 
-    boolean matches(String text) {
+    boolean matches() {
       if (query.terms().isEmpty()) {
         return false;
       }
@@ -135,7 +144,7 @@ public final class TextMatcher {
       if (tokens++ % TOKENS_BETWEEN_CHECKS == 0) {
         meter.requireWanted();
       }
-      BitSet terms = patterns.isEmpty() ? numbers.get(bytes) : withVariants(bytes);
+      BitSet terms = patterns.isEmpty() ? numbers.get(bytes) : withVariants(bytes, start, end);
       if (terms == null) {
         return true;
       }
@@ -147,12 +156,19 @@ public final class TextMatcher {
       return !isFull || !isMatch();
     }
 
-    private @Nullable BitSet withVariants(ByteBuffer bytes) {
+    private @Nullable BitSet withVariants(ByteBuffer bytes, int start, int end) {
       BitSet terms = new BitSet();
       Optional.ofNullable(numbers.get(bytes)).ifPresent(terms::or);
-      String token = UTF_8.decode(bytes.duplicate()).toString();
-      patterns.forEach((term, pattern) -> terms.set(term, pattern.test(token)));
+      addMatched(UTF_8.decode(bytes.duplicate()).toString(), terms);
+      byte[] word = words == null ? null : words.termOf(bytes, text, start, end);
+      if (word != null) {
+        addMatched(new String(word, UTF_8), terms);
+      }
       return terms.isEmpty() ? null : terms;
+    }
+
+    private void addMatched(String token, BitSet terms) {
+      patterns.forEach((term, pattern) -> terms.set(term, terms.get(term) || pattern.test(token)));
     }
 
     /** The first char of the phrase that ends with a token; −1 if none does. */

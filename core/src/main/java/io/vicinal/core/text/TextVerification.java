@@ -1,6 +1,8 @@
 package io.vicinal.core.text;
 
-import io.vicinal.core.analysis.Tokens;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.vicinal.core.analysis.WholeWords;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -52,15 +54,17 @@ final class TextVerification {
   /** Says whether the terms ascend. */
   private boolean readTokens() {
     TermSource source = index.source(row -> Objects.checkIndex(row, lengths.length));
+    boolean hasWords = WholeWords.areIndexed(column.analysis());
     byte[] before = null;
     for (byte[] term = source.next(); term != null; before = term, term = source.next()) {
       if (before != null && Arrays.compareUnsigned(before, term) >= 0) {
         return false;
       }
       int hash = Arrays.hashCode(term);
+      int length = hasWords && WholeWords.isWord(new String(term, UTF_8)) ? 0 : 1;
       source.addTo(
           (row, position) -> {
-            lengths[row]++;
+            lengths[row] += length;
             difference += row % stride == 0 ? hash(hash, row, position) : 0;
           });
     }
@@ -68,14 +72,14 @@ final class TextVerification {
   }
 
   private void analyzeSample() {
+    WholeWords words = new WholeWords(column.analysis());
     column
         .strings()
         .forEach(
             0,
             (row, text) -> {
               if (row % stride == 0) {
-                Tokens.split(
-                    column.analysis(),
+                words.split(
                     text,
                     (term, from, to, position) ->
                         subtract(Arrays.copyOfRange(term, from, to), row, position));

@@ -2,6 +2,9 @@ package io.vicinal.core.text;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.vicinal.api.internal.rules.TextAnalysis;
+import io.vicinal.core.analysis.Tokens;
+import io.vicinal.core.analysis.WholeWords;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
@@ -16,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  * @param spelled the term and the ending that the stemmer has removed from it, if any
  * @param prefix what its completions begin with; null for a word that is complete
  * @param edits by how many its variants may differ from the term
- * @param hasStems whether the index has stems. The analyzer does not recognize an ending that is
- *     unfinished or misspelled, so the beginnings of the word are then variants too
+ * @param analysis that of the index. A stemmer does not recognize an ending that is misspelled or
+ *     unfinished, so the beginnings of the word may be variants too
  */
 record WordPattern(
-    String term, String spelled, @Nullable String prefix, int edits, boolean hasStems) {
+    String term, String spelled, @Nullable String prefix, int edits, TextAnalysis analysis) {
   private static final int LEAST_FOR_ONE_EDIT = 4;
   private static final int LEAST_FOR_TWO_EDITS = 8;
   private static final int SHORTEST_STEM = 3;
@@ -39,14 +42,9 @@ record WordPattern(
   void forEach(TermDictionary dictionary, Consumer<Variant.Kind> action) {
     EditDistance distance = distance();
     if (prefix != null) {
-      byte[] start = prefix.getBytes(UTF_8);
-      byte[] own = term.getBytes(UTF_8);
-      for (boolean hasTerm = dictionary.seekCeiling(start);
-          hasTerm && dictionary.startsWith(start);
-          hasTerm = dictionary.next()) {
-        if (dictionary.compareTo(own) != 0) {
-          action.accept(Variant.Kind.COMPLETION);
-        }
+      complete(prefix, dictionary, action);
+      if (WholeWords.areIndexed(analysis)) {
+        WholeWords.beginnings(prefix).forEach(word -> complete(word, dictionary, action));
       }
     }
     List<String> stems = stems();
@@ -55,7 +53,7 @@ record WordPattern(
           dictionary,
           other -> {
             int found = toTerm(other, distance);
-            if (found == 0 || isCompletion(other)) {
+            if (found == 0 || isWholeWord(other) || isCompletion(other)) {
               return;
             }
             if (found <= edits) {
@@ -72,19 +70,47 @@ record WordPattern(
     }
   }
 
+  private void complete(
+      String beginning, TermDictionary dictionary, Consumer<Variant.Kind> action) {
+    byte[] start = beginning.getBytes(UTF_8);
+    byte[] own = term.getBytes(UTF_8);
+    for (boolean hasTerm = dictionary.seekCeiling(start);
+        hasTerm && dictionary.startsWith(start);
+        hasTerm = dictionary.next()) {
+      if (dictionary.compareTo(own) != 0) {
+        action.accept(Variant.Kind.COMPLETION);
+      }
+    }
+  }
+
   /** Tests for the word's own term and its variants, for one thread. */
   Predicate<String> matcher(boolean withStems) {
     EditDistance distance = distance();
     List<String> stems = stems();
     return other ->
-        isCompletion(other)
-            || toTerm(other, distance) <= edits
-            || (stems.contains(other) && (withStems || isLongStem(other)))
-            || (withStems && isEditedStem(other, distance));
+        isWholeWord(other)
+            ? isCompletion(WholeWords.spelling(other))
+            : (isCompletion(other)
+                || toTerm(other, distance) <= edits
+                || (stems.contains(other) && (withStems || isLongStem(other)))
+                || (withStems && isEditedStem(other, distance)));
+  }
+
+  private boolean isWholeWord(String other) {
+    return WholeWords.isWord(other) && WholeWords.areIndexed(analysis);
+  }
+
+  private boolean hasStems() {
+    return Tokens.areStems(analysis.analyzer());
+  }
+
+  /** Without whole words in the index, a prefix can only be compared with the stems. */
+  private boolean guessesStems() {
+    return prefix != null && !WholeWords.areIndexed(analysis);
   }
 
   private boolean isLongStem(String stem) {
-    return prefix != null && stem.codePointCount(0, stem.length()) >= LONG_STEM;
+    return guessesStems() && stem.codePointCount(0, stem.length()) >= LONG_STEM;
   }
 
   private boolean isFuzzy() {
@@ -105,7 +131,7 @@ record WordPattern(
    * "wahl" of "wahle", and "whale" of "whale".
    */
   private boolean isEditedStem(String other, EditDistance distance) {
-    if (!hasStems || !isFuzzy()) {
+    if (!hasStems() || !isFuzzy()) {
       return false;
     }
     int length = other.codePointCount(0, other.length());
@@ -131,13 +157,15 @@ record WordPattern(
    * characters, and any other a third. A number or a code has no stem.
    */
   private List<String> stems() {
-    int[] word = (prefix == null ? term : prefix).codePoints().toArray();
-    if (!hasStems || Arrays.stream(word).anyMatch(Character::isDigit)) {
+    int[] word = (prefix != null && guessesStems() ? prefix : term).codePoints().toArray();
+    if (!hasStems()
+        || !(guessesStems() || isFuzzy())
+        || Arrays.stream(word).anyMatch(Character::isDigit)) {
       return List.of();
     }
     int shortest = Math.min((word.length + 1) / 2, Math.max(LONG_STEM, (word.length + 2) / 3));
     // The English stemmer makes "make" of "making", and "studi" of "studying".
-    List<String> lastLetters = prefix == null ? List.of("") : List.of("", "e", "i");
+    List<String> lastLetters = guessesStems() ? List.of("", "e", "i") : List.of("");
     return IntStream.range(Math.max(SHORTEST_STEM, shortest), word.length)
         .mapToObj(length -> new String(word, 0, length))
         .flatMap(beginning -> lastLetters.stream().map(beginning::concat))

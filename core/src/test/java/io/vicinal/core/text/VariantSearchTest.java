@@ -19,15 +19,19 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.TextAnalyzer;
 import io.vicinal.api.TextField;
+import io.vicinal.api.TextNormalization;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.filter.FieldReference;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterParser;
+import io.vicinal.api.internal.rules.TextAnalysis;
 import io.vicinal.core.DatabaseOptions;
 import io.vicinal.core.EmbeddedCollection;
 import io.vicinal.core.EmbeddedDatabase;
+import io.vicinal.core.analysis.Tokens;
+import io.vicinal.core.analysis.Tokens.Token;
 import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;
 import java.io.IOException;
@@ -39,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -80,6 +85,10 @@ class VariantSearchTest {
   }
 
   private EmbeddedCollection create(TextAnalyzer analyzer) {
+    return create(TextField.of("body", analyzer));
+  }
+
+  private EmbeddedCollection create(TextField index) {
     CollectionSchema schema =
         new CollectionSchema(
                 IdType.INT64,
@@ -88,7 +97,7 @@ class VariantSearchTest {
                     new Attribute("shelf", ScalarType.INT64),
                     new Attribute("body", ScalarType.STRING)))
             .withPartitionKey("shelf")
-            .withTextField(TextField.of("body", analyzer));
+            .withTextField(index);
     return database.createCollection(CollectionSpec.of("notes", schema));
   }
 
@@ -238,6 +247,10 @@ class VariantSearchTest {
     "ENGLISH, theories",
     "ENGLISH, making",
     "ENGLISH, studying",
+    "ENGLISH, using",
+    "ENGLISH, relativity",
+    "TURKISH, evlerimizden",
+    "FINNISH, taloissamme",
     "STANDARD, コンピュータ",
     "ENGLISH, conﬁguration",
     "GERMAN, Überführungen",
@@ -295,6 +308,48 @@ class VariantSearchTest {
 
     assertThat(marked(notes, MatchQuery.of(typed).withPrefix()))
         .containsExactlyInAnyOrder(typed, word);
+  }
+
+  @Test
+  void findsExactlyTheWordsThatBeginWithAPrefixOrHaveItsStem() {
+    String[] words =
+        ("related relativity relative rely relied real reality really car cart carting care caring"
+                + " carpet cat catalog using useful usual user plan planning plane plant planet"
+                + " generous general generalization generate university universe unit united")
+            .split(" ");
+    EmbeddedCollection notes = create(TextAnalyzer.ENGLISH, words);
+    notes.flush();
+    notes.upsert(List.of(note(0, words[0])));
+    TextAnalysis english = new TextAnalysis(TextAnalyzer.ENGLISH, TextNormalization.UNICODE);
+    UnaryOperator<String> stem =
+        word -> Tokens.of(english, word).stream().map(Token::term).findAny().orElse(word);
+
+    for (String word : words) {
+      for (int length = 1; length <= word.length(); length++) {
+        String typed = word.substring(0, length);
+        assertThat(marked(notes, MatchQuery.of(typed).withPrefix()))
+            .as(typed)
+            .containsExactlyInAnyOrderElementsOf(
+                Stream.of(words)
+                    .filter(
+                        each ->
+                            each.startsWith(typed)
+                                || stem.apply(each).startsWith(typed)
+                                || stem.apply(each).equals(stem.apply(typed)))
+                    .toList());
+      }
+    }
+  }
+
+  @Test
+  void guessesTheStemOfAPrefixInAnIndexWithoutWholeWords() {
+    EmbeddedCollection notes =
+        create(TextField.of("body", TextAnalyzer.ENGLISH).with(TextNormalization.NONE));
+    notes.upsert(List.of(note(0, "running"), note(1, "making"), note(2, "historical")));
+
+    assertThat(marked(notes, MatchQuery.of("runni").withPrefix())).containsExactly("running");
+    assertThat(marked(notes, MatchQuery.of("maki").withPrefix())).containsExactly("making");
+    assertThat(marked(notes, MatchQuery.of("histori").withPrefix())).containsExactly("historical");
   }
 
   @Test
