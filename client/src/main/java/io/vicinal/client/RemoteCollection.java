@@ -925,6 +925,18 @@ public final class RemoteCollection implements VectorCollection {
         NearestColumns.textQueries(dimension));
   }
 
+  /**
+   * As {@link #nearestFiltered}, for options that rerank without a query. The neighbors of each
+   * vector are scored against the text in the column {@value NearestColumns#MATCH}.
+   */
+  public NeighborStream nearestReranked(SearchOptions options) {
+    options.toRequest(schema(), DenseVector.of());
+    return NeighborStream.open(
+        reading,
+        new NearestDocument(name(), options, read, NearestColumns.FILTER, null),
+        NearestColumns.textQueries(OptionalInt.of(options.vectorField(schema()).dimension())));
+  }
+
   private NeighborStream nearest(NearestDocument command) {
     SearchOptions options = command.search();
     if (options.query(schema()).isPresent()) {

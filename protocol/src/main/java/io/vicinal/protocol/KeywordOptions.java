@@ -82,6 +82,10 @@ public record KeywordOptions(
     if (options.mmr() != null) {
       throw refused("'hybrid' and 'mmr'; expected one of the two");
     }
+    if (options.rerank() != null && options.maxDistance() != null) {
+      throw refused(
+          "'hybrid', 'rerank' and a largest distance; limit the model's score or the two rankings");
+    }
     // The largest distance is a negated score, which the field's metric might refuse.
     float farthest = Objects.requireNonNullElse(options.maxDistance(), Float.MAX_VALUE);
     return options.within(Float.MAX_VALUE).toRequest(schema, DenseVector.of()).within(farthest);

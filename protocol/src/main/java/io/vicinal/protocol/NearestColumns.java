@@ -22,7 +22,8 @@ import org.apache.arrow.vector.types.pojo.Schema;
  *
  * <pre>
  * queries     vector: fixed_size_list or list of float32; a filter: utf8, if the command names its
- *             column; match: utf8, if the command has keywords; other columns are ignored
+ *             column; match: utf8, if the command has keywords, or reranks without a query; other
+ *             columns are ignored
  * neighbours  _query: int32, _rank: int32, _distance: float32, id, the fields projected, any
  *             {@link HighlightColumn} and, where they are grouped, _group: as the attribute, last
  * </pre>

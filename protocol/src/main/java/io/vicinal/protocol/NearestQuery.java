@@ -1,6 +1,7 @@
 package io.vicinal.protocol;
 
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.Rerank;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterParser;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param vector what is looked for; empty in a query that has only a text
  * @param filter a condition in SQL that its neighbours pass beside that of the stream; none if null
- * @param text what is matched, in a stream with {@link KeywordOptions}; nothing if null
+ * @param text what is matched, in a stream with {@link KeywordOptions}, and what the neighbors are
+ *     reranked against; nothing if null
  */
 public record NearestQuery(DenseVector vector, @Nullable String filter, @Nullable String text) {
   /** A query without a text. */
@@ -33,6 +35,19 @@ public record NearestQuery(DenseVector vector, @Nullable String filter, @Nullabl
           byFilter
               .computeIfAbsent(Optional.ofNullable(query.filter()), sql -> query.narrow(request))
               .withQuery(query.vector()));
+    }
+    return requests;
+  }
+
+  /** As {@link #requests}, with each query's text as the query of the reranking. */
+  public static List<SearchRequest> reranked(SearchRequest request, List<NearestQuery> queries) {
+    Rerank stage = request.selection().rerank().orElseThrow();
+    List<SearchRequest> requests = new ArrayList<>(requests(request, queries));
+    for (int i = 0; i < requests.size(); i++) {
+      String text = queries.get(i).text();
+      if (text != null) {
+        requests.set(i, requests.get(i).rerank(stage.withQuery(text)));
+      }
     }
     return requests;
   }

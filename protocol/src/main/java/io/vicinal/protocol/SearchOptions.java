@@ -147,6 +147,20 @@ public record SearchOptions(
 
   /** These options for neighbours that are no farther than a distance. */
   public SearchOptions within(float distance) {
+    return selecting(distance, rerank);
+  }
+
+  /** These options with a model that chooses among the best neighbors. */
+  public SearchOptions rerankedBy(RerankDocument stage) {
+    return selecting(maxDistance, stage);
+  }
+
+  /** Whether each query of a stream brings the text that its neighbors are scored against. */
+  public boolean reranksByQueries() {
+    return rerank != null && rerank.query() == null;
+  }
+
+  private SearchOptions selecting(@Nullable Float distance, @Nullable RerankDocument stage) {
     return new SearchOptions(
         field,
         k,
@@ -169,7 +183,7 @@ public record SearchOptions(
         prefix,
         fuzzy,
         highlight,
-        rerank);
+        stage);
   }
 
   /** These options with the width of the index search. */

@@ -2,6 +2,7 @@ package io.vicinal.protocol.search;
 
 import io.vicinal.api.Rerank;
 import io.vicinal.protocol.json.Required;
+import java.io.Serializable;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,9 @@ public record RerankDocument(
     String field,
     @Nullable String query,
     @Nullable Integer candidates,
-    @Nullable Float minScore) {
+    @Nullable Float minScore)
+    implements Serializable {
+  private static final long serialVersionUID = 1L;
 
   /** Refuses a document without a model or a field. */
   public RerankDocument {
@@ -34,6 +37,11 @@ public record RerankDocument(
         rerank.query().orElse(null),
         rerank.candidates(),
         rerank.minScore().orElse(null));
+  }
+
+  /** This document for a column of another name. */
+  public RerankDocument in(String column) {
+    return new RerankDocument(model, column, query, candidates, minScore);
   }
 
   /** The value, which refuses what is outside its range. */

@@ -234,10 +234,14 @@ public final class NearestStream {
   }
 
   private List<SearchResult> search(List<NearestQuery> some) {
-    return keywords == null
-        ? collection.searchAll(NearestQuery.requests(template, some))
-        : keywords.search(
-            collection.schema(), template, some, collection::searchAll, collection::searchFused);
+    if (keywords != null) {
+      return keywords.search(
+          collection.schema(), template, some, collection::searchAll, collection::searchFused);
+    }
+    return collection.searchAll(
+        options.reranksByQueries()
+            ? NearestQuery.reranked(template, some)
+            : NearestQuery.requests(template, some));
   }
 
   /** A message has one result at least: all neighbours of a query are in one message. */

@@ -54,6 +54,11 @@ final class QueryColumns {
                 ArrowSchemas.column(name, ScalarType.STRING),
                 owner);
     String filterColumn = command.filterColumn();
+    // Without the column, the reranking itself says that it lacks a query.
+    boolean hasTexts =
+        command.keywords() != null
+            || (command.search().reranksByQueries()
+                && batch.getVector(NearestColumns.MATCH) != null);
     try (FieldVector vectors =
             field == null
                 ? null
@@ -61,8 +66,7 @@ final class QueryColumns {
                     find(batch, List.of(NearestColumns.VECTOR, field.name()), "the query vectors"),
                     ArrowSchemas.vector(field),
                     owner);
-        FieldVector texts =
-            command.keywords() == null ? null : strings.apply(NearestColumns.MATCH, "their texts");
+        FieldVector texts = hasTexts ? strings.apply(NearestColumns.MATCH, "their texts") : null;
         FieldVector filters =
             filterColumn == null ? null : strings.apply(filterColumn, "their filters")) {
       for (int row = 0; row < batch.getRowCount(); row++) {
@@ -70,7 +74,7 @@ final class QueryColumns {
         if (field != null && vectors != null && !vectors.isNull(row)) {
           query = ColumnValues.readVector(vectors, row);
           field.check(query, owner.apply(row));
-        } else if (texts == null) {
+        } else if (command.keywords() == null) {
           throw new VicinalException(
               ErrorCode.INVALID_VECTOR, owner.apply(row) + " is null; expected a vector");
         }
