@@ -29,6 +29,9 @@ record Choice(JoinStrategy strategy, String reason, boolean hinted, String forec
 
   /** The strategy that a hint asks for if it can run the join, or else the cheapest. */
   static Choice of(NearestJoin join, IndexAccess access, JoinCosts costs, int tasks) {
+    if (join.parts().spec().rerank() != null) {
+      return ofReranking(join, access);
+    }
     if (join.parts().spec().keywords() != null) {
       return ofTexts(join, access);
     }
@@ -73,12 +76,30 @@ record Choice(JoinStrategy strategy, String reason, boolean hinted, String forec
                 .filter(strategy -> !strategy.isPartitioned())
                 .findFirst()
                 .orElseThrow();
+    return only(whole, join, "keywords need the whole index");
+  }
+
+  private static Choice ofReranking(NearestJoin join, IndexAccess access) {
+    if (access instanceof IndexAccess.Open open && open.index() instanceof CollectionIndex) {
+      return only(JoinStrategy.PROBE, join, "the nodes have the reranking model");
+    }
+    String reason =
+        access instanceof IndexAccess.Closed closed ? closed.reason() : "no node has the targets";
+    throw new VicinalException(
+        ErrorCode.INVALID_ARGUMENT,
+        ("Cannot rerank: %s. The model runs on the nodes, so search an uncached collection by a"
+                + " condition that its index can evaluate. To rerank other rows on the executors,"
+                + " use match_entities")
+            .formatted(Printable.of(reason)));
+  }
+
+  private static Choice only(JoinStrategy possible, NearestJoin join, String reason) {
     String unused =
         join.hint()
-            .filter(hinted -> hinted != whole)
+            .filter(hinted -> hinted != possible)
             .map(hinted -> "the hint " + hinted.hint() + " does not apply; ")
             .orElse("");
-    return new Choice(whole, unused + "keywords need the whole index");
+    return new Choice(possible, unused + reason);
   }
 
   private static Choice cheapest(NearestJoin join, IndexAccess access, JoinCosts costs, int tasks) {

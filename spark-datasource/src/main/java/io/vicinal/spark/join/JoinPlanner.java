@@ -63,7 +63,7 @@ final class JoinPlanner {
   /** Has the executors search a shared collection's segments, where that is worth it. */
   private static IndexAccess sparingNodes(
       IndexAccess.Open open, NearestJoin join, JoinCosts costs) {
-    if (!(open.index() instanceof CollectionIndex nodes)) {
+    if (!(open.index() instanceof CollectionIndex nodes) || open.parts().spec().rerank() != null) {
       return open;
     }
     return nodes

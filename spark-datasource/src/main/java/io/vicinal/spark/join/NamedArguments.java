@@ -51,6 +51,10 @@ public final class NamedArguments {
     }
   }
 
+  boolean has(String name) {
+    return given.containsKey(name);
+  }
+
   /** An argument that has to be there. */
   Expression require(String name) {
     Expression value = given.get(name);

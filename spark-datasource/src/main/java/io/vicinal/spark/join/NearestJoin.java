@@ -71,7 +71,7 @@ public final class NearestJoin extends LogicalNode {
   /**
    * A join that brings all columns of the targets. The two sides have no column in common.
    *
-   * @param compared the vectors, the texts, or both in this order
+   * @param compared the vectors, the texts, or both in this order; then any texts to rerank by
    * @param condition what a target has to meet to count as a neighbour, over both sides
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if no join can evaluate that
    */
@@ -109,8 +109,8 @@ public final class NearestJoin extends LogicalNode {
             NamedExpression.newExprId(),
             Seqs.of());
     List<Expression> operands = new ArrayList<>(List.of(compared.get(0).query(), vector, perQuery));
-    if (spec.isHybrid()) {
-      operands.addAll(List.of(compared.get(1).query(), compared.get(1).target()));
+    for (Comparison texts : compared.subList(1, compared.size())) {
+      operands.addAll(List.of(texts.query(), texts.target()));
     }
     JoinParts parts =
         new JoinParts(

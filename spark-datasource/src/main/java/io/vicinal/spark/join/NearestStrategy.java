@@ -38,7 +38,7 @@ public final class NearestStrategy extends SparkStrategy {
       return Seqs.of();
     }
     boolean matchesNothing =
-        join.parts().spec().keywords() != null
+        join.parts().spec().hasTexts()
             && join.targets() instanceof LocalRelation targets
             && targets.data().isEmpty();
     return Seqs.of(

@@ -59,7 +59,7 @@ public final class PushIntoJoin extends Rule<LogicalPlan> {
     if (plan instanceof NearestJoin join) {
       List<Attribute> fewer = join.parts().brought().stream().filter(used::contains).toList();
       boolean isUnused =
-          join.parts().spec().keywords() == null
+          !join.parts().spec().hasTexts()
               && join.parts().query() instanceof Attribute vector
               && !used.contains(vector);
       QueryVector column = isUnused ? QueryVector.PRUNED : QueryVector.KEPT;

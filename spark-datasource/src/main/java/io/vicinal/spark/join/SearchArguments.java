@@ -3,10 +3,12 @@ package io.vicinal.spark.join;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.MatchQuery;
 import io.vicinal.api.Metric;
+import io.vicinal.api.Selection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.KeywordOptions;
 import io.vicinal.protocol.search.FusedDocument.FusionName;
 import io.vicinal.protocol.search.FusionOptions;
+import io.vicinal.protocol.search.RerankDocument;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.StoredTypes;
 import io.vicinal.spark.functions.VectorType;
@@ -49,7 +51,6 @@ final class SearchArguments {
   }
 
   LogicalPlan plan() {
-
     // A view's own columns may be in the query, too.
     LogicalPlan table = Plans.renewed(session.table(arguments.requireText("table")));
     List<Expression> queries = new ArrayList<>();
@@ -64,6 +65,15 @@ final class SearchArguments {
       searched.add(textColumn(table));
       queries.add(queryText());
       spec = spec.matching(keywords());
+    }
+    Optional<String> model = arguments.text("rerank_model");
+    if (model.isPresent()) {
+      Attribute column = rerankedColumn(table, searched.get(searched.size() - 1));
+      searched.add(column);
+      queries.add(queryText());
+      spec = spec.rerankedBy(rerank(model.get(), column, spec));
+    } else {
+      refuseSettingsOfReranking();
     }
 
     List<Attribute> output = new ArrayList<>();
@@ -109,6 +119,54 @@ final class SearchArguments {
               + " 'text.COLUMN.analyzer'");
     }
     return chosen.get(0);
+  }
+
+  /** Unless the call names a column, the model reads the one that keywords are matched in. */
+  private Attribute rerankedColumn(LogicalPlan table, Attribute matched) {
+    if (function != SearchFunction.VECTOR_SEARCH && !arguments.has("rerank_column")) {
+      return matched;
+    }
+    String name = arguments.requireText("rerank_column");
+    List<Attribute> texts =
+        Seqs.toList(table.output()).stream()
+            .filter(column -> StoredTypes.isText(column.dataType()))
+            .toList();
+    return ColumnNames.find(table.schema(), name)
+        .flatMap(found -> texts.stream().filter(each -> each.name().equals(found.name())).findAny())
+        .orElseThrow(
+            () ->
+                arguments.invalid(
+                    "rerank_column",
+                    "is '%s'; expected one of the table's string columns, %s"
+                        .formatted(name, texts.stream().map(Attribute::name).toList())));
+  }
+
+  private RerankDocument rerank(String model, Attribute column, NearestSpec spec) {
+    if (spec.isHybrid() && spec.hasMaxDistance()) {
+      throw arguments.invalid(
+          "max_distance",
+          "is given with 'rerank_model'; expected 'rerank_min_score', 'text_max_distance' or"
+              + " 'vector_max_distance'");
+    }
+    RerankDocument stage =
+        new RerankDocument(
+            model,
+            column.name(),
+            null,
+            arguments.integer("rerank_candidates").orElse(null),
+            arguments.number("rerank_min_score").map(Double::floatValue).orElse(null));
+    Selection unused = Selection.nearest(spec.k()).rerankedBy(stage.toRerank());
+    return stage;
+  }
+
+  private void refuseSettingsOfReranking() {
+    for (String name :
+        List.of("rerank_column", "rerank_candidates", "rerank_min_score", "query_text")) {
+      boolean isMatched = name.equals("query_text") && function != SearchFunction.VECTOR_SEARCH;
+      if (arguments.has(name) && !isMatched) {
+        throw arguments.invalid(name, "is given without 'rerank_model'; expected both or neither");
+      }
+    }
   }
 
   private KeywordOptions keywords() {

@@ -10,7 +10,7 @@ public enum SearchFunction {
   /** By the distance of vectors. */
   VECTOR_SEARCH(
       "table query_vector num_results vector_column filter max_distance distance_type exact ef"
-          + " recall_target"),
+          + " recall_target query_text"),
   /** By BM25. */
   KEYWORD_SEARCH(
       "table query_text num_results text_column filter max_distance operator prefix fuzzy"),
@@ -20,10 +20,14 @@ public enum SearchFunction {
           + " operator fusion text_weight vector_weight candidates rrf_constant exact ef"
           + " recall_target text_max_distance vector_max_distance prefix fuzzy");
 
+  /** The last parameters of every function. */
+  private static final String RERANKING =
+      " rerank_model rerank_column rerank_candidates rerank_min_score";
+
   private final String parameters;
 
   SearchFunction(String parameters) {
-    this.parameters = parameters;
+    this.parameters = parameters + RERANKING;
   }
 
   /** As SQL calls it. */

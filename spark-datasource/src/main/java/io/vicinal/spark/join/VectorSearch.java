@@ -44,7 +44,7 @@ public final class VectorSearch extends LogicalNode {
   /**
    * A call; public for Spark's copies.
    *
-   * @param queries the vector, the text, or both in this order
+   * @param queries the vector, the text, or both in this order; then any text to rerank by
    * @param output a column for each of the table, then the distance
    */
   public VectorSearch(Seq<Expression> queries, Seq<Attribute> output, Request request) {

@@ -17,7 +17,8 @@ import scala.collection.immutable.Seq;
  * and in tasks. The expressions are in two sequences, where Spark's rules find and rewrite them.
  *
  * @param operands the {@link #query}, the {@link #target} and the {@link #condition}; in a hybrid
- *     join then the {@link #queryText} and the {@link #targetText}
+ *     join then the {@link #queryText} and the {@link #targetText}; in a reranked join then the
+ *     query's text and the {@link #rerankedText}
  * @param neighbor the columns of a neighbour: its {@link #distance}, then some of the target side
  * @param spec what is wanted
  */
@@ -40,14 +41,19 @@ public record JoinParts(Seq<Expression> operands, Seq<Attribute> neighbor, Neare
     return operands.apply(2);
   }
 
-  /** The text of a query in a keyword or hybrid join. */
+  /** The text of a query in a keyword, hybrid or reranked join. */
   public Expression queryText() {
-    return spec.isHybrid() ? operands.apply(3) : query();
+    return operands.size() > 3 ? operands.apply(3) : query();
   }
 
   /** The text of a target in a keyword or hybrid join. */
   public Expression targetText() {
     return spec.isHybrid() ? operands.apply(4) : target();
+  }
+
+  /** The text of a target that the model of a reranked join reads. */
+  public Expression rerankedText() {
+    return operands.last();
   }
 
   /** The column of the distance. */
@@ -73,8 +79,8 @@ public record JoinParts(Seq<Expression> operands, Seq<Attribute> neighbor, Neare
                 query(),
                 VectorConversions.strip(change.apply(target())),
                 change.apply(condition())));
-    if (spec.isHybrid()) {
-      changed.addAll(List.of(queryText(), change.apply(targetText())));
+    for (int pair = changed.size(); pair < operands.size(); pair += 2) {
+      changed.addAll(List.of(operands.apply(pair), change.apply(operands.apply(pair + 1))));
     }
     return new JoinParts(Seqs.of(changed), neighbor, spec);
   }

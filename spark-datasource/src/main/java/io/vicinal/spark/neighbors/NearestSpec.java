@@ -8,6 +8,7 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.KeywordOptions;
 import io.vicinal.protocol.json.Json;
+import io.vicinal.protocol.search.RerankDocument;
 import java.io.Serializable;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxDistance how far a neighbour may be; infinity for any distance
  * @param output what the joined rows have of the queries
  * @param keywords how texts are matched, without the field; null if only vectors are compared
+ * @param rerank how the nodes rerank the neighbors against each query's text; null if they do not
  */
 public record NearestSpec(
     Metric metric,
@@ -30,7 +32,8 @@ public record NearestSpec(
     Effort effort,
     float maxDistance,
     Output output,
-    @Nullable KeywordOptions keywords)
+    @Nullable KeywordOptions keywords,
+    @Nullable RerankDocument rerank)
     implements Serializable {
   /** The one nearest by the euclidean distance, approximately, in an inner join. */
   public static final NearestSpec NEAREST =
@@ -41,6 +44,7 @@ public record NearestSpec(
           new Effort(null, null),
           Float.POSITIVE_INFINITY,
           new Output(false, QueryVector.KEPT),
+          null,
           null);
 
   private static final long serialVersionUID = 1L;
@@ -112,56 +116,76 @@ public record NearestSpec(
 
   /** By another metric. */
   public NearestSpec by(Metric other) {
-    return new NearestSpec(other, k, mode, effort, maxDistance, output, keywords);
+    return new NearestSpec(other, k, mode, effort, maxDistance, output, keywords, rerank);
   }
 
   /** For another number of neighbours. */
   public NearestSpec withK(int neighbors) {
-    return new NearestSpec(metric, neighbors, mode, effort, maxDistance, output, keywords);
+    return new NearestSpec(metric, neighbors, mode, effort, maxDistance, output, keywords, rerank);
   }
 
   /** For the true neighbours. */
   public NearestSpec exact() {
-    return new NearestSpec(metric, k, SearchMode.EXACT, effort, maxDistance, output, keywords);
+    return new NearestSpec(
+        metric, k, SearchMode.EXACT, effort, maxDistance, output, keywords, rerank);
   }
 
   /** With an {@code ef} in place of a recall target. */
   public NearestSpec withEf(int ef) {
-    return new NearestSpec(metric, k, mode, new Effort(ef, null), maxDistance, output, keywords);
+    return new NearestSpec(
+        metric, k, mode, new Effort(ef, null), maxDistance, output, keywords, rerank);
   }
 
   /** With a recall target in place of an {@code ef}; 1 is {@link #exact}. */
   public NearestSpec withRecallTarget(double recall) {
     return recall == 1
         ? exact()
-        : new NearestSpec(metric, k, mode, new Effort(null, recall), maxDistance, output, keywords);
+        : new NearestSpec(
+            metric, k, mode, new Effort(null, recall), maxDistance, output, keywords, rerank);
   }
 
   /** For neighbours that are no farther than a distance. */
   public NearestSpec within(float distance) {
-    return new NearestSpec(metric, k, mode, effort, distance, output, keywords);
+    return new NearestSpec(metric, k, mode, effort, distance, output, keywords, rerank);
   }
 
   /** Keeping the queries without neighbours. */
   public NearestSpec leftOuter() {
     return new NearestSpec(
-        metric, k, mode, effort, maxDistance, new Output(true, output.queryVector), keywords);
+        metric,
+        k,
+        mode,
+        effort,
+        maxDistance,
+        new Output(true, output.queryVector),
+        keywords,
+        rerank);
   }
 
   /** By texts, alone or fused with vectors. */
   public NearestSpec matching(KeywordOptions options) {
-    return new NearestSpec(metric, k, mode, effort, maxDistance, output, options);
+    return new NearestSpec(metric, k, mode, effort, maxDistance, output, options, rerank);
+  }
+
+  /** With a model on the nodes that chooses among the best neighbors. */
+  public NearestSpec rerankedBy(RerankDocument stage) {
+    return new NearestSpec(metric, k, mode, effort, maxDistance, output, keywords, stage);
   }
 
   /** Returns this join with or without the column of the query's vector. */
   public NearestSpec with(QueryVector column) {
     return new NearestSpec(
-        metric, k, mode, effort, maxDistance, new Output(outer(), column), keywords);
+        metric, k, mode, effort, maxDistance, new Output(outer(), column), keywords, rerank);
   }
 
   /** Whether both sides have vectors, as in all but a keyword join. */
   public boolean hasVectors() {
     return keywords == null || isHybrid();
+  }
+
+  /** Whether the queries have texts. Only an index can run such a join. */
+  public boolean hasTexts() {
+    return keywords != null || rerank != null;
   }
 
   /** Whether both sides have vectors and texts. */
@@ -185,7 +209,8 @@ public record NearestSpec(
         + ranking()
         + (hasMaxDistance() ? " up to " + maxDistance : "")
         + (ef() == null ? "" : ", ef = " + ef())
-        + (recallTarget() == null ? "" : ", recall target " + recallTarget());
+        + (recallTarget() == null ? "" : ", recall target " + recallTarget())
+        + (rerank == null ? "" : ", reranked " + Json.writeString(rerank));
   }
 
   private String ranking() {

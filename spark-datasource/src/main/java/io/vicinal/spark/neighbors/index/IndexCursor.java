@@ -60,7 +60,7 @@ final class IndexCursor implements NeighborCursor {
         spec.hasVectors()
             ? new RowVectors(parts.query(), task.queries(), spec.metric(), "query")
             : null;
-    this.texts = spec.keywords() == null ? null : new RowTexts(parts.queryText(), task.queries());
+    this.texts = spec.hasTexts() ? new RowTexts(parts.queryText(), task.queries()) : null;
     this.queries = new QueryBatches(rows, channel, this::request, settings.batchRows());
     channel.begin(options, spec.keywords(), conditions);
   }
@@ -68,7 +68,9 @@ final class IndexCursor implements NeighborCursor {
   private @Nullable NearestQuery request(InternalRow row) {
     float[] vector = vectors == null ? null : vectors.of(row, dimension);
     String text = texts == null ? null : texts.of(row);
-    if (vector == null && text == null) {
+    NearestSpec spec = parts.spec();
+    boolean isSearchable = vector != null || (text != null && spec.keywords() != null);
+    if (!isSearchable || (text == null && spec.rerank() != null)) {
       return null;
     }
     return conditions.request(

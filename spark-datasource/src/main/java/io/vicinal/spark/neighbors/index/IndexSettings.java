@@ -38,6 +38,9 @@ public record IndexSettings(
     if (spec.hasMaxDistance()) {
       options = options.within(spec.maxDistance());
     }
+    if (spec.rerank() != null) {
+      options = options.rerankedBy(spec.rerank());
+    }
     return filter == null ? options : options.where(filter);
   }
 }

@@ -62,6 +62,8 @@ final class NodeChannel implements SearchChannel {
     field = options.field();
     if (keywords != null) {
       opening = () -> collection.nearestMatching(options, keywords);
+    } else if (options.reranksByQueries()) {
+      opening = () -> collection.nearestReranked(options);
     } else if (conditions.hasFilters()) {
       opening = () -> collection.nearestFiltered(options);
     } else {

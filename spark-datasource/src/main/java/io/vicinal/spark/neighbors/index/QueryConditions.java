@@ -45,7 +45,8 @@ import scala.collection.immutable.Seq;
  *
  * <p>{@code key <> …} is kept out of the filter. It passes all records but one, so it is cheaper to
  * ask for one neighbour more than to evaluate a filter that no two queries share. A hybrid join
- * does filter by it, since the excluded record would change the fused scores of the others.
+ * does filter by it, since the excluded record would change the fused scores of the others. So does
+ * a reranked join, in which that record would take the place of a candidate.
  */
 public final class QueryConditions {
   /** Characters of a condition or of a value in an error. */
@@ -78,7 +79,7 @@ public final class QueryConditions {
     List<Expression> others = new ArrayList<>();
     for (Expression part : Conjunctions.split(join.condition())) {
       excludedId(part, side, schema.key())
-          .filter(id -> !join.spec().isHybrid())
+          .filter(id -> !join.spec().isHybrid() && join.spec().rerank() == null)
           .ifPresentOrElse(exclusions::add, () -> others.add(part));
     }
     return new QueryConditions(side, exclusions, Conjunctions.join(others), schema);
@@ -92,7 +93,7 @@ public final class QueryConditions {
     return template
         .obstacle()
         .map(part -> part.sql() + " for each query")
-        .or(() -> template.gap().filter(any -> spec.keywords() == null))
+        .or(() -> template.gap().filter(any -> !spec.hasTexts()))
         .map(part -> "the store cannot evaluate " + part);
   }
 
