@@ -39,17 +39,17 @@ import java.util.TreeMap;
 public final class TestNode implements AutoCloseable {
   private final Path directory;
   private final Optional<TestCertificate> identity;
-  private final Optional<Path> store;
+  private final Map<String, String> extras;
   private Optional<String> key = Optional.empty();
   private Node node;
   private RemoteDatabase database;
 
   private TestNode(Path directory, Optional<TestCertificate> identity) {
-    this(directory, identity, Optional.empty());
+    this(directory, identity, Map.of());
   }
 
-  private TestNode(Path directory, Optional<TestCertificate> identity, Optional<Path> store) {
-    this.store = store;
+  private TestNode(Path directory, Optional<TestCertificate> identity, Map<String, String> extras) {
+    this.extras = extras;
     this.directory = directory;
     this.identity = identity;
     this.node = serve(TestPorts.reserve());
@@ -62,7 +62,13 @@ public final class TestNode implements AutoCloseable {
 
   /** One with a store for shared collections, which publishes versions only on request. */
   static TestNode sharing(Path directory, Path store) {
-    return new TestNode(directory, Optional.empty(), Optional.of(store));
+    return start(
+        directory, Map.of("shared.location", "file:" + store, "shared.version-interval", "24h"));
+  }
+
+  /** One with some settings. */
+  public static TestNode start(Path directory, Map<String, String> settings) {
+    return new TestNode(directory, Optional.empty(), settings);
   }
 
   void promote(String collection) throws IOException, InterruptedException {
@@ -204,21 +210,12 @@ public final class TestNode implements AutoCloseable {
   }
 
   private Node serve(int port) {
-    if (store.isPresent()) {
-      Map<String, String> options =
-          Map.of(
-              "data.directory",
-              "" + directory,
-              "rest.port",
-              "0",
-              "flight.port",
-              "" + port,
-              "search.warm-up",
-              "0s",
-              "shared.location",
-              "file:" + store.get(),
-              "shared.version-interval",
-              "24h");
+    if (!extras.isEmpty()) {
+      Map<String, String> options = new TreeMap<>(extras);
+      options.put("data.directory", "" + directory);
+      options.put("rest.port", "0");
+      options.put("flight.port", "" + port);
+      options.put("search.warm-up", "0s");
       List<Setting> settings = new ArrayList<>();
       options.forEach((key, value) -> settings.add(new Setting(key, value, "the test")));
       return Node.start(NodeConfiguration.of(Settings.of(settings)));

@@ -108,10 +108,9 @@ final class NeighborLookup implements Lookup<SearchArguments, NeighborLookup.Sea
   }
 
   private boolean searchesVectors() {
-    return texts == null || texts.isHybrid();
+    return texts == null || texts.searchesVectors();
   }
 
-  /** A row that lacks its text or its vector is ranked by the other alone. */
   @Override
   public Optional<Search> request(SearchArguments row) {
     if (row.values().stream().anyMatch(Objects::isNull)) {
@@ -120,7 +119,7 @@ final class NeighborLookup implements Lookup<SearchArguments, NeighborLookup.Sea
     try {
       String text = TextSearch.checked(row.text());
       ArrayData components = row.vector();
-      if (text == null && components == null) {
+      if (texts == null ? components == null : !texts.accepts(text, components)) {
         return Optional.empty();
       }
       DenseVector vector = components == null ? DenseVector.of() : vector(components);
@@ -197,7 +196,7 @@ final class NeighborLookup implements Lookup<SearchArguments, NeighborLookup.Sea
       }
       // Throws if the fault is not the text's, so that no row would find anything.
       List<List<Neighbor>> unused =
-          search.apply(List.of(new NearestQuery(DenseVector.of(), null, "a")));
+          search.apply(List.of(new NearestQuery(queries.get(0).vector(), null, "a")));
       skip(e);
       return List.of(List.of());
     }

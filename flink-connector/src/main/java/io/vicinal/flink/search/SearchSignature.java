@@ -162,9 +162,11 @@ final class SearchSignature {
   static LookupExecutor<SearchArguments, ?> executor(
       Map<String, String> map, QueryShape shape, RowReader rows, @Nullable String apiKey) {
     SearchConfig config =
-        SearchConfig.of(map, Stream.concat(KEYS.stream(), TextKeys.ALL.stream()).toList());
+        SearchConfig.of(
+            map, Stream.of(KEYS, TextKeys.ALL, RerankKeys.ALL).flatMap(List::stream).toList());
     TextSearch texts = TextKeys.read(map, shape, map.containsKey(FIELD)).orElse(null);
-    String field = required(map, texts == null || texts.isHybrid() ? FIELD : TextKeys.FIELD.key());
+    String field =
+        required(map, texts == null || texts.searchesVectors() ? FIELD : TextKeys.FIELD.key());
     try {
       Target target = Target.of(required(map, URI), apiKey, required(map, COLLECTION), null);
       return NeighborLookup.of(new JoinedTable(target, rows, null), field, texts, config);

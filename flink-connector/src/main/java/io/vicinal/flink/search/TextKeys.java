@@ -5,6 +5,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.KeywordOptions;
 import io.vicinal.protocol.search.FusedDocument.FusionName;
 import io.vicinal.protocol.search.FusionOptions;
+import io.vicinal.protocol.search.RerankDocument;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,9 +67,14 @@ final class TextKeys {
    */
   static Optional<TextSearch> read(
       Map<String, String> map, QueryShape shape, boolean hasVectorField) {
+    RerankDocument rerank = RerankKeys.read(map, shape).orElse(null);
     if (shape == QueryShape.VECTOR) {
       refuseAny(map, ALL, "a search without a text; pass the text before the vector");
       return Optional.empty();
+    }
+    if (rerank != null && !map.containsKey(FIELD.key())) {
+      refuseAny(map, ALL, "a search without 'text-field'; name the column to match the text in");
+      return Optional.of(new TextSearch(null, rerank, shape == QueryShape.TEXT));
     }
     if (!map.containsKey(FIELD.key())) {
       throw new ValidationException(
@@ -88,7 +94,7 @@ final class TextKeys {
               keys.get(PREFIX),
               keys.get(FUZZY),
               hybrid ? fusion(keys) : null);
-      return Optional.of(new TextSearch(keywords, hybrid && shape == QueryShape.TEXT));
+      return Optional.of(new TextSearch(keywords, rerank, hybrid && shape == QueryShape.TEXT));
     } catch (VicinalException | IllegalArgumentException e) {
       throw new ValidationException("in the map of a search: " + e.getMessage(), e);
     }
@@ -105,7 +111,7 @@ final class TextKeys {
         keys.get(VECTOR_MAX_DISTANCE));
   }
 
-  private static void refuseAny(Map<String, String> map, List<String> keys, String search) {
+  static void refuseAny(Map<String, String> map, List<String> keys, String search) {
     List<String> given = keys.stream().filter(map::containsKey).toList();
     if (!given.isEmpty()) {
       throw new ValidationException("the keys %s in the map of %s".formatted(given, search));

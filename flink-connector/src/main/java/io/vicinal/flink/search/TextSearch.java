@@ -19,31 +19,46 @@ import io.vicinal.protocol.NearestColumns;
 import io.vicinal.protocol.NearestQuery;
 import io.vicinal.protocol.SearchOptions;
 import io.vicinal.protocol.records.ResponseColumns;
+import io.vicinal.protocol.search.RerankDocument;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.flink.table.data.ArrayData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the keyword or hybrid searches of a batch of rows, over one stream.
+ * Runs the searches of a batch of rows that have texts, over one stream.
  *
+ * @param keywords null for a vector search, whose text is only the query of its reranking
+ * @param rerank null if the node does not rerank
  * @param embeds whether the node computes each query's vector from its text
  */
-record TextSearch(KeywordOptions keywords, boolean embeds) implements Serializable {
-  boolean isHybrid() {
-    return keywords.hybrid() != null;
+record TextSearch(
+    @Nullable KeywordOptions keywords, @Nullable RerankDocument rerank, boolean embeds)
+    implements Serializable {
+  boolean searchesVectors() {
+    return keywords == null || keywords.hybrid() != null;
+  }
+
+  /** Whether a row can have neighbors. A hybrid search needs only its text or its vector. */
+  boolean accepts(@Nullable String text, @Nullable ArrayData vector) {
+    return text == null
+        ? vector != null && rerank == null
+        : vector != null || embeds || keywords != null;
   }
 
   /** Refuses a collection without the text index, or without a model that the node needs. */
   void check(CollectionSchema schema, SearchRequest request) {
-    SearchRequest unused = keywords.template(SearchOptions.of(request), schema);
+    if (keywords != null) {
+      SearchRequest unused = keywords.template(options(request), schema);
+    }
     if (embeds && EmbeddingModel.nameIn(schema, request.vectorField()).isEmpty()) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          ("Cannot embed the texts of a hybrid search: vector field '%s' names no model. Pass a"
+          ("Cannot embed the texts of a search: vector field '%s' names no model. Pass a"
                   + " vector after the text, or leave out 'field' to search by keywords alone")
               .formatted(request.vectorField()));
     }
@@ -58,11 +73,14 @@ record TextSearch(KeywordOptions keywords, boolean embeds) implements Serializab
   List<List<Neighbor>> run(
       RemoteCollection collection, SearchRequest request, List<NearestQuery> queries) {
     List<NearestQuery> sent = embeds ? embedded(collection, request, queries) : queries;
-    SearchOptions options = SearchOptions.of(request);
+    SearchOptions options = options(request);
     RecordBatches records = RecordBatches.of(collection.schema(), request.projection());
     List<List<Neighbor>> found = new ArrayList<>();
     sent.forEach(query -> found.add(new ArrayList<>()));
-    try (NeighborStream stream = collection.nearestMatching(options, keywords);
+    try (NeighborStream stream =
+            keywords == null
+                ? collection.nearestReranked(options)
+                : collection.nearestMatching(options, keywords);
         VectorSchemaRoot batch =
             VectorSchemaRoot.create(stream.querySchema(), collection.allocator())) {
       write(sent, batch);
@@ -80,6 +98,11 @@ record TextSearch(KeywordOptions keywords, boolean embeds) implements Serializab
       }
     }
     return found;
+  }
+
+  private SearchOptions options(SearchRequest request) {
+    SearchOptions options = SearchOptions.of(request);
+    return rerank == null ? options : options.rerankedBy(rerank);
   }
 
   private static List<NearestQuery> embedded(

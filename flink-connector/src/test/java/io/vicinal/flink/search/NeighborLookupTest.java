@@ -203,6 +203,7 @@ final class NeighborLookupTest {
             .filter(option -> option.key().startsWith("lookup."))
             .forEach(option -> assertThat(page).contains("| `" + option.key() + "`"));
     TextKeys.ALL.forEach(key -> assertThat(page).contains("| `" + key + "`"));
+    RerankKeys.ALL.forEach(key -> assertThat(page).contains("| `" + key + "`"));
     SearchSignature.KEYS.forEach(key -> assertThat(page).contains("'" + key + "', '"));
   }
 }

@@ -30,6 +30,8 @@ import io.vicinal.embedding.SentenceEmbedder;
 import io.vicinal.flink.SmallCluster;
 import io.vicinal.flink.TestNode;
 import io.vicinal.flink.compat.FlinkRelease;
+import io.vicinal.testkit.MockEndpoint;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -68,13 +70,16 @@ final class TextJoinsTest {
           "How to bake bread",
           "Orcas and dolphins");
 
+  private static MockEndpoint endpoint;
   private static TestNode node;
   private static VectorCollection articles;
   private TableEnvironment sql;
 
   @BeforeAll
-  static void start(@TempDir Path directory) {
-    node = TestNode.start(directory);
+  static void start(@TempDir Path directory) throws IOException {
+    endpoint = MockEndpoint.start();
+    Path models = endpoint.rerankerFolder(directory.resolve("models/lengths")).getParent();
+    node = TestNode.start(directory.resolve("node"), Map.of("reranking.models", "" + models));
     CollectionSchema schema =
         new CollectionSchema(
             IdType.STRING,
@@ -107,6 +112,7 @@ final class TextJoinsTest {
   @AfterAll
   static void stop() {
     node.close();
+    endpoint.close();
   }
 
   @BeforeEach
@@ -218,6 +224,36 @@ final class TextJoinsTest {
         .contains("1 a4");
   }
 
+  /**
+   * The model prefers the texts that are as long as the query. The queries have 17, 6 and 3
+   * characters, and the articles 20, 28, 17, 17 and 18.
+   */
+  @Test
+  void reranksByTheTextOfEachRow() {
+    String words = "'text-field': 'body'";
+    String vectors = "'rerank-field': 'body', 'field': ";
+
+    assertThat(reranked(words, "q.words, 1")).containsExactly("0 a2 -10.0", "1 a0 4.0");
+    assertThat(reranked(words + ", 'field': 'v'", "q.words, q.v, 1, 'n <> 2'"))
+        .containsExactly("0 a3 -10.0", "1 a0 4.0");
+    assertThat(reranked(vectors + "'v', 'rerank-candidates': 2", "q.words, q.v, 2"))
+        .containsExactly("0 a3 -10.0", "0 a4 -9.0");
+    assertThat(reranked(vectors + "'meaning', 'rerank-min-score': 9.5", "q.words, 3"))
+        .containsExactly("0 a2 -10.0", "0 a3 -10.0");
+  }
+
+  private List<String> reranked(String keys, String arguments) {
+    String map =
+        "{'uri': '%s', 'collection': 'articles', 'columns': 'id STRING', %s, %s}"
+            .formatted(node.uri(), "'rerank-model': 'lengths'", keys)
+            .replace('\'', '"');
+    String join = "SELECT q.n, a.id, a.score FROM q, LATERAL TABLE(search_now('%s', %s)) AS a";
+    return rows(join.formatted(map, arguments)).stream()
+        .map(row -> row.getField(0) + " " + row.getField(1) + " " + row.getField(2))
+        .sorted()
+        .toList();
+  }
+
   @Test
   void skipsOnlyTheTextsThatAreTooLong() throws InterruptedException {
     List<String> texts = List.of("bread", "ox ".repeat(5000), "orca", "x".repeat(40_000), "sail");
@@ -258,6 +294,8 @@ final class TextJoinsTest {
       , 'operator': 'any'              | q.words, q.v, 1 | no key 'field'
       , 'operator': 'some'             | q.words, 1      | key 'operator'
       , 'field': 'v', 'text-weight': 0 | q.words, q.v, 1 | the text weight is 0.0
+      , 'rerank-candidates': 5         | q.words, 1      | name the model too
+      , 'rerank-model': 'lengths'      | q.v, 1          | pass the text before the vector
       """)
   void refusesAMapThatDoesNotFitTheCall(String keys, String arguments, String error) {
     assertThatThrownBy(() -> sql.explainSql(joinText("search_now", keys, arguments)))
