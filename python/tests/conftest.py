@@ -1,5 +1,6 @@
 import uuid
 
+import length_reranker
 import pytest
 import spark_connect
 import vicinal
@@ -12,7 +13,11 @@ collect_ignore = ["frameworks"]
 
 @pytest.fixture(scope="session")
 def node(tmp_path_factory):
-    with Node(tmp_path_factory.mktemp("node")) as running:
+    folder = tmp_path_factory.mktemp("node")
+    with (
+        length_reranker.serving(folder) as model,
+        Node(folder, f"reranking.models={model.parent}") as running,
+    ):
         yield running
 
 

@@ -27,8 +27,8 @@ Operator: TypeAlias = Literal["any", "all", "phrase"]
 
 MAX_BATCH_QUERIES = 1024
 _MAX_BATCH_BYTES = 1 << 20
-# A node reads four batches ahead, so with fewer a send never waits for this thread to read.
 _RERANKED = 50  # The node's default.
+# A node reads four batches ahead, so with fewer a send never waits for this thread to read.
 _IN_FLIGHT = 3
 _ACTION = "search-table"
 _LENGTH = struct.Struct("<i")
@@ -64,13 +64,14 @@ class Rerank:
         model: The name of a folder in the node's directory ``reranking.models``.
         column: The string column that the model reads.
         query: What the texts are scored against. By default, the text that is searched for.
+            For a batch of query vectors, this can be a list with one text for each vector.
         candidates: How many records or groups are scored; by default, 50.
         min_score: The lowest score that is returned.
     """
 
     model: str
     column: str
-    query: str | None = None
+    query: str | Sequence[str] | None = None
     candidates: int | None = None
     min_score: float | None = None
 
@@ -174,6 +175,8 @@ class Search:
         per_query = not _columns.is_scalar(options.get("filter"))
         self._filters = self._search.pop("filter") if per_query else None
         checked_filter(self._search.get("filter"))
+        rerank = self._search.get("rerank", {})
+        self._texts = None if _columns.is_scalar(rerank.get("query")) else rerank.pop("query")
         self._answered = 0
         self._is_described = False
         self._model: FieldModel | None = None
@@ -187,6 +190,8 @@ class Search:
         if is_single(query):
             query = np.asarray(query.values if isinstance(query, pa.ListScalar) else query)[None]
         elif isinstance(_first(query), str):
+            if self._texts is None and "rerank" in self._search:
+                self._texts = query
             if "field" not in self._search:
                 self._name_text_vector()
             self._model = FieldModel(self._connection, self._collection, self._search.get("field"))
@@ -221,8 +226,15 @@ class Search:
                     f"{len(self._filters)} filters for {len(vectors)} query vectors;"
                     " expected one SQL text, or one for each"
                 )
+        if self._texts is not None:
+            columns["match"] = _columns.to_arrow("the query of rerank", self._texts, "string")
+            if len(columns["match"]) != len(vectors):
+                raise InvalidInputError(
+                    f"{len(columns['match'])} texts to rerank by for {len(vectors)} query vectors;"
+                    " expected one text, or one for each"
+                )
         queries = _layouts.plain(pa.table(columns))
-        packed = self._packed(vectors)
+        packed = self._packed(vectors) if len(columns) == 1 else None
         retry, delivered = self._connection.retry(), 0
         with self._connection.progress("searching", "queries", len(queries)) as progress:
             while True:
@@ -247,7 +259,7 @@ class Search:
 
     def _packed(self, vectors: pa.Array | pa.ChunkedArray) -> bytes | None:
         """The data of the action, if it takes these queries: one, which needs no conversion."""
-        if self._filters is not None or _ACTION in self._connection.unknown_actions:
+        if _ACTION in self._connection.unknown_actions:
             return None
         if self._is_described:
             return b""

@@ -2,17 +2,17 @@
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
 import numpy as np
 import pyarrow as pa
 import pyarrow.compute as pc
-from pyspark.sql.types import ArrayType, DoubleType, FloatType, StructField, StructType
+from pyspark.sql.types import ArrayType, DoubleType, FloatType, StringType, StructField, StructType
 
 from vicinal._collection import Collection
 from vicinal._definition import SPARSE, VECTOR, Definition, spelled
-from vicinal._search import SearchOptions
+from vicinal._search import Rerank, SearchOptions
 from vicinal._spark_options import Location
 from vicinal._spark_types import Conversion, spark_schema
 from vicinal.errors import ConflictError, InvalidInputError
@@ -65,12 +65,13 @@ class Targets:
 
 @dataclass(frozen=True)
 class Join:
-    """What each task does. The last column of its input has the query vectors."""
+    """What each task does. Its input ends with the query vectors, and then any texts."""
 
     targets: Targets
     k: int
     options: SearchOptions
     left_outer: bool
+    query_text: str | None
 
     def plan(
         self,
@@ -96,23 +97,44 @@ class Join:
             StructField(distance, FloatType()),
         ]
         _require_distinct_names(result)
+        texts = self._text_positions(fields)
         self._try_options()
         # Columns go by position, since mapInArrow would take a dot in a name for a path.
         numbered = queries.toDF(*(f"c{each}" for each in range(len(fields))))
-        inputs = [numbered[f"c{each}"] for each in [*positions, searched]]
+        inputs = [numbered[f"c{each}"] for each in [*positions, searched, *texts]]
         chosen = numbered.select(*(each.alias(f"i{n}") for n, each in enumerate(inputs)))
         names = [each.name for each in result]
         return chosen.mapInArrow(lambda batches: self._run(batches, names), StructType(result))
 
+    def _text_positions(self, fields: list[StructField]) -> list[int]:
+        if self.query_text is None:
+            return []
+        rerank = self.options.get("rerank")
+        if not isinstance(rerank, Rerank) or rerank.query is not None:
+            raise InvalidInputError(
+                f"Cannot use query_text={self.query_text!r}; pass a Rerank without a query too"
+            )
+        position = _position(self.query_text, fields)
+        if not isinstance(kind := fields[position].dataType, StringType):
+            raise InvalidInputError(
+                f"Cannot rerank by the column {self.query_text!r} of type {kind.simpleString()};"
+                " cast it to STRING"
+            )
+        return [position]
+
     def _try_options(self) -> None:
         """Searches once, so that the node refuses a wrong filter before any task runs."""
         query = np.ones(self.targets.dimension, np.float32)
+        texts = None if self.query_text is None else ["a"]
         with self.targets.location.open() as collection:
-            collection.search(query, self.k, **self._search_options())
+            collection.search(query, self.k, **self._search_options(texts))
 
-    def _search_options(self) -> SearchOptions:
+    def _search_options(self, texts: list[str] | None) -> SearchOptions:
         columns = [name for name in self.targets.schema.names if name not in self.targets.key]
-        return {**self.options, "field": self.targets.field, "columns": columns}
+        options: SearchOptions = {**self.options, "field": self.targets.field, "columns": columns}
+        if texts is not None and (rerank := options.get("rerank")):
+            options["rerank"] = replace(rerank, query=texts)
+        return options
 
     def _run(self, batches: Iterable[pa.RecordBatch], names: list[str]) -> Iterator[pa.RecordBatch]:
         conversion = Conversion(self.targets.schema)
@@ -125,10 +147,15 @@ class Join:
     def _join(
         self, collection: Collection, batch: pa.RecordBatch, conversion: Conversion
     ) -> Iterator[list[pa.Array]]:
-        *kept, vectors = batch.columns
-        rows, matrix = _searchable(vectors, self.targets)
+        kept = batch.columns
+        texts = None if self.query_text is None else kept.pop().to_pylist()
+        rows, matrix = _searchable(kept.pop(), self.targets)
+        if texts is not None:
+            has_text = np.array([bool(texts[row] and texts[row].strip()) for row in rows], bool)
+            rows, matrix = rows[has_text], matrix[has_text]
+            texts = [texts[row] for row in rows]
         is_alone = np.ones(batch.num_rows, bool)
-        for result in collection.search_batches(matrix, self.k, **self._search_options()):
+        for result in collection.search_batches(matrix, self.k, **self._search_options(texts)):
             for found in result.to_arrow().to_batches():
                 sources = rows[found.column(_QUERY).to_numpy()]
                 is_alone[sources] = False

@@ -20,7 +20,7 @@ from vicinal._address import DEFAULT_URI, Address, joined
 from vicinal._homes import homes
 from vicinal._inference import names
 from vicinal._local import LocalDatabase
-from vicinal._search import SearchOptions
+from vicinal._search import Rerank, SearchOptions
 from vicinal._spark_launch import extend
 from vicinal._spark_options import Location
 from vicinal._sql import checked_filter
@@ -211,6 +211,8 @@ def search(
     columns: Sequence[str] | None = None,
     prefix: str = "",
     distance: str = "_distance",
+    rerank: Rerank | None = None,
+    query_text: str | None = None,
 ) -> "DataFrame":
     """Joins each query with its k nearest records. It needs neither the jar nor `register`.
 
@@ -230,6 +232,9 @@ def search(
         columns: The collection's columns to return. By default, all but the vectors.
         prefix: Is put before the names of the collection's columns.
         distance: The name of the last column.
+        rerank: A model on the node that chooses among the neighbors of each query.
+        query_text: The queries' column of texts that the model scores the neighbors against. A
+            query whose text is null or blank has no neighbors.
     """
     _require_python_sources()
     from vicinal._spark_search import Join, Targets
@@ -242,9 +247,11 @@ def search(
         exact=exact,
         ef=ef,
         recall_target=recall_target,
+        rerank=rerank,
     )
     kept = None if query_columns is None else names(query_columns)
-    return Join(targets, k, options, left_outer).plan(queries, query_vector, kept, prefix, distance)
+    join = Join(targets, k, options, left_outer, query_text)
+    return join.plan(queries, query_vector, kept, prefix, distance)
 
 
 def _key(api_key: str | None) -> str | None:
