@@ -30,6 +30,9 @@ class EmbeddedDatabaseContractTest {
 
   /** With no room for decrypted rows; {@link EncryptedDatabaseTest} has room for them. */
   @Nested
+  // RemoteDatabaseContractIT has the contract, and StoredAttributesTest reads encrypted rows with
+  // as little room.
+  @Tag("slow")
   class Encrypted extends VectorDatabaseContract {
     private final DatabaseOptions options = ScarceMemory.forDecryptedRows(TINY);
 

@@ -59,8 +59,8 @@ class NullableVectorsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"MEMORY", "MAPPED"})
-  @FullRunSource("AUTO")
+  @CsvSource("MAPPED")
+  @FullRunSource({"MEMORY", "AUTO"})
   void searchesDoWhatTheyDoInACollectionOfTheVectorsAlone(Storage storage) {
     Seed.ofRun().run(random -> compareThroughTheLifeOfASegment(storage, random));
   }

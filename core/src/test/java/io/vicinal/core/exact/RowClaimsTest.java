@@ -5,12 +5,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jetbrains.lincheck.datastructures.Operation;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RowClaimsTest {
   private static final int ROWS = 9;
 
   @Test
+  @Tag("slow") // ExactScanTest checks the rows that a scan claims.
   void handsOutEachAcceptedRowOnce() {
     Linearizability.check(Claims.class, Rows.class);
   }

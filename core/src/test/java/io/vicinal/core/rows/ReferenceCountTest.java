@@ -3,10 +3,14 @@ package io.vicinal.core.rows;
 import io.vicinal.core.Linearizability;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ReferenceCountTest {
   @Test
+  // MappedStorageTest.searchesWhileSegmentsAreMergedAndTheCollectionIsClosed frees rows beside
+  // their readers.
+  @Tag("slow")
   void theLastOfItsUsersFreesAndNobodyComesAfter() {
     Linearizability.check(Counted.class, Users.class);
   }

@@ -73,6 +73,7 @@ import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.roaringbitmap.RoaringBitmap;
@@ -287,6 +288,9 @@ class RemoteSegmentsTest {
   }
 
   @Test
+  // aColdSearchOfThreeSegmentsMostlyTakesFourRoundsAndSixteenShareTheirs also counts the rounds of
+  // requests.
+  @Tag("slow")
   void opensLargeCentroidsAndCellsInOneMoreRound() throws IOException {
     int dimension = 2048;
     CollectionSchema schema =

@@ -9,6 +9,7 @@ import java.util.Map;
 import org.jetbrains.lincheck.datastructures.IntGen;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.Param;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class KeyMapTest {
@@ -18,6 +19,7 @@ class KeyMapTest {
   private static final int KEYS = 31;
 
   @Test
+  @Tag("slow") // RemoteDatabaseContractIT reads records by their keys while they are written.
   void readersSeeEachRowOfAKeyWhileOneThreadPuts() {
     Linearizability.check(GrowingMap.class, RowsByKey.class);
   }
