@@ -107,6 +107,8 @@ class ClusterIT {
   }
 
   @Test
+  // aNodeThatWasAwayForTooLongGetsTheRecordsAsTheyAre also compares the snapshots of nodes.
+  @Tag("slow")
   void aSnapshotIsTheSameOnEveryNode() {
     cluster.node("a").createCollection(Points.spec(2)).upsert(Points.points(0, 10));
     Snapshot made = points("b").createSnapshot("first", Optional.empty());
@@ -185,6 +187,7 @@ class ClusterIT {
 
   /** The other node cannot commit anything before this one has its copy. */
   @Test
+  @Tag("slow") // The test above also brings a copy to a node that was away.
   void aNodeThatWasAwayForTooLongMakesAMajorityAgainWithOneOther() {
     cluster.node("a").createCollection(Points.spec(1)).upsert(Points.points(0, 10));
     String away = cluster.leader().equals("c") ? "b" : "c";

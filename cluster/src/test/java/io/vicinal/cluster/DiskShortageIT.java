@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.arrow.memory.RootAllocator;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -139,6 +140,7 @@ class DiskShortageIT {
   }
 
   @Test
+  @Tag("slow") // The tests above fill the disk of one node, and StoppedFollowerIT a follower's.
   void aClusterTakesRecordsWhileAMajorityHasRoomAndDropsWhenNoneHas(@TempDir Path folder) {
     List<SmallDisk> disks =
         NODES.stream()

@@ -9,10 +9,12 @@ import io.vicinal.core.encryption.TestKeys;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes with encrypted directories, each of which has data keys of its own. */
+@Tag("slow") // The encrypted nodes of test_key_rotation.py also replicate and restart.
 class EncryptedClusterIT {
   @Test
   void nodesReadWhatTheOthersWrote(@TempDir Path folder) {

@@ -250,6 +250,7 @@ class RestoredVolumesIT {
   }
 
   @Test
+  @Tag("slow") // ReplicaComparisonTest compares replicas, and RepairIT runs the scrub.
   void theScrubReportsAReplicaWithOtherRecordsAndNoneThatIsOnlyBusy() throws IOException {
     NODES.forEach(cluster::awaitCaughtUp);
     ShardedCollection points = points("b");

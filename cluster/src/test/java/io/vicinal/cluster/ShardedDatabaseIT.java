@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -196,6 +197,7 @@ class ShardedDatabaseIT {
   }
 
   @Test
+  @Tag("slow") // recoversWhatWasAcknowledgedWhenItIsOpenedAgain also opens its shards again.
   void opensManyShards(@TempDir Path path) {
     ShardedOptions options = OPTIONS.withLog(new RatisOptions(256 << 10, 1 << 20));
     try (ShardedDatabase database = ShardedDatabase.open(path, options)) {

@@ -48,6 +48,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -144,6 +145,8 @@ class SpreadClusterIT {
   }
 
   @Test
+  // EvictionIT.evictedTextsAreMatchedAndEvictedRecordsExpire also has records expire.
+  @Tag("slow")
   void expiredRecordsLeaveEveryShardAndShowAsDeletes() {
     Attribute seen = new Attribute("seen", ScalarType.TIMESTAMP);
     cluster.node("a").createCollection(Points.spec(SHARDS).withAttributes(List.of(seen)));
@@ -210,6 +213,7 @@ class SpreadClusterIT {
 
   /** What the others had prepared stayed until they started again. */
   @Test
+  @Tag("slow") // FailedRestoreTest has restores that fail on one node.
   void aRestorationThatFailsLeavesNothingOnAnyNode() throws IOException {
     cluster.node("a").createCollection(Points.spec(SHARDS)).upsert(Points.points(0, 100));
     points("a").createSnapshot("first", Optional.empty());

@@ -166,6 +166,9 @@ class LaggingCatalogIT {
   }
 
   @Test
+  // aLeaderThatMissesTheDropAcknowledgesNothing has a leader that lags, and DroppedCollectionsTest
+  // the undrop.
+  @Tag("slow")
   void aWriteWaitsForALeaderThatMissesTheUndrop() {
     String behind = separateShardLeader();
     LocalShard shard = shard(behind);
@@ -345,6 +348,7 @@ class LaggingCatalogIT {
   }
 
   @Test
+  @Tag("slow") // The test of a missed rename checks the same lease on names.
   void aNodeThatMissesTheSwitchOfAnAliasOnlySearchesTheFormerCollection() {
     catalogLeader().createCollection(Points.spec(1).named("green"));
     catalogLeader().admin().aliases().set("live", "points");
@@ -363,6 +367,7 @@ class LaggingCatalogIT {
   }
 
   @Test
+  @Tag("slow") // The test of a missed rename checks the same lease on names.
   void aNodeThatMissesTheDropOfAnExternalCollectionOnlySearchesIt() {
     ExternalEntry lake = new AttachmentEntry(new UUID(1, 2), "lake", "file:/lake");
     catalogLeader().externals().create(lake);

@@ -17,10 +17,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow") // HealthPolicyTest.aCreationOrAnElectionMakesNoNodeUnready is the quick test.
 class CreationReadinessIT {
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)

@@ -15,6 +15,7 @@ import io.vicinal.core.catalog.ShardNodes;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ class AutoBalancerIT {
   private static final List<String> NODES = List.of("a", "b", "c", "d");
 
   @Test
+  @Tag("slow") // WeightedBalanceTest plans such splits and moves, and the next test balances nodes.
   void splitsLargeShardsOnceAndGivesANewNodeItsShare(@TempDir Path folder) {
     try (TestCluster cluster = new TestCluster(folder, ShardedOptions.DEFAULT.withThreads(1, 1))) {
       ShardedDatabase a = cluster.node("a");

@@ -76,6 +76,7 @@ class ShardMoveIT {
   }
 
   @Test
+  @Tag("slow") // NodeChangeIT also moves shards from a node that is away.
   void aMoveToANodeThatIsAwayIsTakenBackAndOneFromSuchANodeEnds() {
     cluster.node("a").createCollection(Points.spec(1)).upsert(Points.points(0, 100));
     List<String> before = nodes("a").replicas();
@@ -130,6 +131,7 @@ class ShardMoveIT {
 
   /** The replica that has the first files of a shard may be a follower, or on another node. */
   @Test
+  @Tag("slow") // StagedCollectionsTest publishes collections on one node.
   void everyNodePublishesAStagedCollection() {
     for (String node : NODES.subList(0, Sample.of(2, NODES.size()))) {
       ShardedDatabase database = cluster.node(node);

@@ -34,6 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,6 +71,7 @@ class LogTrimmingIT {
   }
 
   @Test
+  @Tag("slow") // MetadataTrimmingTest trims that log, and CatalogTransferTest copies the catalog.
   void nodesThatLackTrimmedMetadataCopyTheCatalogAndFollowIt() {
     ShardedOptions options =
         SMALL.withReplayLimits(64 << 10, NEVER).withEncryption(TestKeys.under(1));

@@ -124,6 +124,7 @@ class EvictionIT extends EvictingCluster {
   }
 
   @Test
+  @Tag("slow") // WriteThrottleTest paces writers, and SharedSegmentsIT has an outage.
   void anOutagePacesTheWritersOfANodeWithLittleRoomUntilTheUploadsHaveCaughtUp() {
     start(List.of("a"), 0);
     SmallDisk disk = new SmallDisk(FileSystemDirectory.open(folder.resolve("a")), 256 << 20);
@@ -153,6 +154,9 @@ class EvictionIT extends EvictingCluster {
   }
 
   @Test
+  // SharedSegmentsIT.whileTheStoreIsDownWritesGoOnAndAPurgeSaysWhyItWaits has a store that refuses
+  // requests.
+  @Tag("slow")
   void uploadsAndVersionsGoOnWhileTheStoreDeniesDeletes() {
     start(List.of("a"), 0);
     loadAlone();

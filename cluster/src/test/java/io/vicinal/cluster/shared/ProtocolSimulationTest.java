@@ -7,6 +7,7 @@ import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;
 import java.util.EnumSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,6 +35,7 @@ class ProtocolSimulationTest {
     "SWEEP_SPARES_LATER_JOBS, a referenced segment is missing",
     "OWNER_IS_READ_LAST, the promoted standby has lost records"
   })
+  @Tag("slow") // It tests the simulation; nothingIsLostAndNoGarbageRemains tests the protocol.
   void theProtocolFailsWithoutARule(Rule rule, String failure) {
     assertThatThrownBy(() -> simulate(EnumSet.complementOf(EnumSet.of(rule)), Seed.DEFAULT, 5000))
         .hasRootCauseMessage(failure);

@@ -181,6 +181,8 @@ class SharedSegmentsIT extends SharingCluster {
   }
 
   @Test
+  // whileTheStoreIsDownWritesGoOnAndAPurgeSaysWhyItWaits also has uploads that fail, and a purge.
+  @Tag("slow")
   void anUploadThatKeepsFailingLeavesNoGarbageAndHoldsUpNoPurge() {
     create();
     write(0, 10, "secret");

@@ -126,6 +126,9 @@ class VersionsIT extends EvictingCluster {
   }
 
   @Test
+  // aVersionKeepsItsSegmentsUntilItsLeaseEndsOrAPurgeComes also has leases and versions that
+  // expire.
+  @Tag("slow")
   void versionsOfAClockThatWasAheadExpireAfterTheirLeases() {
     start(List.of("a"), 0);
     cluster().node("a").createCollection(new CollectionSpec(NAME, shared(SCHEMA), 1));

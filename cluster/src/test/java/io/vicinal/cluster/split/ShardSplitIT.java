@@ -50,6 +50,7 @@ import org.apache.arrow.vector.VectorSchemaRoot;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -171,6 +172,7 @@ class ShardSplitIT {
   }
 
   @Test
+  @Tag("slow") // ShardSplitTest and SplitCrashTest finish splits that were interrupted.
   void theOthersFinishASplitWhoseNodeStopsAndItCatchesUp() {
     ShardedDatabase asked = cluster.node("y-1");
     asked.createCollection(Points.spec(1).named("left")).upsert(Points.points(0, 100));

@@ -19,9 +19,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow") // AttemptFencingTest has fences that outlast restarts and splits.
 class AttemptFencingIT {
   private static final WriteAttempt.Writer WRITER = WriteAttempt.Writer.alone(new UUID(1, 1));
 

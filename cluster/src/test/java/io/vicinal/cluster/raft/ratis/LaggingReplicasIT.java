@@ -32,6 +32,8 @@ class LaggingReplicasIT extends ThreeReplicas {
   }
 
   @Test
+  // bringUpAFormerLeaderWithEntriesThatNobodyElseTook also brings a state to a replica that lags.
+  @Tag("slow")
   void bringUpOneAgainWhenTheyTrimmedMoreInTheMeantime() {
     Replica absent = other(leader());
     absent.stop();
@@ -99,6 +101,7 @@ class LaggingReplicasIT extends ThreeReplicas {
 
   /** A new leader had entries cut off that nobody else took, and the file was not renamed yet. */
   @Test
+  @Tag("slow") // LogTailTest.renamesAFileThatRatisWasKilledInShortening mends the same file.
   void goOnWithAFormerLeaderKilledInShorteningItsLog() throws IOException {
     Replica killed = leader();
     killed.submit("first");

@@ -137,6 +137,7 @@ class LogProgressIT extends ThreeReplicas {
   }
 
   @Test
+  @Tag("slow") // FaultyLeaderIT also has a leader give way.
   void aLeaderGivesWayToAMajorityButNotToAMinority() {
     Replica faulty = leader();
     List<Replica> sound = List.of(other(faulty), other(other(faulty)));

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +52,7 @@ class MemberChangeIT {
   }
 
   @Test
+  @Tag("slow") // NodeChangeIT also replaces a member, and the next test adds one.
   void aNodeThatJoinsHasEveryEntryAndTakesThePlaceOfAnother() {
     Replica leader = Replica.leader(replicas);
     List.of("a", "b", "c").forEach(leader::submit);

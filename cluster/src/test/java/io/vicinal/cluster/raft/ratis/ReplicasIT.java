@@ -66,6 +66,7 @@ class ReplicasIT extends ThreeReplicas {
   }
 
   @Test
+  @Tag("slow") // keepWhatTheirFormerLeaderLacks has the same steps.
   void keepWhatOneOfThemLacks() {
     Replica leader = leader();
     keepsWhatIsLacked(other(leader));
@@ -93,6 +94,7 @@ class ReplicasIT extends ThreeReplicas {
 
   /** Their logs begin right behind what it has, and none of them has the entry before. */
   @Test
+  @Tag("slow") // keepWhatTheirFormerLeaderLacks also catches up from trimmed logs.
   void goOnBehindTheLastEntryThatTheyTrimmed() throws IOException {
     Replica absent = leader();
     writeAndTrim(60);

@@ -92,6 +92,7 @@ class SecureReplicasIT {
   }
 
   @Test
+  @Tag("slow") // takeEachKindOfRequestFromMembersAlone also refuses a peer without TLS.
   void leaveOutWhoTalksInClearText() {
     Replica last = startOthers();
     last.start();

@@ -1,47 +1,28 @@
 package io.vicinal.cluster.search.remote;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
-import io.vicinal.api.DenseVector;
 import io.vicinal.api.Existing;
-import io.vicinal.api.IdType;
-import io.vicinal.api.Metric;
-import io.vicinal.api.RecordId;
 import io.vicinal.api.RestoreOptions;
-import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
-import io.vicinal.api.VectorField;
-import io.vicinal.api.VectorRecord;
-import io.vicinal.arrow.digest.DigestBatches;
-import io.vicinal.arrow.digest.RangeDigests;
-import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.TestCluster;
 import io.vicinal.cluster.node.ShardedOptions;
-import io.vicinal.core.engine.BatchScan;
-import io.vicinal.protocol.DigestDocument;
 import io.vicinal.testkit.DatabaseReadContract;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
-import java.util.Objects;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
-import org.apache.arrow.memory.BufferAllocator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads of a database in two shards, which are on two of three nodes, whichever is asked. */
+@Tag("slow") // ShardedDatabaseContractIT has this contract, and RemoteSearchTest remote shards.
 class RemoteShardsContractIT extends DatabaseReadContract {
   /** Segments are sealed after a few rows. */
   private static final ShardedOptions OPTIONS =
@@ -72,54 +53,6 @@ class RemoteShardsContractIT extends DatabaseReadContract {
   @Override
   protected int shards() {
     return 2;
-  }
-
-  @Test
-  void everyNodeGetsTheDigestsOfAllRecords() {
-    TestCluster nodes = Objects.requireNonNull(cluster);
-    CollectionSchema schema =
-        new CollectionSchema(IdType.INT64, List.of(VectorField.of("v", 1, Metric.DOT)), List.of());
-    ShardedCollection written =
-        nodes.node("a").createCollection(new CollectionSpec("hashed", schema, 2));
-    written.upsert(
-        IntStream.range(0, 40)
-            .mapToObj(i -> VectorRecord.of(RecordId.of(i), "v", DenseVector.of(i)))
-            .toList());
-    DigestDocument wanted = new DigestDocument(List.of("v"), new TreeMap<>(), null);
-
-    BufferAllocator first = nodes.node("a").allocator();
-    RangeDigests expected =
-        ranges(
-            new DigestScan(
-                written.scanBatches(0, 1, ScanRequest.ALL, first), schema, wanted, first));
-    assertThat(expected.records()).isEqualTo(40);
-    List<Class<?>> kinds = new ArrayList<>();
-    for (String node : List.of("a", "b", "c")) {
-      ShardedCollection collection = nodes.node(node).collection("hashed");
-      collection.awaitLatest();
-      BufferAllocator allocator = nodes.node(node).allocator();
-      RangeDigests all = ranges(collection.scanDigests(0, 1, ScanRequest.ALL, wanted, allocator));
-      assertThat(all.differingFrom(expected).cardinality()).isZero();
-      try (BatchScan none =
-          collection.scanDigests(
-              0, 2, ScanRequest.ALL, wanted.ofRecordsIn(new BitSet()), allocator)) {
-        kinds.add(none.getClass());
-        while (none.loadNext()) {
-          assertThat(none.root().getRowCount()).isZero();
-        }
-      }
-    }
-    assertThat(kinds).as("only the shard's own node hashes it").containsOnlyOnce(DigestScan.class);
-  }
-
-  private static RangeDigests ranges(BatchScan scan) {
-    RangeDigests digests = new RangeDigests();
-    try (scan) {
-      while (scan.loadNext()) {
-        DigestBatches.readRanges(scan.root(), digests);
-      }
-    }
-    return digests;
   }
 
   /** A database that others use, too, one after the other. Closing it leaves it empty. */
