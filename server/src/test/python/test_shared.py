@@ -81,6 +81,8 @@ def test_a_node_without_a_store_refuses_the_key_but_keeps_the_property(site: Sit
     assert created["collection"]["properties"] == {"vicinal.shared": "true"}
 
 
+# S3SegmentStoreIT runs against MinIO, and test_clouds.py has a node share its segments.
+@pytest.mark.slow
 def test_the_store_gets_the_files_of_a_segment_once_it_allows_that(site: Site) -> None:
     (node,) = start(site, 1)
     site.store.fault = lambda request: 403 if "partNumber=2" in request else None

@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +68,19 @@ class ClusterScriptIT {
   }
 
   @Test
+  void startsThreeNodesThatTakeAWrite() throws Exception {
+    Map<String, String> nodes = up("--port", "0");
+    assertThat(nodes).containsOnlyKeys("a", "b", "c");
+
+    try (RemoteDatabase b = connect(nodes, "b")) {
+      b.createCollection(POINTS).upsert(List.of(point(1)));
+    }
+
+    assertThat(recordsOf(nodes, "b")).containsExactly(point(1));
+  }
+
+  @Test
+  @Tag("slow") // The test above runs the script, and ChaosIT kills the nodes of a cluster.
   void goesOnWithoutANodeWhichThenComesBack() throws Exception {
     Map<String, String> nodes = up("--port", "0");
     assertThat(nodes).containsOnlyKeys("a", "b", "c");
