@@ -2,11 +2,13 @@
 
 import os
 
+import pytest
 from cdc_site.build import Build
 from cdc_site.pipelines import PIPELINES
 from cdc_site.trial import run
 
 
+@pytest.mark.slow  # TableEventsTest and Flink's LackingValuesTest send the same events of a table.
 def test_each_collection_comes_to_equal_its_table(tmp_path):
     seed = int(os.environ.get("VICINAL_SEED", "20261231"))
     print(f"VICINAL_SEED={seed} repeats the changes; the logs are in {tmp_path}")

@@ -39,6 +39,7 @@ import java.util.function.LongConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -113,6 +114,8 @@ class IngestionTest {
   }
 
   @Test
+  // aSessionResendsOnlyTheFirstCommitWhosePropertiesDoNotFit also has properties that do not fit.
+  @Tag("slow")
   void commitsWhenOtherWritersHaveUsedAllRoomForProperties() {
     Map<String, String> most = Map.of("k", "v".repeat(TransactionId.MAX_PROPERTY_CHARACTERS - 1));
     for (int other = 0; other < 128; other++) {

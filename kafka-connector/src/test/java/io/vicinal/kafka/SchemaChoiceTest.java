@@ -9,6 +9,7 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.TypeText;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.kafka.cli.RunningCommand;
+import io.vicinal.testkit.FullRunSource;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -56,7 +57,8 @@ class SchemaChoiceTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"fail", "ignore"})
+  @ValueSource(strings = "fail")
+  @FullRunSource("ignore")
   void formerAndPresentNamesReachTheSameColumn(String unknownFields) {
     try (RunningCommand reader = start(unknownFields)) {
       publish("'embedding': [1, 2], 'title': 'a', 'pages': 1");

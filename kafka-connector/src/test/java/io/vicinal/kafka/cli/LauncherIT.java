@@ -86,6 +86,7 @@ class LauncherIT {
   }
 
   @Test
+  @Tag("slow") // EmbedCommandTest embeds, and commitsWhatItHasReadAtSigterm runs the launcher.
   void embedsWithAKeyToWriteOnceAnAdministratorHasNamedTheModel(
       Platform platform, @TempDir Path folder) throws IOException, InterruptedException {
     Books books = Texts.books(platform, Texts.MEANING);
