@@ -120,6 +120,7 @@ def test_flight_and_the_export_read_what_spark_wrote(spark, supervised_node, pla
     assert_same_in_spark(spark.read.parquet(str(tmp_path / "out.parquet")), plain)
 
 
+@pytest.mark.slow  # ReplaceDocumentsTest writes chunks with the same option.
 def test_an_export_of_chunks_replaces_their_documents(spark, supervised_node, tmp_path):
     spark.sql(
         "CREATE TABLE vec.edited (doc BIGINT, n INT, body STRING, v ARRAY<FLOAT>)"
@@ -167,6 +168,7 @@ def test_spark_and_flight_read_what_was_imported(spark, supervised_node, plain, 
     assert_same_in_arrow(scan(supervised_node, "by_import"), plain)
 
 
+@pytest.mark.slow  # Flink's DeclaredTablesTest reads and writes a table as Spark stores it.
 def test_flink_and_spark_read_each_other(spark, supervised_node, plain, tmp_path):
     printed = flink(
         supervised_node,

@@ -78,11 +78,14 @@ def passing(version: str, tests: list[str], **variables: str) -> str:
     return done.stdout
 
 
-def test_the_oldest_release_has_every_feature_and_is_told_of_the_vector_api() -> None:
+def test_the_oldest_release_has_every_feature_and_is_told_of_the_vector_api(
+    pytestconfig: pytest.Config,
+) -> None:
     [iceberg] = maven_jars(ICEBERG[3, 5], ROOT / "target/lakes")
     output = passing(
         OLDEST,
-        ["trial_release.py", "trial_iceberg.py"],
+        # The trials leave out the marks that this run leaves out.
+        ["trial_release.py", "trial_iceberg.py", "-m", pytestconfig.getoption("markexpr")],
         VICINAL_SPARK_MODULE="3.5",
         VICINAL_EXTRA_JAR=str(iceberg),
         VICINAL_SPARK_MASTER="local[2]",

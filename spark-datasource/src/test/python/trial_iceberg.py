@@ -75,12 +75,14 @@ def test_loads_no_row_that_was_deleted_by_more_columns_than_the_key(
     assert sorted(spark.table("vec.skus").select("sku").collect()) == live == [("0",), ("2",)]
 
 
+@pytest.mark.slow  # test_follows_an_iceberg_table syncs changes, and SyncTest has the reloads.
 def test_a_sample_of_the_life_cycle(
     spark: SparkSession, vicinal_spark: ModuleType, supervised_node: SupervisedNode, warehouse: Path
 ) -> None:
     LifeCycle(Source(spark, "iceberg_mor", warehouse), vicinal_spark, supervised_node.rest).run(5)
 
 
+@pytest.mark.slow  # SyncTest follows renames, drops and widenings, and keeps its snapshots.
 def test_random_schema_changes_writes_and_time_travel_give_the_rows_of_iceberg(
     spark: SparkSession, vicinal_spark: ModuleType
 ) -> None:

@@ -30,6 +30,7 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.streaming.Trigger;
 import org.apache.spark.sql.types.StructType;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,6 +69,7 @@ final class ApplicationsTest {
   }
 
   @Test
+  @Tag("slow") // aChainOfDuplicatesIsOneCluster also merges groups of duplicates.
   void groupsOfMoreThanKCopiesMergeWhereTheConditionAllows() {
     // Groups of four at 0, 1, 3 and 4, of which the last two are not exact copies. The pairs of
     // groups merge first. A fifth group, at 5, has another tenant.

@@ -548,6 +548,8 @@ final class DirectoryTest {
   }
 
   @Test
+  // appendsReplaceByKeyInScansSearchesAndLoads also has a directory that counts as large.
+  @Tag("slow")
   void aLargeDirectoryHasListsAndIsReadByRange() throws IOException {
     String vector = "transform(sequence(1, 64), i -> float(hash(id DIV 8, i) + id % 8 * 1e7))";
     Dataset<Row> rows =

@@ -22,6 +22,7 @@ import io.vicinal.spark.sync.CollectionSync;
 import io.vicinal.spark.sync.DirectorySync;
 import io.vicinal.spark.sync.SyncOptions;
 import io.vicinal.spark.sync.SyncOutcome;
+import io.vicinal.testkit.FullRunSource;
 import io.vicinal.testkit.MockEndpoint;
 import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;
@@ -335,7 +336,8 @@ final class DocumentSyncTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = "COLLECTION")
+  @FullRunSource("DIRECTORY")
   void findsAnInvalidRowBeforeItEmbedsAny(Target kind) {
     target = kind;
     String rows =
@@ -381,7 +383,8 @@ final class DocumentSyncTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = "COLLECTION")
+  @FullRunSource("DIRECTORY")
   void withoutACheckpointItSavesNothingAndDiscardsAnEarlierOne(Target kind) throws IOException {
     target = kind;
     prepareEightTexts();
@@ -511,7 +514,8 @@ final class DocumentSyncTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = "COLLECTION")
+  @FullRunSource("DIRECTORY")
   void aRepairGivesTheChunksOfAFreshLoad(Target kind) {
     target = kind;
     List.of("shifted", "shortened", "gone", "twice", "same")

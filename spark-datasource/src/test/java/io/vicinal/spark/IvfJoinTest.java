@@ -77,6 +77,7 @@ final class IvfJoinTest {
 
   /** Two thirds of the rows lie in eight tight clusters, and the others are noise. */
   @Test
+  @Tag("slow") // meetsTheRecallTargetWithFewComparisons also limits the work of a join.
   void aQueryInsideAClusterProbesFewerListsThanOthers() {
     String query =
         """
@@ -109,6 +110,7 @@ final class IvfJoinTest {
 
   /** Every 99th query has too few targets in its lists, and is compared with all. */
   @Test
+  @Tag("slow") // SymmetricJoinTest also joins a table with itself by lists.
   void aSelfJoinRanksTheListsOfEachRowOnce() {
     session.conf().set(NearestSettings.TASKS, 1);
     // Spark reuses no shuffle of a checkpoint that is partitioned by range.

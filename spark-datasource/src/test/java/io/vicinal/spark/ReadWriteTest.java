@@ -28,6 +28,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SaveMode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -156,6 +157,7 @@ final class ReadWriteTest {
   }
 
   @Test
+  @Tag("slow") // ConditionsAndBatchesTest also has conditions that Spark evaluates itself.
   void filtersItselfWhatIsTooLongForTheStore() {
     // Long in bytes: Spark takes its time for each of them.
     LongStream absent = LongStream.range(Long.MAX_VALUE - 45_000, Long.MAX_VALUE);

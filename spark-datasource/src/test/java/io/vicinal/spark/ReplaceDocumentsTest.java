@@ -136,6 +136,9 @@ final class ReplaceDocumentsTest {
   }
 
   @Test
+  // replacesTheDocumentsThatItsRowsNameInWhateverTask does this in a batch, and AtomicWriteTest has
+  // streams.
+  @Tag("slow")
   void replacesThemInEachMicroBatch(@TempDir Path folder)
       throws TimeoutException, StreamingQueryException {
     String source = folder.resolve("source").toString();

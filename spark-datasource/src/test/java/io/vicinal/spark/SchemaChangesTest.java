@@ -26,6 +26,7 @@ import org.apache.spark.sql.api.java.UDF1;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.streaming.Trigger;
 import org.apache.spark.sql.types.DataTypes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -132,6 +133,7 @@ final class SchemaChangesTest {
   }
 
   @Test
+  @Tag("slow") // mergesSchemasUnlessTheJobFails also adds no column for a job that fails.
   void aMergeThatFailsOrIsOnlyExplainedAddsNoColumn() {
     Dialect.assume("4.1");
     NumberedRows table = NumberedRows.create(spark, "failing_merge");

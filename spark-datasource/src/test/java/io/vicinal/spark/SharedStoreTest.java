@@ -11,6 +11,7 @@ import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.Setting;
 import io.vicinal.server.config.Settings;
 import io.vicinal.spark.write.StagingWriter;
+import io.vicinal.testkit.FullRunSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +56,8 @@ final class SharedStoreTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"ivf", "hnsw"})
+  @ValueSource(strings = "ivf")
+  @FullRunSource("hnsw")
   void scansAndJoinsSeeFreshRowsDeletesAndChangedColumns(String index) {
     create(index, Map.of());
     insert(0, 3000, "string(id), id");

@@ -22,6 +22,7 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.api.java.UDF2;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -151,6 +152,7 @@ final class SymmetricJoinTest {
   }
 
   @Test
+  @Tag("slow") // ApplicationsTest.outlierScoresAreThoseOfTheirDefinitions checks the scores.
   void servesOutlierScores() {
     Dataset<Row> scores =
         OutlierScores.of(rows.where("id % 10 <> 3"), "id", "v")

@@ -12,6 +12,7 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.streaming.Trigger;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -144,6 +145,8 @@ final class TableShapesTest {
   }
 
   @Test
+  // ApplicationsTest, ChangeStreamTest and TimeTravelTest have each of these with a plain key.
+  @Tag("slow")
   void snapshotsStreamsAndGraphsFollowTheKey(@TempDir Path checkpoints) throws Exception {
     spark.sql("CREATE TABLE vec.reshaped " + PROPERTIES + " AS " + ROWS);
     spark.sql("CALL vec.system.create_snapshot('reshaped', 'before')");

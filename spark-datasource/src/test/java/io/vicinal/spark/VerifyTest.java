@@ -19,6 +19,7 @@ import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.connection.Connections;
 import io.vicinal.spark.sync.DirectorySync;
 import io.vicinal.spark.sync.SyncOptions;
+import io.vicinal.testkit.FullRunSource;
 import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -145,7 +146,8 @@ final class VerifyTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = "COLLECTION")
+  @FullRunSource("DIRECTORY")
   void embedsOnlyTheTextsThatARepairChanges(Kind kind) throws IOException {
     create(
         kind,
@@ -280,7 +282,8 @@ final class VerifyTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = "COLLECTION")
+  @FullRunSource("DIRECTORY")
   void keepsAVectorThatNeverHadAText(Kind kind) {
     create(
         kind,
