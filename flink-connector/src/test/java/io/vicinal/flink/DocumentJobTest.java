@@ -101,8 +101,8 @@ final class DocumentJobTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"EXACTLY_ONCE,true", "AT_LEAST_ONCE,false"})
-  @FullRunSource({"AT_LEAST_ONCE,true", "EXACTLY_ONCE,false"})
+  @CsvSource("EXACTLY_ONCE,true")
+  @FullRunSource({"AT_LEAST_ONCE,false", "AT_LEAST_ONCE,true", "EXACTLY_ONCE,false"})
   void endsLikeAFreshLoadAndNeverShowsTwoVersions(DeliveryGuarantee guarantee, boolean sinkChunks)
       throws Exception {
     long seed = Long.getLong("vicinal.seed", System.nanoTime());

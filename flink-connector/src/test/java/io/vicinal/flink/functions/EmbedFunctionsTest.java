@@ -180,6 +180,7 @@ final class EmbedFunctionsTest {
 
   @Test
   @Tag("layer")
+  @Tag("slow") // waitsForAnEndpointAndKeepsItsKeyOutOfPlanAndLog also has an endpoint that fails.
   void endsAnOutageWithTheErrorOfTheEndpoint(@TempDir Path folder) throws Exception {
     TableEnvironment sql = catalog(EnvironmentSettings.inStreamingMode());
     selectingWithEndpoints(sql);

@@ -130,6 +130,7 @@ final class RetractionsTest {
   }
 
   @Test
+  @Tag("slow") // refusesAnOperatorThatWouldMissADelete has the same refusal with a sink of Vicinal.
   void refusesItAlsoWithoutASinkOfVicinal() {
     String query = PLAIN_JOIN.formatted(embedded("embed", "texts"));
 
@@ -181,6 +182,7 @@ final class RetractionsTest {
   }
 
   @Test
+  @Tag("slow") // refusesAThresholdBeforeAnotherConnectorsSink has the same refusal.
   void refusesAThresholdBeforeATopicThatSharesItsCallWithVicinal() throws Exception {
     sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
     sql.getConfig().set("table.optimizer.reuse-optimize-block-with-digest-enabled", "true");
@@ -212,6 +214,7 @@ final class RetractionsTest {
   }
 
   @Test
+  @Tag("slow") // needsNoSettingForInsertsIntoVicinal also accepts a stream of inserts.
   void searchesWithTheVectorsOfQuestionsThatOnlyInsert() throws Exception {
     assumeTrue(FlinkRelease.running().isAtLeast(2, 2), "VECTOR_SEARCH");
     write("VALUES (7, ARRAY[1, 1, 97])");
@@ -266,6 +269,7 @@ final class RetractionsTest {
   }
 
   @Test
+  @Tag("slow") // The tests of endpoints in EmbedFunctionsTest select with the same setting.
   void leavesTheConditionsToAUserWhoSaysSo() {
     sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
     sql.getConfig().set(CHECK_CONDITIONS, "false");

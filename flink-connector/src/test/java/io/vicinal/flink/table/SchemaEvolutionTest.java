@@ -23,6 +23,7 @@ import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.flink.SmallCluster;
 import io.vicinal.flink.TestNode;
+import io.vicinal.testkit.FullRunSource;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -126,7 +127,8 @@ final class SchemaEvolutionTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"exactly-once", "at-least-once"})
+  @ValueSource(strings = "exactly-once")
+  @FullRunSource("at-least-once")
   void aJobWritesOnThroughEveryChangeAFailoverAndASavepoint(String guarantee) throws Exception {
     load("docs", 100);
     start("docs", guarantee, 1, null);
