@@ -145,7 +145,13 @@ def test_a_refused_export_leaves_nothing(tools, source, tmp_path, file, flag, me
 
 @pytest.mark.parametrize(
     ("file", "column"),
-    [("a.parquet", "text"), ("a.csv", "v"), ("a.jsonl.gz", "text"), ("older.csv", "text")],
+    [
+        ("a.parquet", "text"),
+        ("a.csv", "v"),
+        # The cases of CSV also write text.
+        pytest.param("a.jsonl.gz", "text", marks=pytest.mark.slow),
+        ("older.csv", "text"),
+    ],
 )
 def test_a_flipped_bit_fails_the_export_and_leaves_no_file(tools, tmp_path, file, column):
     source, folder = tmp_path / "source.parquet", tmp_path / "out"

@@ -53,6 +53,8 @@ def test_an_interrupted_import_drops_the_collection_that_it_staged(tools, tmp_pa
     assert name not in tools.done("collections", "list").out.split()
 
 
+# The test above interrupts an import, and SnapshotFilesTest alters a table during one.
+@pytest.mark.slow
 def test_an_append_blocks_no_change_of_the_table_and_cleans_up_when_interrupted(tools, tmp_path):
     name = tools.create("--vector=vector:2:euclidean", "--shards=4")
 

@@ -26,6 +26,7 @@ class AnnCommandIT {
   }
 
   @Test
+  @Tag("slow") // Of a benchmark tool; AnnCommandTest runs the command without measuring.
   void printsALineWithTheKeysOfTheContractForEachEf() throws IOException {
     BenchRun run =
         BenchRun.of(

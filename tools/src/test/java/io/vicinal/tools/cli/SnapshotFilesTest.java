@@ -44,6 +44,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -182,6 +183,7 @@ class SnapshotFilesTest {
   }
 
   @Test
+  @Tag("slow") // aCollectionOfEveryTypeComesBackAsItWas also exports and imports records.
   void theLargestRecordThatPatchesMakeComesBackBehindAnother() {
     CollectionSchema schema =
         new CollectionSchema(

@@ -39,6 +39,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -222,6 +223,9 @@ class TextImportTest {
   }
 
   @Test
+  // VerifyCommandTest.aRepairAndAnImportLeaveTheOtherModelOfAChangeToTheNode also imports without
+  // the model of a field.
+  @Tag("slow")
   void theNodeEmbedsForAStandbyFieldWhoseModelTheImportLacks() throws IOException {
     Path models = folder.resolve("models");
     Path model = endpoint.folder(models.resolve("old"));
