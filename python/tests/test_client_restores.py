@@ -194,6 +194,8 @@ def test_an_old_export_brings_no_chunk_of_a_document_back(node, db, name, tmp_pa
     assert [chunks.count(f"doc = '{doc}'") for doc in "abc"] == [0, 1, whole]
 
 
+# The test of a restore above has the warning of an expiry, and TextImportTest imports exports.
+@pytest.mark.slow
 def test_an_import_warns_of_the_expiry_and_the_model_of_its_export(node, db, name, tmp_path):
     export = tmp_path / "events.parquet"
     rows = [{"id": 1, "t": "A pump", "seen": dt.datetime.now(dt.timezone.utc)}]
