@@ -35,7 +35,6 @@ class HostsIT {
   }
 
   @Test
-  @Tag("slow") // FaultyLeaderIT has a disk that hangs and a node that nobody can connect to.
   void keepsServingWhileALinkIsBrokenOrADiskHangs(@TempDir Path folder) throws Exception {
     meetOnce("broken-link,frozen-disk", folder);
   }
