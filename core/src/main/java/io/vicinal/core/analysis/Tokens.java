@@ -116,9 +116,13 @@ public final class Tokens {
 
   /** The tokens of a short text, such as a query. A {@link Visitor} may call this. */
   public static List<Token> of(TextAnalysis analysis, String text) {
+    return of(analysis.analyzer(), analysis, text);
+  }
+
+  private static List<Token> of(TextAnalyzer analyzer, TextAnalysis analysis, String text) {
     List<Token> tokens = new ArrayList<>();
     split(
-        Analyzers.nested(analysis.analyzer()),
+        Analyzers.nested(analyzer),
         analysis,
         text,
         (bytes, from, to, position) ->
@@ -132,8 +136,13 @@ public final class Tokens {
    * the analyzer does not split it into words.
    */
   public static Optional<Token> unfinishedWord(TextAnalysis analysis, String text) {
+    // The Indonesian stemmer folds nothing, and removes beginnings by the number of syllables.
+    TextAnalyzer analyzer =
+        analysis.analyzer() == TextAnalyzer.INDONESIAN
+            ? TextAnalyzer.STANDARD
+            : analysis.analyzer();
     // Stemmers also fold accents and double letters, which Analyzer.normalize leaves out.
-    List<Token> tokens = of(analysis, text + NO_ENDING);
+    List<Token> tokens = of(analyzer, analysis, text + NO_ENDING);
     Token last = tokens.isEmpty() ? new Token("", 0) : tokens.get(tokens.size() - 1);
     if (last.term().equals(NO_ENDING) && tokens.size() > 1 && endsInLetter(text)) {
       // Scripts such as Katakana and Thai end a word before a Latin letter.

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.vicinal.api.TextNormalization;
 import io.vicinal.api.internal.rules.TextAnalysis;
+import io.vicinal.core.analysis.Tokens.Token;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -25,19 +26,33 @@ public final class WholeWords {
   private static final char MARK = '\1';
 
   private static final int LEAST_ENDING = 2;
-  private static final int MOST_REMEMBERED_BYTES = 2 << 20;
   private static final int ENTRY_BYTES = 96;
 
   private final TextAnalysis analysis;
 
-  /** Words as they are written, and as they are normalized. Normalizing a word is slow. */
-  private final Map<String, byte[]> remembered = new HashMap<>();
+  /** Words as they are written, and as they are normalized; null if none are remembered. */
+  private final @Nullable Map<String, byte[]> remembered;
 
-  private int rememberedBytes;
+  private long rememberedBytes;
 
-  /** The words of texts that are split by an analysis. */
-  public WholeWords(TextAnalysis analysis) {
+  private WholeWords(TextAnalysis analysis, @Nullable Map<String, byte[]> remembered) {
     this.analysis = analysis;
+    this.remembered = remembered;
+  }
+
+  /** For a few texts. It takes no memory. */
+  public static WholeWords of(TextAnalysis analysis) {
+    return new WholeWords(analysis, null);
+  }
+
+  /** For many texts. It normalizes each different word once, and grows by {@link #bytes}. */
+  public static WholeWords remembering(TextAnalysis analysis) {
+    return new WholeWords(analysis, new HashMap<>());
+  }
+
+  /** About the heap that it takes. */
+  public long bytes() {
+    return rememberedBytes;
   }
 
   /** Whether an index has these terms. The indexes that release 0.3.0 can read have none. */
@@ -126,19 +141,13 @@ public final class WholeWords {
   }
 
   private byte[] normalized(String written) {
-    byte[] word = remembered.get(written);
+    byte[] word = remembered == null ? null : remembered.get(written);
     if (word == null) {
-      if (rememberedBytes > MOST_REMEMBERED_BYTES) {
-        remembered.clear();
-        rememberedBytes = 0;
+      word = Tokens.unfinishedWord(analysis, written).map(Token::term).orElse("").getBytes(UTF_8);
+      if (remembered != null) {
+        remembered.put(written, word);
+        rememberedBytes += ENTRY_BYTES + Character.BYTES * written.length() + word.length;
       }
-      word =
-          Tokens.unfinishedWord(analysis, written)
-              .map(Tokens.Token::term)
-              .orElse("")
-              .getBytes(UTF_8);
-      remembered.put(written, word);
-      rememberedBytes += ENTRY_BYTES + Character.BYTES * written.length() + word.length;
     }
     return word;
   }

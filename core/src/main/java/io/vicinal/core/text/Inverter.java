@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class Inverter {
   private static final int FIRST_SLOTS = 256;
 
-  private final WholeWords words;
+  private final TextAnalysis analysis;
+  private WholeWords words;
 
   /** With open addressing, and at most half full. */
   private @Nullable TokenList[] table = new TokenList[FIRST_SLOTS];
@@ -24,7 +25,8 @@ final class Inverter {
   private long bytes;
 
   Inverter(TextAnalysis analysis) {
-    this.words = new WholeWords(analysis);
+    this.analysis = analysis;
+    this.words = WholeWords.remembering(analysis);
   }
 
   /** Adds a row after all others, and says how many tokens it has. */
@@ -39,7 +41,7 @@ final class Inverter {
 
   /** About the heap that it takes. */
   long bytes() {
-    return bytes;
+    return bytes + words.bytes();
   }
 
   private TokenList list(byte[] term, int from, int to) {
@@ -89,6 +91,7 @@ final class Inverter {
     table = new TokenList[FIRST_SLOTS];
     terms = 0;
     bytes = 0;
+    words = WholeWords.remembering(analysis);
     return lists;
   }
 

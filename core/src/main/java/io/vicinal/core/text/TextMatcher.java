@@ -116,7 +116,7 @@ public final class TextMatcher {
       }
       TextAnalysis analysis = TextAnalysis.of(query.field());
       this.words =
-          query.completes() && WholeWords.areIndexed(analysis) ? new WholeWords(analysis) : null;
+          query.completes() && WholeWords.areIndexed(analysis) ? WholeWords.of(analysis) : null;
       this.text = text;
       this.wanted = wanted;
       this.isFull = wanted == 0;

@@ -4,9 +4,9 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiPredicate;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +29,7 @@ public record TextStatistics(
   /** Those of no rows, for any query. */
   public static final TextStatistics NONE = new TextStatistics("", 0, 0, List.of(), null);
 
-  /** The most variants of a word that a search uses. */
+  /** The most variants of a word that a search uses, beside whole words. */
   static final int SEARCHED_VARIANTS = 50;
 
   /** The most that a segment or a shard counts. Up to so many, the choice is exact. */
@@ -64,30 +64,33 @@ public record TextStatistics(
 
   /** These statistics of one shard, with only the variants that the shard proposes. */
   public TextStatistics proposed() {
-    return withBest(PROPOSED_VARIANTS, (term, variant) -> true);
+    return withVariants(term -> best(variants(term).stream(), PROPOSED_VARIANTS).toList());
   }
 
   /** These statistics of all shards, with only the variants that are searched, the best first. */
   public TextStatistics chosen() {
-    return withBest(
-        SEARCHED_VARIANTS,
-        (term, variant) ->
-            variant.kind() != Variant.Kind.STEM || variant.rows() > STEM_ODDS * frequency(term));
+    return withVariants(this::chosen);
   }
 
-  private TextStatistics withBest(int most, BiPredicate<Integer, Variant> isWanted) {
-    return new TextStatistics(
-        settings,
-        documents,
-        tokens,
-        frequencies,
-        eachTerm(
-            term ->
-                variants(term).stream()
-                    .filter(variant -> isWanted.test(term, variant))
-                    .sorted(Variant.BEST_FIRST)
-                    .limit(most)
-                    .toList()));
+  /** One stem can have hundreds of whole words, as in Turkish, so they have a higher limit. */
+  private List<Variant> chosen(int term) {
+    Stream<Variant> words =
+        variants(term).stream().filter(each -> each.kind() == Variant.Kind.WHOLE_WORD);
+    Stream<Variant> others =
+        variants(term).stream()
+            .filter(each -> each.kind() != Variant.Kind.WHOLE_WORD)
+            .filter(
+                each ->
+                    each.kind() != Variant.Kind.STEM || each.rows() > STEM_ODDS * frequency(term));
+    return best(Stream.concat(best(others, SEARCHED_VARIANTS), words), PROPOSED_VARIANTS).toList();
+  }
+
+  private static Stream<Variant> best(Stream<Variant> variants, int most) {
+    return variants.sorted(Variant.BEST_FIRST).limit(most);
+  }
+
+  private TextStatistics withVariants(IntFunction<List<Variant>> ofTerm) {
+    return new TextStatistics(settings, documents, tokens, frequencies, eachTerm(ofTerm));
   }
 
   private @Nullable List<List<Variant>> eachTerm(IntFunction<List<Variant>> ofTerm) {

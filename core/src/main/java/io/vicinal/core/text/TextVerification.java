@@ -72,7 +72,7 @@ final class TextVerification {
   }
 
   private void analyzeSample() {
-    WholeWords words = new WholeWords(column.analysis());
+    WholeWords words = WholeWords.of(column.analysis());
     column
         .strings()
         .forEach(

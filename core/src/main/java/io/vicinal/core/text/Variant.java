@@ -21,6 +21,8 @@ public record Variant(String term, Kind kind, long rows) {
   public enum Kind {
     /** It begins with the word. */
     COMPLETION(1),
+    /** It stands for a whole word that begins with the word, and whose stem does not. */
+    WHOLE_WORD(1),
     /** It differs by one edit. */
     ONE_EDIT(1),
     /** It differs by two edits. */

@@ -42,9 +42,11 @@ record WordPattern(
   void forEach(TermDictionary dictionary, Consumer<Variant.Kind> action) {
     EditDistance distance = distance();
     if (prefix != null) {
-      complete(prefix, dictionary, action);
+      complete(prefix, dictionary, () -> action.accept(Variant.Kind.COMPLETION));
       if (WholeWords.areIndexed(analysis)) {
-        WholeWords.beginnings(prefix).forEach(word -> complete(word, dictionary, action));
+        for (String word : WholeWords.beginnings(prefix)) {
+          complete(word, dictionary, () -> action.accept(Variant.Kind.WHOLE_WORD));
+        }
       }
     }
     List<String> stems = stems();
@@ -70,15 +72,14 @@ record WordPattern(
     }
   }
 
-  private void complete(
-      String beginning, TermDictionary dictionary, Consumer<Variant.Kind> action) {
+  private void complete(String beginning, TermDictionary dictionary, Runnable action) {
     byte[] start = beginning.getBytes(UTF_8);
     byte[] own = term.getBytes(UTF_8);
     for (boolean hasTerm = dictionary.seekCeiling(start);
         hasTerm && dictionary.startsWith(start);
         hasTerm = dictionary.next()) {
       if (dictionary.compareTo(own) != 0) {
-        action.accept(Variant.Kind.COMPLETION);
+        action.run();
       }
     }
   }

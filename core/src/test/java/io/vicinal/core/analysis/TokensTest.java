@@ -44,6 +44,29 @@ class TokensTest {
     assertThat(String.join(" ", tokens(analyzer, text))).isEqualTo(expected);
   }
 
+  /** These terms are stored, so a change needs a new revision. */
+  @ParameterizedTest
+  @CsvSource({
+    "ENGLISH, UNICODE, Cats making happy, 0:cat 1:make 1:^mak^ing 2:happi",
+    "ENGLISH, NONE, making, 0:make",
+    "GERMAN, UNICODE, Häusern, 0:haus 0:^haus^ern",
+    "RUSSIAN, UNICODE, книгами, 0:книг 0:^книг^ами",
+    "STANDARD, UNICODE, making, 0:making"
+  })
+  void addsTheWholeWordsThatHaveLongEndings(
+      TextAnalyzer analyzer, TextNormalization normalization, String text, String expected) {
+    List<String> terms = new ArrayList<>();
+    int length =
+        WholeWords.remembering(new TextAnalysis(analyzer, normalization))
+            .split(
+                text,
+                (bytes, from, to, position) ->
+                    terms.add(position + ":" + new String(bytes, from, to - from, UTF_8)));
+
+    assertThat(String.join(" ", terms).replace('\1', '^')).isEqualTo(expected);
+    assertThat(length).isEqualTo(tokens(analyzer, text).size());
+  }
+
   /** If a new release of Lucene fails this, raise the revision with the golden file. */
   @Test
   void givesTheTokensOfItsRevision() {

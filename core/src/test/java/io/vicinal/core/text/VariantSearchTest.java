@@ -251,6 +251,7 @@ class VariantSearchTest {
     "ENGLISH, relativity",
     "TURKISH, evlerimizden",
     "FINNISH, taloissamme",
+    "INDONESIAN, membacakan",
     "STANDARD, コンピュータ",
     "ENGLISH, conﬁguration",
     "GERMAN, Überführungen",
@@ -339,6 +340,29 @@ class VariantSearchTest {
                     .toList());
       }
     }
+  }
+
+  @Test
+  void findsMoreFormsOfOneStemThanOtherVariants() {
+    List<String> forms = new ArrayList<>();
+    for (String owner : List.of("", "ım", "ın", "ımız", "ınız")) {
+      for (String place : List.of("", "da", "dan", "daki", "la")) {
+        List.of("", "dır", "dı", "mış")
+            .forEach(verb -> forms.add("kitaplar" + owner + place + verb));
+      }
+    }
+    EmbeddedCollection notes = create(TextAnalyzer.TURKISH, forms.toArray(String[]::new));
+
+    assertThat(marked(notes, MatchQuery.of("kitapl").withPrefix()))
+        .containsExactlyInAnyOrderElementsOf(forms);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"INDONESIAN, membaca, memba", "ARABIC, الكتابات, الكتابا"})
+  void completesAWordWhoseBeginningTheStemmerRemoves(
+      TextAnalyzer analyzer, String word, String typed) {
+    assertThat(marked(create(analyzer, word), MatchQuery.of(typed).withPrefix()))
+        .containsExactly(word);
   }
 
   @Test
