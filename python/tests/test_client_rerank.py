@@ -43,6 +43,8 @@ def test_each_vector_of_a_batch_has_its_own_text(notes):
     assert [hit["id"] for hit in notes.search([[1, 0], [1, 0]], 1, rerank=rerank)] == [2, 5]
     with pytest.raises(vicinal.InvalidInputError, match="2 texts to rerank by for 1 query"):
         notes.search([1, 0], 1, rerank=rerank)
+    with pytest.raises(vicinal.InvalidInputError, match="query 1 has no text"):
+        notes.search([[1, 0], [1, 0]], rerank=vicinal.Rerank("lengths", "body", query=["a", " "]))
 
 
 def test_a_join_without_the_jar_reranks_by_the_text_of_each_row(jarless, node, notes):

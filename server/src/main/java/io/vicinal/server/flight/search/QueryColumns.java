@@ -80,6 +80,11 @@ final class QueryColumns {
         }
         String sql = string(filters, row);
         String text = string(texts, row);
+        if (hasTexts && command.keywords() == null && (text == null || text.isBlank())) {
+          throw new VicinalException(
+              ErrorCode.INVALID_ARGUMENT,
+              owner.apply(row) + " has no text; expected one that its neighbors are reranked by");
+        }
         meter.take(HeapSize.ofValue(query) + HeapSize.ofValue(sql) + HeapSize.ofValue(text));
         queries.add(new NearestQuery(query, sql, text));
       }
