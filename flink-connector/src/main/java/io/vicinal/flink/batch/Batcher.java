@@ -15,8 +15,8 @@ import java.util.concurrent.LinkedBlockingQueue;
  * The queue needs no limit, as Flink has one for the calls under way.
  */
 public final class Batcher<Q, A> {
-  /** The most requests of a batch. */
-  static final int MAX_REQUESTS = 256;
+  /** The most requests of a batch, unless the caller sets another limit. */
+  public static final int MAX_REQUESTS = 256;
 
   /** Gives a response for each request, in their order. */
   public interface Handler<Q, A> {
@@ -29,9 +29,16 @@ public final class Batcher<Q, A> {
   private final BlockingQueue<Waiting<Q, A>> waiting = new LinkedBlockingQueue<>();
   private final Handler<Q, A> handler;
   private final Executor thread;
+  private final int mostRequests;
 
   /** Calls the handler on an executor that runs one task at a time. */
   public Batcher(Handler<Q, A> handler, Executor thread) {
+    this(handler, thread, MAX_REQUESTS);
+  }
+
+  /** As the other constructor, with a limit of the requests in a batch. */
+  public Batcher(Handler<Q, A> handler, Executor thread, int mostRequests) {
+    this.mostRequests = mostRequests;
     this.handler = handler;
     this.thread = thread;
   }
@@ -46,7 +53,7 @@ public final class Batcher<Q, A> {
 
   private void handleBatch() {
     List<Waiting<Q, A>> batch = new ArrayList<>();
-    if (waiting.drainTo(batch, MAX_REQUESTS) == 0) {
+    if (waiting.drainTo(batch, mostRequests) == 0) {
       return;
     }
     try {

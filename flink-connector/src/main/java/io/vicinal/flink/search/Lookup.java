@@ -2,6 +2,7 @@ package io.vicinal.flink.search;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.client.RemoteCollection;
+import io.vicinal.flink.batch.Batcher;
 import java.io.Serializable;
 import java.util.Collection;
 import java.util.List;
@@ -24,6 +25,11 @@ interface Lookup<I, Q> extends Serializable {
    * that its error names it, and not another one of its batch. On the task's thread.
    */
   Optional<Q> request(I input);
+
+  /** The most requests of one call. */
+  default int batchSize() {
+    return Batcher.MAX_REQUESTS;
+  }
 
   /** The rows for each of one or more requests, by one call. On any one thread at a time. */
   List<Collection<RowData>> execute(RemoteCollection collection, List<Q> requests);

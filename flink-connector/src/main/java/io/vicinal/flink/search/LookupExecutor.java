@@ -74,7 +74,7 @@ final class LookupExecutor<I, Q> implements Serializable {
   private Batcher<Q, Collection<RowData>> batcher() {
     if (batcher == null) {
       thread = Executors.newSingleThreadExecutor(new ExecutorThreadFactory("vicinal-join"));
-      batcher = new Batcher<>(this::execute, thread);
+      batcher = new Batcher<>(this::execute, thread, lookup.batchSize());
     }
     return batcher;
   }

@@ -158,6 +158,12 @@ final class NeighborLookup implements Lookup<SearchArguments, NeighborLookup.Sea
     }
   }
 
+  /** A batch would not speed up the model, and its retry would score every row again. */
+  @Override
+  public int batchSize() {
+    return texts != null && texts.rerank() != null ? 1 : Lookup.super.batchSize();
+  }
+
   @Override
   public List<Collection<RowData>> execute(RemoteCollection collection, List<Search> searches) {
     opened().rows().requireReadable(collection.schema());
