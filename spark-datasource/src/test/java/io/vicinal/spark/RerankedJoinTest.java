@@ -105,6 +105,17 @@ final class RerankedJoinTest {
   }
 
   @Test
+  void sendsTheQueriesOfManyPartitionsFromFourTasks() {
+    Dataset<Row> joined =
+        session.sql(
+            """
+            SELECT t.id FROM range(0, 20, 1, 20) r, LATERAL keyword_search(
+              'ranking.notes', 'ox ' || r.id, 1, rerank_model => 'lengths') t""");
+
+    assertThat(joined.javaRDD().getNumPartitions()).isEqualTo(4);
+  }
+
+  @Test
   void readsTheColumnThatAViewMeans() {
     assertThat(join("keyword_search('renamed', q.words, 1, 'title', rerank_column => 'BODY'"))
         .containsExactlyInAnyOrder("2 5 -10.0", "3 1 -10.0");

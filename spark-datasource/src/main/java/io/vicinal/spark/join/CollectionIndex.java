@@ -27,6 +27,8 @@ record CollectionIndex(VicinalScan scan) implements TargetIndex {
   /** About how long the nodes take to publish a version. */
   private static final double LEASE_SECONDS = 1;
 
+  private static final int RERANKED_STREAMS = 4;
+
   CollectionIndex {
     // The index stands in for the batch read, which Spark then never asks for.
     PositionOptions.in(scan.options()).checkBatch();
@@ -88,10 +90,19 @@ record CollectionIndex(VicinalScan scan) implements TargetIndex {
 
   @Override
   public Placement place(JoinStrategy strategy, int tasks) {
+    return place(NearestSettings.streams(options()));
+  }
+
+  /** A node's model serves all tasks in turns, so with many tasks each would time out. */
+  Placement placeReranked() {
+    return place(NearestSettings.streams(options()).or(() -> Optional.of(RERANKED_STREAMS)));
+  }
+
+  private Placement place(Optional<Integer> streamsOfNode) {
     List<ConnectionSettings> nodes = nodes();
     return new Placement(
         new NodeIndex(scan.collection().pinned(), nodes),
-        NearestSettings.streams(options()).map(streams -> streams * nodes.size()));
+        streamsOfNode.map(streams -> streams * nodes.size()));
   }
 
   /** Those that a scan would read from: they have shards, and can answer for all. */

@@ -87,7 +87,10 @@ final class JoinPlanner {
   }
 
   private NearestJoinExec search(IndexAccess.Open open) {
-    TargetIndex.Placement placement = open.index().place(choice.strategy(), tasks);
+    TargetIndex.Placement placement =
+        open.parts().spec().rerank() != null && open.index() instanceof CollectionIndex nodes
+            ? nodes.placeReranked()
+            : open.index().place(choice.strategy(), tasks);
     SparkPlan queries = later.apply(join.queries());
     return NearestJoinExec.of(
         List.of(placement.queryParts().map(parts -> shuffled(queries, parts)).orElse(queries)),
