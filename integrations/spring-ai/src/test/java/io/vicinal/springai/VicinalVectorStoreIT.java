@@ -286,12 +286,17 @@ class VicinalVectorStoreIT {
     }
 
     @Test
-    void refusesAMisspelledProperty() {
+    void refusesAMisspelledPropertyWithoutShowingItsValue() {
       runner
-          .withPropertyValues(PREFIX + "collection=notes")
+          .withPropertyValues(PREFIX + "api-kee=secret")
           .run(
               context ->
-                  assertThat(context).getFailure().hasStackTraceContaining(PREFIX + "collection"));
+                  assertThat(context)
+                      .getFailure()
+                      .rootCause()
+                      .isInstanceOf(VicinalException.class)
+                      .hasMessageContaining(PREFIX + "api-kee")
+                      .hasMessageNotContaining("secret"));
     }
 
     @Test

@@ -15,6 +15,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 
 /**
  * Connects to a node, and provides a {@link VicinalVectorStore} on the application's {@link
@@ -27,6 +28,10 @@ import org.springframework.context.annotation.Bean;
     matchIfMissing = true)
 @EnableConfigurationProperties(VicinalVectorStoreProperties.class)
 public final class VicinalVectorStoreAutoConfiguration {
+  VicinalVectorStoreAutoConfiguration(Environment environment) {
+    VicinalVectorStoreProperties.requireKnownNames(environment);
+  }
+
   @Bean
   @ConditionalOnMissingBean(VectorDatabase.class)
   RemoteDatabase vicinalDatabase(VicinalVectorStoreProperties properties) {
