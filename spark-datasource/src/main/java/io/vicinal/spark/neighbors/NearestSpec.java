@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param effort how hard an index is searched
  * @param maxDistance how far a neighbour may be; infinity for any distance
  * @param output what the joined rows have of the queries
- * @param keywords how texts are matched, without the field; null if only vectors are compared
- * @param rerank how the nodes rerank the neighbors against each query's text; null if they do not
+ * @param texts what is done with the texts of the queries
  */
 public record NearestSpec(
     Metric metric,
@@ -32,8 +31,7 @@ public record NearestSpec(
     Effort effort,
     float maxDistance,
     Output output,
-    @Nullable KeywordOptions keywords,
-    @Nullable RerankDocument rerank)
+    Texts texts)
     implements Serializable {
   /** The one nearest by the euclidean distance, approximately, in an inner join. */
   public static final NearestSpec NEAREST =
@@ -44,8 +42,7 @@ public record NearestSpec(
           new Effort(null, null),
           Float.POSITIVE_INFINITY,
           new Output(false, QueryVector.KEPT),
-          null,
-          null);
+          new Texts(null, null));
 
   private static final long serialVersionUID = 1L;
 
@@ -56,6 +53,12 @@ public record NearestSpec(
    * @param queryVector whether the column of the query's vector is kept
    */
   public record Output(boolean outer, QueryVector queryVector) implements Serializable {
+    private static final long serialVersionUID = 1L;
+  }
+
+  /** Says how the text of a query is used. A join by vectors alone has neither part. */
+  public record Texts(@Nullable KeywordOptions keywords, @Nullable RerankDocument rerank)
+      implements Serializable {
     private static final long serialVersionUID = 1L;
   }
 
@@ -109,6 +112,16 @@ public record NearestSpec(
     return effort.recallTarget;
   }
 
+  /** How texts are matched, without the field; null if they are not. */
+  public @Nullable KeywordOptions keywords() {
+    return texts.keywords;
+  }
+
+  /** How the nodes rerank the neighbors against each query's text; null if they do not. */
+  public @Nullable RerankDocument rerank() {
+    return texts.rerank;
+  }
+
   /** Whether queries without neighbours are kept. */
   public boolean outer() {
     return output.outer;
@@ -116,81 +129,73 @@ public record NearestSpec(
 
   /** By another metric. */
   public NearestSpec by(Metric other) {
-    return new NearestSpec(other, k, mode, effort, maxDistance, output, keywords, rerank);
+    return new NearestSpec(other, k, mode, effort, maxDistance, output, texts);
   }
 
   /** For another number of neighbours. */
   public NearestSpec withK(int neighbors) {
-    return new NearestSpec(metric, neighbors, mode, effort, maxDistance, output, keywords, rerank);
+    return new NearestSpec(metric, neighbors, mode, effort, maxDistance, output, texts);
   }
 
   /** For the true neighbours. */
   public NearestSpec exact() {
-    return new NearestSpec(
-        metric, k, SearchMode.EXACT, effort, maxDistance, output, keywords, rerank);
+    return new NearestSpec(metric, k, SearchMode.EXACT, effort, maxDistance, output, texts);
   }
 
   /** With an {@code ef} in place of a recall target. */
   public NearestSpec withEf(int ef) {
-    return new NearestSpec(
-        metric, k, mode, new Effort(ef, null), maxDistance, output, keywords, rerank);
+    return new NearestSpec(metric, k, mode, new Effort(ef, null), maxDistance, output, texts);
   }
 
   /** With a recall target in place of an {@code ef}; 1 is {@link #exact}. */
   public NearestSpec withRecallTarget(double recall) {
     return recall == 1
         ? exact()
-        : new NearestSpec(
-            metric, k, mode, new Effort(null, recall), maxDistance, output, keywords, rerank);
+        : new NearestSpec(metric, k, mode, new Effort(null, recall), maxDistance, output, texts);
   }
 
   /** For neighbours that are no farther than a distance. */
   public NearestSpec within(float distance) {
-    return new NearestSpec(metric, k, mode, effort, distance, output, keywords, rerank);
+    return new NearestSpec(metric, k, mode, effort, distance, output, texts);
   }
 
   /** Keeping the queries without neighbours. */
   public NearestSpec leftOuter() {
     return new NearestSpec(
-        metric,
-        k,
-        mode,
-        effort,
-        maxDistance,
-        new Output(true, output.queryVector),
-        keywords,
-        rerank);
+        metric, k, mode, effort, maxDistance, new Output(true, output.queryVector), texts);
   }
 
   /** By texts, alone or fused with vectors. */
   public NearestSpec matching(KeywordOptions options) {
-    return new NearestSpec(metric, k, mode, effort, maxDistance, output, options, rerank);
+    return new NearestSpec(
+        metric, k, mode, effort, maxDistance, output, new Texts(options, rerank()));
   }
 
   /** With a model on the nodes that chooses among the best neighbors. */
   public NearestSpec rerankedBy(RerankDocument stage) {
-    return new NearestSpec(metric, k, mode, effort, maxDistance, output, keywords, stage);
+    return new NearestSpec(
+        metric, k, mode, effort, maxDistance, output, new Texts(keywords(), stage));
   }
 
   /** Returns this join with or without the column of the query's vector. */
   public NearestSpec with(QueryVector column) {
     return new NearestSpec(
-        metric, k, mode, effort, maxDistance, new Output(outer(), column), keywords, rerank);
+        metric, k, mode, effort, maxDistance, new Output(outer(), column), texts);
   }
 
   /** Whether both sides have vectors, as in all but a keyword join. */
   public boolean hasVectors() {
-    return keywords == null || isHybrid();
+    return texts.keywords == null || isHybrid();
   }
 
   /** Whether the queries have texts. Only an index can run such a join. */
   public boolean hasTexts() {
-    return keywords != null || rerank != null;
+    return texts.keywords != null || texts.rerank != null;
   }
 
   /** Whether both sides have vectors and texts. */
   public boolean isHybrid() {
-    return keywords != null && keywords.hybrid() != null;
+    return texts.keywords != null && texts.keywords.hybrid() != null;
   }
 
   /** Whether neighbours may be too far. */
@@ -210,14 +215,15 @@ public record NearestSpec(
         + (hasMaxDistance() ? " up to " + maxDistance : "")
         + (ef() == null ? "" : ", ef = " + ef())
         + (recallTarget() == null ? "" : ", recall target " + recallTarget())
-        + (rerank == null ? "" : ", reranked " + Json.writeString(rerank));
+        + (texts.rerank == null ? "" : ", reranked " + Json.writeString(texts.rerank));
   }
 
   private String ranking() {
     String distance = metric.name().toLowerCase(Locale.ROOT) + " distance";
-    if (keywords == null) {
+    if (texts.keywords == null) {
       return distance;
     }
-    return (isHybrid() ? distance + " fused with BM25 " : "BM25 ") + Json.writeString(keywords);
+    return (isHybrid() ? distance + " fused with BM25 " : "BM25 ")
+        + Json.writeString(texts.keywords);
   }
 }
