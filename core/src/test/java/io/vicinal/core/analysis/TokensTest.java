@@ -7,13 +7,17 @@ import io.vicinal.api.TextAnalyzer;
 import io.vicinal.api.TextNormalization;
 import io.vicinal.api.internal.rules.TextAnalysis;
 import io.vicinal.core.io.GoldenFile;
+import io.vicinal.testkit.Sample;
+import io.vicinal.testkit.Seed;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class TokensTest {
   private static final String SAMPLE =
@@ -55,16 +59,42 @@ class TokensTest {
   })
   void addsTheWholeWordsThatHaveLongEndings(
       TextAnalyzer analyzer, TextNormalization normalization, String text, String expected) {
-    List<String> terms = new ArrayList<>();
-    int length =
-        WholeWords.remembering(new TextAnalysis(analyzer, normalization))
-            .split(
-                text,
-                (bytes, from, to, position) ->
-                    terms.add(position + ":" + new String(bytes, from, to - from, UTF_8)));
+    WholeWords words = WholeWords.remembering(new TextAnalysis(analyzer, normalization));
 
-    assertThat(String.join(" ", terms).replace('\1', '^')).isEqualTo(expected);
-    assertThat(length).isEqualTo(tokens(analyzer, text).size());
+    assertThat(String.join(" ", terms(words, text)).replace('\1', '^')).isEqualTo(expected);
+    assertThat(words.split(text, (bytes, from, to, position) -> {}))
+        .isEqualTo(tokens(analyzer, text).size());
+  }
+
+  /** A text that failed here could never be sealed. */
+  @ParameterizedTest
+  @EnumSource
+  void givesAnyTextTheSameTermsWithAndWithoutRememberedWords(TextAnalyzer analyzer) {
+    SplittableRandom random = Seed.ofRun().random();
+    List<String> pieces = new ArrayList<>(List.of(SAMPLE.split("(?<= )|(?= )", -1)));
+    pieces.addAll(List.of("ing", "ﬁ", "½", "_", "’", "\u00ad", "\u0301", "\1", "\ud801", "ﷺ", "İ"));
+    pieces.addAll(List.of("𐐨".repeat(127), "a".repeat(250), "qwqw"));
+    for (TextNormalization normalization : TextNormalization.values()) {
+      TextAnalysis analysis = new TextAnalysis(analyzer, normalization);
+      WholeWords remembering = WholeWords.remembering(analysis);
+      for (int trial = 0; trial < Sample.of(20, 2000); trial++) {
+        String text =
+            random.ints(12, 0, pieces.size()).mapToObj(pieces::get).collect(Collectors.joining());
+
+        assertThat(terms(remembering, text))
+            .as("%s, %s", text, Seed.ofRun())
+            .isEqualTo(terms(WholeWords.of(analysis), text));
+      }
+    }
+  }
+
+  private static List<String> terms(WholeWords words, String text) {
+    List<String> terms = new ArrayList<>();
+    words.split(
+        text,
+        (bytes, from, to, position) ->
+            terms.add(position + ":" + new String(bytes, from, to - from, UTF_8)));
+    return terms;
   }
 
   /** If a new release of Lucene fails this, raise the revision with the golden file. */
