@@ -61,3 +61,15 @@ def test_a_join_without_the_jar_reranks_by_the_text_of_each_row(jarless, node, n
     assert found == {0: (2, -10), 2: (4, -7), **dict.fromkeys([1, 3, 4], (None, None))}
     with pytest.raises(vicinal.InvalidInputError, match="pass a Rerank"):
         search(queries, notes.name, "q", **options)
+
+
+def test_a_batch_of_texts_is_reranked_by_these_texts_unless_a_query_is_given(db, name):
+    rows = [{"id": n, "body": "ox" + "!" * n} for n in range(9)]
+    notes = db.create_collection(name, rows, embed="body")
+
+    def best(**query):
+        rerank = vicinal.Rerank("lengths", "body", **query)
+        return [hit["id"] for hit in notes.search(["four", "seven.."], 1, rerank=rerank)]
+
+    assert best() == [2, 5]
+    assert best(query="six...") == [4, 4]

@@ -190,7 +190,8 @@ class Search:
         if is_single(query):
             query = np.asarray(query.values if isinstance(query, pa.ListScalar) else query)[None]
         elif isinstance(_first(query), str):
-            if self._texts is None and "rerank" in self._search:
+            rerank = self._search.get("rerank")
+            if self._texts is None and rerank and "query" not in rerank:
                 self._texts = query
             if "field" not in self._search:
                 self._name_text_vector()
