@@ -15,7 +15,7 @@ import java.util.concurrent.LinkedBlockingQueue;
  * The queue needs no limit, as Flink has one for the calls under way.
  */
 public final class Batcher<Q, A> {
-  /** The most requests of a batch, unless the caller sets another limit. */
+  /** The usual limit of the requests in a batch. */
   public static final int MAX_REQUESTS = 256;
 
   /** Gives a response for each request, in their order. */
@@ -31,12 +31,11 @@ public final class Batcher<Q, A> {
   private final Executor thread;
   private final int mostRequests;
 
-  /** Calls the handler on an executor that runs one task at a time. */
-  public Batcher(Handler<Q, A> handler, Executor thread) {
-    this(handler, thread, MAX_REQUESTS);
-  }
-
-  /** As the other constructor, with a limit of the requests in a batch. */
+  /**
+   * Calls the handler on an executor that runs one task at a time.
+   *
+   * @param mostRequests the most requests of a batch
+   */
   public Batcher(Handler<Q, A> handler, Executor thread, int mostRequests) {
     this.mostRequests = mostRequests;
     this.handler = handler;

@@ -14,7 +14,7 @@ import org.apache.flink.table.api.ValidationException;
 
 /** Reads the keys of a search function's map that have the node rerank the neighbors. */
 final class RerankKeys {
-  static final ConfigOption<String> MODEL =
+  private static final ConfigOption<String> MODEL =
       ConfigOptions.key("rerank-model").stringType().noDefaultValue();
   private static final ConfigOption<String> FIELD =
       ConfigOptions.key("rerank-field").stringType().noDefaultValue();

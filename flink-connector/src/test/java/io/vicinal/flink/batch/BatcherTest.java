@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 final class BatcherTest {
   private final List<Runnable> tasks = new ArrayList<>();
   private final List<Integer> sizes = new ArrayList<>();
-  private final Batcher<Integer, Integer> batcher = new Batcher<>(this::sharesOfSixty, tasks::add);
+  private final Batcher<Integer, Integer> batcher =
+      new Batcher<>(this::sharesOfSixty, tasks::add, Batcher.MAX_REQUESTS);
 
   private List<Integer> sharesOfSixty(List<Integer> parts) {
     sizes.add(parts.size());
