@@ -210,7 +210,9 @@ final class PromptAppender extends GrpcLogAppender {
       sent = next;
       active = System.nanoTime();
     }
-    long wait = super.getWaitTimeMs();
+    // After a failed call, Ratis 3.3 does not wait even if it has nothing to send. It would then
+    // keep a processor busy for each log of a follower that is down.
+    long wait = hasAppendEntries() ? super.getWaitTimeMs() : getHeartbeatWaitTimeMs();
     return owesCommit() ? Math.min(wait, napMillis()) : wait;
   }
 

@@ -20,8 +20,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -103,6 +105,17 @@ final class Replica {
 
   RatisReplicatedLogs logs() {
     return Objects.requireNonNull(logs);
+  }
+
+  /** The sender through which this leader reaches a follower. */
+  PromptAppender appenderTo(Replica follower) {
+    Map<?, ?> byLog = PrivateField.read(logs(), "hooks.leadership.appenders", Map.class);
+    return byLog.values().stream()
+        .flatMap(appenders -> ((Set<?>) appenders).stream())
+        .map(PromptAppender.class::cast)
+        .filter(each -> each.getFollowerId().toString().equals(follower.member.node()))
+        .findAny()
+        .orElseThrow();
   }
 
   int openQuestions() {

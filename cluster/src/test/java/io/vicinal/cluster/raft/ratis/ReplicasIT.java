@@ -51,6 +51,22 @@ class ReplicasIT extends ThreeReplicas {
         .until(() -> replicas.stream().allMatch(each -> each.openQuestions() == 0));
   }
 
+  /** The sender numbers each attempt, also one in which it finds nothing to send. */
+  @Test
+  void restBetweenTheHeartbeatsForOneOfThemThatIsDown() {
+    Replica leader = leader();
+    Replica down = other(leader);
+    leader.submit("a");
+    await().atMost(PATIENCE).until(() -> down.machine.texts().size() == 1);
+    down.stop();
+    PromptAppender toDown = leader.appenderTo(down);
+    PromptAppender toRunning = leader.appenderTo(other(down));
+    long attempts = toDown.nextCall();
+    long heartbeats = toRunning.nextCall();
+    await().atMost(PATIENCE).until(() -> toRunning.nextCall() >= heartbeats + 5);
+    assertThat(toDown.nextCall() - attempts).isLessThan(1000);
+  }
+
   @Test
   @Tag("slow") // ClusterIT has two nodes go on without the third, which then catches up.
   void goOnWithoutOneOfThemWhichThenCatchesUp() {
