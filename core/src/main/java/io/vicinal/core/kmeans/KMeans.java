@@ -10,11 +10,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * Runs Lloyd's k-means, which is spherical under cosine. The result does not depend on the threads.
- *
- * <p>Two trainers keep their own loops, because this one is slower for them. {@code Centroids} of
- * the bulk linker needs only two rounds, reads rows in place, and can be cancelled. {@code
- * CodebookTraining} clusters very short vectors, and reseeds empty clusters to use all 256 codes.
+ * Clusters a list of vectors with {@link Lloyd}'s algorithm, which is spherical under cosine. The
+ * result does not depend on the threads.
  */
 public final class KMeans {
   /** Runs on the common fork-join pool, and assigns vectors by estimated distances if that pays. */
@@ -57,15 +54,7 @@ public final class KMeans {
             .limit(count)
             .map(FloatBuffer::array)
             .toArray(float[][]::new);
-    for (int i = 0; i < ITERATIONS; i++) {
-      centroids = means(sample, assign(centroids, sample), centroids.length);
-      for (float[] centroid : centroids) {
-        if (MetricDistance.squaredLength(centroid, 0, centroid.length) > 0) {
-          metric.prepare(centroid, 0, centroid.length);
-        }
-      }
-    }
-    return centroids;
+    return new Training(metric, sample).run(centroids, ITERATIONS);
   }
 
   /** The nearest centroid of each vector. */
@@ -79,20 +68,45 @@ public final class KMeans {
         .toArray();
   }
 
-  /** Of the clusters that are not empty. */
-  private static float[][] means(List<float[]> vectors, int[] clusters, int count) {
-    int[] sizes = new int[count];
-    for (int cluster : clusters) {
-      sizes[cluster]++;
+  private final class Training extends Lloyd {
+    private final MetricDistance metric;
+    private final List<float[]> sample;
+
+    Training(MetricDistance metric, List<float[]> sample) {
+      this.metric = metric;
+      this.sample = sample;
     }
-    float[][] means = new float[count][vectors.get(0).length];
-    for (int i = 0; i < clusters.length; i++) {
-      addTo(means[clusters[i]], vectors.get(i), 1f / sizes[clusters[i]]);
+
+    @Override
+    protected int[] assign(float[][] centroids) {
+      return KMeans.this.assign(centroids, sample);
     }
-    return IntStream.range(0, count)
-        .filter(i -> sizes[i] > 0)
-        .mapToObj(i -> means[i])
-        .toArray(float[][]::new);
+
+    @Override
+    protected void addTo(float[] sum, int point, float weight) {
+      KMeans.addTo(sum, sample.get(point), weight);
+    }
+
+    /** Drops the empty clusters. */
+    @Override
+    protected float[][] adjust(float[][] means, int[] sizes, int[] clusters) {
+      float[][] kept =
+          IntStream.range(0, means.length)
+              .filter(i -> sizes[i] > 0)
+              .mapToObj(i -> means[i])
+              .toArray(float[][]::new);
+      for (float[] mean : kept) {
+        prepare(metric, mean);
+      }
+      return kept;
+    }
+  }
+
+  /** Scales a mean to length 1 under cosine, unless the mean is zero. */
+  public static void prepare(MetricDistance metric, float[] mean) {
+    if (MetricDistance.squaredLength(mean, 0, mean.length) > 0) {
+      metric.prepare(mean, 0, mean.length);
+    }
   }
 
   /** Adds a multiple of a vector to a sum. */

@@ -2,26 +2,25 @@ package io.vicinal.core.quantization;
 
 import io.vicinal.core.distance.DistanceKernels;
 import io.vicinal.core.distance.Kernels;
+import io.vicinal.core.kmeans.Lloyd;
+import java.nio.FloatBuffer;
 import java.util.Arrays;
 
 /**
- * Finds centroids for points by k-means (Lloyd, Least squares quantization in PCM). One thread; the
- * result depends on the points alone.
+ * Trains a codebook by k-means, on one thread. The result depends on the points alone.
  *
  * <p>Centroids that no point is nearest to move to points that are badly coded, at the start all of
  * them: every point counts by its squared error, and those are taken at which the sum over the
  * points passes another of equal shares. Where half of the points are the same, as the edges of
  * pictures are, one centroid is theirs and not half of them.
  */
-final class CodebookTraining {
+final class CodebookTraining extends Lloyd {
   /** After that many rounds the error falls by less than a hundredth a round. */
   private static final int ROUNDS = 8;
 
   private final DistanceKernels kernels = Kernels.best();
   private final int dimension;
   private final float[] points;
-  private final float[] centroids;
-  private final int[] members = new int[Codebook.SIZE];
 
   /** The squared distance of each point to its centroid. */
   private final float[] errors;
@@ -29,7 +28,6 @@ final class CodebookTraining {
   private CodebookTraining(float[] points, int dimension) {
     this.dimension = dimension;
     this.points = points;
-    this.centroids = new float[Codebook.SIZE * dimension];
     this.errors = new float[points.length / dimension];
   }
 
@@ -51,41 +49,48 @@ final class CodebookTraining {
     for (int row = 0; row < training.errors.length; row++) {
       training.errors[row] = squares(points, row * dimension, dimension);
     }
-    training.moveIdle();
-    Codebook codebook = Codebook.of(training.centroids);
-    for (int round = 0; round < ROUNDS; round++) {
-      training.improve(codebook);
-      codebook = Codebook.of(training.centroids);
-    }
+    float[][] first = new float[Codebook.SIZE][dimension];
+    training.moveIdle(first, new int[Codebook.SIZE]);
+    Codebook codebook = training.codebook(training.run(first, ROUNDS));
     return new Result(codebook, training.error() / training.errors.length);
   }
 
-  /** Moves each centroid to the mean of the points that it is nearest to. */
-  private void improve(Codebook codebook) {
+  private Codebook codebook(float[][] centroids) {
+    FloatBuffer joined = FloatBuffer.allocate(Codebook.SIZE * dimension);
+    Arrays.stream(centroids).forEach(joined::put);
+    return Codebook.of(joined.array());
+  }
+
+  @Override
+  protected int[] assign(float[][] centroids) {
+    Codebook codebook = codebook(centroids);
     float[] point = new float[dimension];
     float[] scores = new float[Codebook.SIZE];
-    double[] sums = new double[centroids.length];
-    Arrays.fill(members, 0);
+    int[] codes = new int[errors.length];
     for (int row = 0; row < errors.length; row++) {
       System.arraycopy(points, row * dimension, point, 0, dimension);
       codebook.scores(point, scores, kernels);
-      int code = Codebook.least(scores);
-      members[code]++;
-      errors[row] = Math.max(0, 2 * scores[code] + squares(point, 0, dimension));
-      for (int i = 0; i < dimension; i++) {
-        sums[code * dimension + i] += point[i];
-      }
+      codes[row] = Codebook.least(scores);
+      errors[row] = Math.max(0, 2 * scores[codes[row]] + squares(point, 0, dimension));
     }
-    for (int i = 0; i < centroids.length; i++) {
-      if (members[i / dimension] > 0) {
-        centroids[i] = (float) (sums[i] / members[i / dimension]);
-      }
+    return codes;
+  }
+
+  @Override
+  protected void addTo(float[] sum, int point, float weight) {
+    for (int i = 0; i < dimension; i++) {
+      sum[i] += weight * points[point * dimension + i];
     }
-    moveIdle();
+  }
+
+  @Override
+  protected float[][] adjust(float[][] means, int[] sizes, int[] clusters) {
+    moveIdle(means, sizes);
+    return means;
   }
 
   /** Moves centroids without members to points, by their errors, if there are both. */
-  private void moveIdle() {
+  private void moveIdle(float[][] centroids, int[] members) {
     int idle = (int) Arrays.stream(members).filter(count -> count == 0).count();
     double share = error() / idle;
     if (!(share > 0 && share < Double.POSITIVE_INFINITY)) {
@@ -100,7 +105,7 @@ final class CodebookTraining {
           passed += errors[row];
         }
         passed -= share;
-        System.arraycopy(points, row * dimension, centroids, code * dimension, dimension);
+        System.arraycopy(points, row * dimension, centroids[code], 0, dimension);
       }
     }
   }

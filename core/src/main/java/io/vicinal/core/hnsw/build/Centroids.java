@@ -1,20 +1,18 @@
 package io.vicinal.core.hnsw.build;
 
-import io.vicinal.api.Metric;
-import io.vicinal.core.distance.MetricDistance;
 import io.vicinal.core.exact.Centre;
 import io.vicinal.core.exact.PairScan;
 import io.vicinal.core.exact.Panels;
 import io.vicinal.core.exact.Reservoirs;
+import io.vicinal.core.kmeans.Lloyd;
 import io.vicinal.core.vector.IndexVectors;
 import io.vicinal.core.vector.IntTable;
-import io.vicinal.core.vector.RowPlace;
 import io.vicinal.core.vector.SharedWork;
 import java.util.Arrays;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
-/** Trains the centroids of a {@link Partition} by k-means on a sample. Immutable. */
+/** Holds the centroids of a {@link Partition}, and finds those nearest to rows. Immutable. */
 final class Centroids {
   /** Rows of the sample for each centroid. */
   private static final int SAMPLED = 16;
@@ -29,7 +27,7 @@ final class Centroids {
   private final float[] centre;
   private final Panels panels;
 
-  private Centroids(IndexVectors vectors, float[][] centroids, float[] centre) {
+  Centroids(IndexVectors vectors, float[][] centroids, float[] centre) {
     this.vectors = vectors;
     this.centroids = centroids;
     this.centre = centre;
@@ -40,7 +38,7 @@ final class Centroids {
   }
 
   /**
-   * Trains centroids.
+   * Trains centroids by k-means on a sample.
    *
    * @param shuffled rows in random order, at least as many as centroids are wanted
    * @param before called with a row before work for it and some others
@@ -58,68 +56,8 @@ final class Centroids {
     for (int cell = 0; cell < count; cell++) {
       vectors.copy(sample[cell], first[cell]);
     }
-    Centroids trained = new Centroids(vectors, first, centre);
-    for (int i = 0; i < ITERATIONS; i++) {
-      float[][] means = trained.means(sample, trained.nearest(sample, 1, work, before));
-      trained = new Centroids(vectors, means, centre);
-    }
-    return trained;
-  }
-
-  /** A cell without rows keeps its centroid. */
-  private float[][] means(int[] rows, int[] cells) {
-    float[][] means = new float[count()][];
-    int[] sizes = new int[count()];
-    boolean movesOut = vectors.metric().metric() == Metric.EUCLIDEAN;
-    double[] radii = new double[count()];
-    Arrays.setAll(means, cell -> centroids[cell].clone());
-    RowPlace place = new RowPlace();
-    for (int i = 0; i < rows.length; i++) {
-      if (cells[i] != IntTable.NONE) {
-        vectors.locate(rows[i], place);
-        float[] mean = means[cells[i]];
-        float share = 1f / ++sizes[cells[i]];
-        if (movesOut) {
-          radii[cells[i]] += share * (radius(place.array(), place.offset()) - radii[cells[i]]);
-        }
-        for (int j = 0; j < mean.length; j++) {
-          mean[j] += share * (place.array()[place.offset() + j] - mean[j]);
-        }
-      }
-    }
-    for (int cell = 0; cell < count(); cell++) {
-      if (vectors.metric().scales()) {
-        normalize(means[cell]);
-      } else if (movesOut && sizes[cell] > 0) {
-        moveOut(means[cell], radii[cell]);
-      }
-    }
-    return means;
-  }
-
-  /**
-   * Scales a mean to length 1, as in spherical k-means. The mean of a diffuse cell is short, so it
-   * would otherwise be near to all rows, and most rows would probe the same large cells.
-   */
-  private void normalize(float[] mean) {
-    if (MetricDistance.squaredLength(mean, 0, mean.length) > 0) {
-      vectors.metric().prepare(mean, 0, mean.length);
-    }
-  }
-
-  /** Does the same for rows of any length: puts a mean as far from the centre as its rows are. */
-  private void moveOut(float[] mean, double radius) {
-    float factor = (float) (radius / radius(mean, 0));
-    if (Float.isFinite(factor) && factor > 1) {
-      for (int j = 0; j < mean.length; j++) {
-        mean[j] = centre[j] + factor * (mean[j] - centre[j]);
-      }
-    }
-  }
-
-  private double radius(float[] vector, int offset) {
-    MetricDistance metric = vectors.metric();
-    return metric.toDistance(metric.rank(vector, offset, centre, 0, vectors.width()));
+    Lloyd training = new CellTraining(vectors, sample, centre, work, before);
+    return new Centroids(vectors, training.run(first, ITERATIONS), centre);
   }
 
   /** The padded centre of all rows; not to be changed. */
