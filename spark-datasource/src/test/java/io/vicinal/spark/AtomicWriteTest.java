@@ -29,6 +29,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.streaming.StreamingQuery;
 import org.apache.spark.sql.streaming.Trigger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,6 +69,7 @@ final class AtomicWriteTest {
   }
 
   @Test
+  @Tag("slow") // aJobThatFailsLeavesNothing also aborts a job, and SchemaChangesTest cancels one.
   void aJobThatIsCancelledLeavesNothing() throws IOException {
     spark.sql(
         "CREATE TABLE vec.cancelled (id BIGINT, v ARRAY<FLOAT>, text STRING)"
@@ -218,6 +220,8 @@ final class AtomicWriteTest {
   }
 
   @Test
+  // ColumnEvolutionTest.aStreamGoesOnInTheColumnsThatItHasAdded also alters a stream's table.
+  @Tag("slow")
   void aStreamGoesOnWhenItsCollectionGetsAttributes(@TempDir Path folder) throws Exception {
     NumberedRows table = NumberedRows.create(spark, "extended_stream");
     FileStream stream = new FileStream(table, folder);

@@ -12,6 +12,7 @@ import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.write.StagingWriter;
 import io.vicinal.spark.write.metrics.RefusedRows;
 import io.vicinal.spark.write.row.OnError;
+import io.vicinal.testkit.FullRunSource;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,7 @@ import org.apache.spark.sql.execution.CommandResultExec;
 import org.apache.spark.sql.internal.SessionState;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,7 +98,8 @@ final class BadRowsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"atomic, 100", "direct, 100", "atomic, 23000"})
+  @CsvSource({"atomic, 100", "direct, 100"})
+  @FullRunSource("atomic, 23000")
   void skipsAndCounts(String mode, int rows) {
     NumberedRows table = NumberedRows.create(spark, "skipping_" + mode + rows);
 
@@ -112,6 +115,7 @@ final class BadRowsTest {
   }
 
   @Test
+  @Tag("slow") // aDirectoryRefusesThePlaceholderThatItWasCreatedWith also refuses the placeholder.
   void noKindOfWriteStoresThePlaceholderThatACollectionRefuses(@TempDir Path folder) {
     spark.sql(
         "CREATE TABLE vec.guarded (id BIGINT, v ARRAY<FLOAT>, s STRING) TBLPROPERTIES ("

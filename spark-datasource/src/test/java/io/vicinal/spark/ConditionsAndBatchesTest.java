@@ -3,6 +3,7 @@ package io.vicinal.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.spark.connection.Connections;
+import io.vicinal.testkit.FullRunSource;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,36 +34,38 @@ final class ConditionsAndBatchesTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "id = 17",
         "id IN (3, 5, 1000)",
-        "id BETWEEN 10 AND 20",
-        "n > 5",
-        "NOT n > 5",
-        "n <> 3",
-        "n IS NULL",
-        "n IS NOT NULL AND s IS NULL",
-        "n <=> 4",
-        "n <=> NULL",
         "NOT (n <=> 4)",
         "n IN (1, 2) OR s = 'row 8'",
         "n NOT IN (1, 2)",
         "NOT (n = 1 OR s LIKE 'row 1%')",
-        "s LIKE 'row 1%'",
-        "s LIKE '%9'",
-        "s >= 'row 5' AND s < 'row 6'",
-        "s = 'it''s'",
-        "x > 20",
-        "x >= 49.5D OR x < 1",
-        "x = double('NaN')",
         "NOT x < 30",
         "array_contains(tags, '1')",
-        "v IS NOT NULL AND id IS NOT NULL",
-        "length(s) = 5 AND n = 2",
-        "n + 1 = 3",
-        "id = n",
-        "true",
-        "n = 3 AND n = 4",
+        "length(s) = 5 AND n = 2"
       })
+  @FullRunSource({
+    "id = 17",
+    "id BETWEEN 10 AND 20",
+    "n > 5",
+    "NOT n > 5",
+    "n <> 3",
+    "n IS NULL",
+    "n IS NOT NULL AND s IS NULL",
+    "n <=> 4",
+    "n <=> NULL",
+    "s LIKE 'row 1%'",
+    "s LIKE '%9'",
+    "s >= 'row 5' AND s < 'row 6'",
+    "s = 'it''s'",
+    "x > 20",
+    "x >= 49.5D OR x < 1",
+    "x = double('NaN')",
+    "v IS NOT NULL AND id IS NOT NULL",
+    "n + 1 = 3",
+    "id = n",
+    "true",
+    "n = 3 AND n = 4"
+  })
   void returnsTheSameRowsAsSparkWould(String condition) {
     assertThat(texts("SELECT * FROM vec.default.plain WHERE " + condition))
         .containsExactlyInAnyOrderElementsOf(texts("SELECT * FROM plain_rows WHERE " + condition));

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,6 +91,8 @@ final class CreatingWritesTest {
   }
 
   @Test
+  // DirectorySyncTest.appliesUpsertsAndDeletesInOneVersionEach also loads such a directory.
+  @Tag("slow")
   void loadsADirectoryOfACompositeKey(@TempDir Path folder) {
     spark.sql(
         "CREATE TABLE vec.parts (`a.b` STRING, v ARRAY<DOUBLE>, c SMALLINT, m MAP<STRING, INT>,"
@@ -203,6 +206,8 @@ final class CreatingWritesTest {
 
   @ParameterizedTest
   @CsvSource({"shards,2", "team,search"})
+  // savesInEveryModeAndKeepsTheProperties also refuses to change a property in a write.
+  @Tag("slow")
   void aReplacementThatKeepsItsTableRefusesOtherProperties(String key, String value) {
     NumberedRows table = NumberedRows.create(spark, "unchanged_" + key);
 
@@ -219,6 +224,7 @@ final class CreatingWritesTest {
   }
 
   @Test
+  @Tag("slow") // savesInEveryModeAndKeepsTheProperties also keeps properties through an overwrite.
   void anOverwriteInheritsOnlyWhatWasChosenAndStillFits() {
     spark.sql(
         "CREATE TABLE vec.heir TBLPROPERTIES ('attribute.meta.type' = 'json', 'team' = 'a',"

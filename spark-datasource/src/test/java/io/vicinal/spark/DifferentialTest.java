@@ -2,6 +2,7 @@ package io.vicinal.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;
 import java.util.List;
 import java.util.Random;
@@ -14,7 +15,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Random statements on tables of random columns and keys, against the same on Parquet. Each seed
- * runs one statement of every kind, and none that is fit may be refused.
+ * runs one statement of every kind, or of four random kinds in a {@link Sample}, and none that is
+ * fit may be refused.
  */
 @ExtendWith(SparkFixture.Extension.class)
 final class DifferentialTest {
@@ -55,7 +57,8 @@ final class DifferentialTest {
   private void play(Random random) {
     try (TwinTables twins = new TwinTables(spark, "differential")) {
       RandomStatements statements = new RandomStatements(random, twins);
-      for (Runnable write : statements.create() ? statements.writes() : List.<Runnable>of()) {
+      List<Runnable> writes = statements.create() ? statements.writes() : List.of();
+      for (Runnable write : writes.stream().limit(Sample.of(4, writes.size())).toList()) {
         statements.refill();
         statements.query();
         write.run();

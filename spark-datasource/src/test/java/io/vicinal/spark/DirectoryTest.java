@@ -148,11 +148,8 @@ final class DirectoryTest {
   }
 
   @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      quoteCharacter = '"',
-      value = {"concat('k', id) | 256", "id | 0"})
-  @FullRunSource("id, 256")
+  @CsvSource("id, 0")
+  @FullRunSource({"'k' || id, 256", "id, 256"})
   void appendsReplaceByKeyInScansSearchesAndLoads(String key, int large) {
     String id = key + " AS id";
     writer(range(10, id, "array(float(id), 1f) AS v", "0L AS n"))
@@ -215,7 +212,8 @@ final class DirectoryTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
+  @ValueSource(booleans = true)
+  @FullRunSource("false")
   void anAppendThatStallsAtItsLastStepIsPublishedByTheNext(boolean copies) {
     writer(points(2)).save(directory.toString());
     UnsteadyFiles.BEFORE_PUBLICATION.set(() -> append(points(6)));
@@ -231,6 +229,8 @@ final class DirectoryTest {
   }
 
   @Test
+  // keepsWhatAnOverwriteReplacesThatIsKilledDuringAnAppend also has an append overtaken.
+  @Tag("slow")
   void anOvertakenAppendKeepsItsOwnDeletionsAndThoseOfTheOther() {
     writer(points(6)).option("write-tasks", 1).save(directory.toString());
     UnsteadyFiles.BEFORE_DRAFT.set(() -> append(points(9).where("id IN (0, 1, 7, 8)")));
@@ -242,6 +242,8 @@ final class DirectoryTest {
   }
 
   @Test
+  // anOverwriteWithItsOwnRowsDoesNotUndoAnAppendThatItHasNotRead also refuses a stale overwrite.
+  @Tag("slow")
   void anOverwriteWithItsOwnRowsDoesNotUndoAConcurrentOne() {
     String path = "unsteady://" + directory;
     writer(points(2)).save(directory.toString());
@@ -391,6 +393,8 @@ final class DirectoryTest {
   }
 
   @Test
+  // keepsWhatAnOverwriteReplacesThatIsKilledDuringAnAppend also finishes a killed commit.
+  @Tag("slow")
   void retentionCountsFromWhenAKilledCommitIsFinished() throws IOException {
     writer(points(10)).save(directory.toString());
     killAnOverwriteAfterItsClaim();
@@ -408,7 +412,8 @@ final class DirectoryTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
+  @ValueSource(booleans = true)
+  @FullRunSource("false")
   void keepsWhatAnOverwriteReplacesThatIsKilledDuringAnAppend(boolean losesAnswers) {
     writer(points(10)).save(directory.toString());
     UnsteadyFiles.BEFORE_DRAFT.set(this::killAnOverwriteAfterItsClaim);
@@ -424,6 +429,7 @@ final class DirectoryTest {
   }
 
   @Test
+  @Tag("slow") // keepsWhatItHasUnlessTheModeIsOverwrite has the same modes without a killed job.
   void aSaveThatWillNotWriteLeavesAKilledOverwriteAlone() {
     writer(points(10)).save(directory.toString());
     killAnOverwriteAfterItsClaim();
@@ -436,6 +442,7 @@ final class DirectoryTest {
   }
 
   @Test
+  @Tag("slow") // BadRowsTest also skips a bad row of a directory, and keeps dead letters.
   void aBadRowIsRefusedWhereverItStandsAndLeavesTheOneBeforeIt() {
     Dataset<Row> rows =
         range(4, "id % 2 AS id", "array(if(id % 3 = 0, NULL, 1f), 1f) AS v", "id AS n");
@@ -466,6 +473,7 @@ final class DirectoryTest {
   }
 
   @Test
+  @Tag("slow") // refusesAnAppendToTheFolderOfAnotherFormat has the main cases of this check.
   void writesBesideNotesAndGoesOnInAFolderThatItShares() throws IOException {
     Files.createFile(Files.createDirectory(directory).resolve("README.md"));
     writer(points(1)).save(directory.toString());
@@ -613,6 +621,8 @@ final class DirectoryTest {
   }
 
   @Test
+  // DirectorySyncTest.aReloadKeepsTheStyleOfTheDirectory also keeps a directory's style.
+  @Tag("slow")
   void appendsAndOverwritesKeepTheStyleUnlessTheyHaveTheOption() throws IOException {
     String path = directory.toString();
     writer(longText()).option("large-directory-megabytes", 0).save(path);
@@ -652,6 +662,8 @@ final class DirectoryTest {
   }
 
   @Test
+  // aDirectoryKeepsItsIvfVersionUnlessAJobHasTheOption also sets the version in a compaction.
+  @Tag("slow")
   void aCompactionSetsTheIvfVersionOfADirectoryWithoutInvertedFiles() {
     String path = directory.toString();
     writer(points(1)).option("ivf-version", 1).save(path);

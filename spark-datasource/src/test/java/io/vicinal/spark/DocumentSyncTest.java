@@ -97,7 +97,8 @@ final class DocumentSyncTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = "COLLECTION")
+  @FullRunSource("DIRECTORY")
   void hasTheChunksOfItsDocumentsAfterRandomEditsAndFailures(Target kind) {
     target = kind;
     Seed.ofRun().run(this::play);
@@ -295,6 +296,7 @@ final class DocumentSyncTest {
   }
 
   @Test
+  @Tag("slow") // SyncTest.embedsOnlyChangedTextsAlsoInAReload also renames the column of the texts.
   void followsASwapOfTheChunkedColumnsName() {
     put("a", paragraphs(3, "whale"));
     lake.commit(frame().selectExpr("*", "'A heading' AS heading"));
@@ -314,6 +316,8 @@ final class DocumentSyncTest {
   }
 
   @Test
+  // SyncTest.embedsOnlyChangedTextsAlsoInAReload also keeps embeddings through a reload.
+  @Tag("slow")
   void keepsTheEmbeddingsOfRenamedColumnsThroughAReloadAndAReplacement() {
     put("a", paragraphs(3, "whale"));
     commit();
@@ -355,7 +359,8 @@ final class DocumentSyncTest {
 
   /** A sync has no state outside its target, so the next call stands for a new application. */
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = "DIRECTORY")
+  @FullRunSource("COLLECTION")
   void keepsWhatAFailedLoadOrUpdateHasEmbedded(Target kind) throws IOException {
     target = kind;
     model = endpoint.folder(folder.resolve("small"), "'max_texts': 4").toString();
@@ -418,7 +423,8 @@ final class DocumentSyncTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"PT4M, 4", "P1D, 8"})
+  @CsvSource("PT4M, 4")
+  @FullRunSource("P1D, 8")
   void aTaskReplacesALostCheckpointOnlyIfThatWasDueToExpire(String within, int sentByRetry)
       throws IOException {
     prepareEightTexts();

@@ -136,6 +136,7 @@ final class EmbeddingSourcesTest {
   }
 
   @Test
+  @Tag("slow") // anUpdateOfALenientSourceReplacesOnlyStaleVectors has such updates without a race.
   void anUpdateEmbedsItsTextAlthoughAnotherWriterChangesTheRecord() {
     create("raced", "lenient");
     spark.catalog("tiny_batches", spark.uri(), Map.of("write-batch-rows", "2"));
@@ -223,6 +224,7 @@ final class EmbeddingSourcesTest {
   }
 
   @Test
+  @Tag("slow") // anUpdateOfALenientSourceReplacesOnlyStaleVectors also merges into such a table.
   void theScannedColumnsHinderNeitherSchemaEvolutionNorJoins() {
     Dialect.assume("4.2");
     create("widening", "lenient");
@@ -242,6 +244,8 @@ final class EmbeddingSourcesTest {
   }
 
   @Test
+  // anUpdateOfALenientSourceReplacesOnlyStaleVectors has the main cases of such an update.
+  @Tag("slow")
   void anUpdateKeepsARequiredVectorIfTheNewTextGetsNone() {
     spark.sql(
         """
@@ -284,6 +288,8 @@ final class EmbeddingSourcesTest {
   }
 
   @Test
+  // theNodeEmbedsTheTextsOfADirectoryThatLackVectors also has the node embed for segments.
+  @Tag("slow")
   void theNodeEmbedsForTheSegmentsOfTasksWithAnotherModel(@TempDir Path folder) throws Exception {
     try (MockEndpoint endpoint = MockEndpoint.start()) {
       String other = endpoint.folder(folder).toString();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vicinal.api.Metric;
 import io.vicinal.spark.ivf.IvfSettings;
 import io.vicinal.spark.join.NearestSettings;
+import io.vicinal.testkit.FullRunSource;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -64,7 +65,8 @@ final class IvfJoinTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Metric.class)
+  @EnumSource(names = {"COSINE", "DOT"})
+  @FullRunSource({"EUCLIDEAN", "MANHATTAN"})
   void meetsTheRecallTargetWithFewComparisons(Metric metric) {
     Dataset<Row> found = check(join().by(metric), "knn_ivf", metric, "true", truth(metric, "true"));
 
@@ -226,6 +228,7 @@ final class IvfJoinTest {
   }
 
   @Test
+  @Tag("slow") // findsThePairsWithinADistance also searches graphs.
   void searchesGraphsUnderAConditionIfTheyFit() {
     String condition = "t.id <> q.id AND q.id <> 7 AND (q.id % 30 > 0 OR t.id < 4)";
     Map<Long, List<Row>> truth = truth(Metric.COSINE, condition);
@@ -245,7 +248,8 @@ final class IvfJoinTest {
 
   /** The first targets are small, and the neighbours of the last queries take 36 MB. */
   @ParameterizedTest
-  @ValueSource(strings = {"knn_scan", "knn_ivf"})
+  @ValueSource(strings = "knn_ivf")
+  @FullRunSource("knn_scan")
   void staysWithinItsMemoryWhereNeighborsAreLargerThanExpected(String hint) {
     session.conf().set(NearestSettings.BLOCK, 4);
     session.conf().set(NearestSettings.TASKS, 1);
@@ -332,7 +336,8 @@ final class IvfJoinTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0.03, ivf", "0.12, ivf", "0.03, hnsw"})
+  @CsvSource({"0.12, ivf", "0.03, hnsw"})
+  @FullRunSource("0.03, ivf")
   void findsThePairsWithinADistance(double within, String plan) {
     session.conf().set(NearestSettings.BROADCAST, within < 0.1 ? 1024 : 1);
     String near = distance(Metric.EUCLIDEAN) + " <= " + within;
@@ -358,6 +363,7 @@ final class IvfJoinTest {
 
   /** The first 600 rows are pairs, and the others are groups of ten that any plan finds. */
   @Test
+  @Tag("slow") // findsThePairsWithinADistance also checks the recall within a distance.
   void groupsOfNearCopiesDoNotHideTheMissesOfOtherRows() {
     String query =
         """
@@ -386,6 +392,7 @@ final class IvfJoinTest {
   }
 
   @Test
+  @Tag("slow") // JoinStrategiesTest.findsKOfEachGroup also joins for each group.
   void findsKOfEachGroupForEachCopyOfAQuery() {
     session.conf().set(NearestSettings.BROADCAST, 1);
     session.conf().set("spark.sql.adaptive.enabled", false);
@@ -467,6 +474,7 @@ final class IvfJoinTest {
   }
 
   @Test
+  @Tag("slow") // scansExactlyIfTheSidesTurnOutSmall also falls back to an exact scan.
   void scansExactlyIfTheSampleIsInconclusive() {
     KnnJoin join = join(session.table("q").where("id < 60"), session.table("t"));
     Dataset<Row> found = byLists(join).select("q.id", "d");
@@ -479,6 +487,7 @@ final class IvfJoinTest {
 
   /** Each row finds itself in its first list, which says nothing about the few other pairs. */
   @Test
+  @Tag("slow") // findsThePairsWithinADistance also checks the recall within a distance.
   void findsTheRarePairsOfASelfJoinInSeveralBlocks() {
     session.conf().set(NearestSettings.BLOCK, 1);
     Dataset<Row> rows =

@@ -9,6 +9,7 @@ import io.vicinal.api.MatchQuery.Operator;
 import io.vicinal.api.Metric;
 import io.vicinal.spark.applications.EntityMatching;
 import io.vicinal.spark.applications.Neighborhood;
+import io.vicinal.testkit.FullRunSource;
 import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -150,7 +151,8 @@ final class KeywordJoinTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"vec.worded", "worded_directory"})
+  @ValueSource(strings = "vec.worded")
+  @FullRunSource("worded_directory")
   void limitsTheDistancesOfEachRanking(String table) {
     String join =
         "SELECT q.id, n.id FROM worded_queries q, LATERAL hybrid_search('%s', q.body, %s, 3,"
@@ -166,7 +168,8 @@ final class KeywordJoinTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"vec.worded", "worded_directory"})
+  @ValueSource(strings = "worded_directory")
+  @FullRunSource("vec.worded")
   void completesTheLastWord(String table) {
     String search = "SELECT id FROM keyword_search('%s', 'w', 99, %s)";
 

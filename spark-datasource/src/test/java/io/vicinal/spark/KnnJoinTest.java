@@ -10,6 +10,7 @@ import java.util.Map;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -81,6 +82,8 @@ final class KnnJoinTest {
   }
 
   @Test
+  // JoinStrategiesTest.findsTheNearestThatPass also filters the targets of an outer join.
+  @Tag("slow")
   void filtersTargetsAndKeepsQueriesWithout() {
     Dataset<Row> joined =
         KnnJoin.of(spark.session().table("knn_queries").as("q"), "v")
@@ -94,6 +97,7 @@ final class KnnJoinTest {
   }
 
   @Test
+  @Tag("slow") // LateralSearchTest also joins a collection with itself.
   void joinsACollectionWithItself() {
     Dataset<Row> table = spark.session().table("vec.default.knn");
     Dataset<Row> joined =

@@ -3,6 +3,7 @@ package io.vicinal.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vicinal.testkit.FullRunSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -52,9 +53,11 @@ final class MergeLookupTest {
       strings = {
         "$KEY WHEN MATCHED AND s.n < 0 THEN DELETE WHEN MATCHED THEN UPDATE SET n = t.n + s.n WHEN"
             + " NOT MATCHED AND s.n > 0 THEN INSERT *",
-        "$KEY AND t.n <> 2 AND s.n > t.n WHEN MATCHED THEN UPDATE SET n = t.n - s.n",
-        "$KEY AND t.n <> 1 WHEN NOT MATCHED AND s.n > 0 THEN INSERT *",
       })
+  @FullRunSource({
+    "$KEY AND t.n <> 2 AND s.n > t.n WHEN MATCHED THEN UPDATE SET n = t.n - s.n",
+    "$KEY AND t.n <> 1 WHEN NOT MATCHED AND s.n > 0 THEN INSERT *"
+  })
   void changesWhatAJoinWithAScanWould(String clauses) {
     String merge = "MERGE INTO %s t USING " + SOURCE + " s ON " + clauses;
     String lookedUp = table();

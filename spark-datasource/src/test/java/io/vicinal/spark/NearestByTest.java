@@ -13,6 +13,7 @@ import org.apache.spark.sql.functions;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,8 @@ final class NearestByTest {
     "near_cosine, SIMILARITY, vector_cosine_similarity",
     "near_dot, SIMILARITY, vector_inner_product"
   })
+  // findsNearlyAllThroughTheIndex has each metric, and NearestByPlansTest an exact join.
+  @Tag("slow")
   void findsExactlyWhatTheCrossProductFinds(String table, String direction, String function) {
     String join =
         "SELECT q.id, q.kind, t.id, t.title FROM near_queries q JOIN (SELECT id, v, upper(kind) AS"
@@ -105,6 +108,8 @@ final class NearestByTest {
   }
 
   @Test
+  // scansComputedColumnsAndTellsTheirDistance and NearestByPlansTest also have outer joins.
+  @Tag("slow")
   void keepsQueriesWithoutNeighborsInOuterJoins() {
     String join =
         "SELECT q.n, t.id, t.label FROM odd_queries q LEFT OUTER JOIN (SELECT id, v,"
@@ -117,6 +122,7 @@ final class NearestByTest {
   }
 
   @Test
+  @Tag("slow") // returnsAllRecordsWhereKIsLarger also drops these queries.
   void dropsQueriesWithoutNeighborsInInnerJoins() {
     String join =
         "SELECT q.n, t.id FROM odd_queries q JOIN vec.default.near_euclidean t EXACT NEAREST 2"
@@ -126,6 +132,8 @@ final class NearestByTest {
   }
 
   @Test
+  // LateralSearchTest.keepsQueriesWithoutNeighborsOnlyInOuterJoins also has the zero vector.
+  @Tag("slow")
   void findsNothingForTheZeroVectorUnderCosine() {
     String join =
         "SELECT q.n, t.id FROM odd_queries q LEFT JOIN vec.default.near_cosine t EXACT NEAREST 2"
@@ -147,6 +155,7 @@ final class NearestByTest {
   }
 
   @Test
+  @Tag("slow") // filtersTheTargetBeforeNeighborsAreCounted also takes the filter of a subquery.
   void joinsACommonTableAndATemporaryView() {
     String common =
         "WITH nouns AS (SELECT id AS number, v AS vector FROM vec.default.near_euclidean WHERE kind"
@@ -164,6 +173,7 @@ final class NearestByTest {
   }
 
   @Test
+  @Tag("slow") // LateralSearchTest.joinsACollectionAndThenTheResultWithItself has the same joins.
   void joinsACollectionWithItself() {
     String join =
         "SELECT q.id, t.id FROM vec.default.near_euclidean q JOIN vec.default.near_euclidean t"
@@ -217,6 +227,8 @@ final class NearestByTest {
         "(SELECT * FROM vec.default.near_euclidean ORDER BY id LIMIT 10) | t.v | no plain read",
         "odd_queries | t.v | no plain read",
       })
+  // LateralSearchTest.searchesAViewOnTheIndexOrSaysWhyNot has the same reasons for a scan.
+  @Tag("slow")
   void scansWhereTheIndexCannotAnswer(String target, String vector, String reason) {
     String join =
         "SELECT q.id, t.v FROM near_queries q JOIN "
@@ -278,6 +290,7 @@ final class NearestByTest {
 
   /** Both were taken for one plan, whose shuffle was used twice. */
   @Test
+  @Tag("slow") // LateralSearchTest has a test of the same name.
   void tellsJoinsApartThatBringDifferentColumns() {
     spark.sql(
         "CREATE TABLE vec.twins TBLPROPERTIES ('vector.v.dimension' = '24', 'vector.v.metric' ="

@@ -18,6 +18,7 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.functions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,6 +78,8 @@ final class PartitionedTableTest {
   }
 
   @Test
+  // loadsADirectoryWithoutThePartitionKey also loads segments into a partitioned table.
+  @Tag("slow")
   void bulkLoadsMoveRecords(@TempDir Path folder) throws Exception {
     int count = StagingWriter.MOST_PLAIN_ROWS + 4;
     create("vec.tenants_bulk");

@@ -3,6 +3,7 @@ package io.vicinal.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vicinal.testkit.FullRunSource;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.streaming.Trigger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -111,13 +113,13 @@ final class PositionOptionsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "snapshot-id, 7, versionAsOf",
+  @CsvSource("snapshot-id, 7, versionAsOf")
+  @FullRunSource({
     "tag, before, versionAsOf",
     "as-of-timestamp, 1700000000000, timestampAsOf",
     "startingVersion, before, vicinal_changes",
     "end-snapshot-id, 7, vicinal_changes",
-    "readChangeFeed, true, vicinal_changes",
+    "readChangeFeed, true, vicinal_changes"
   })
   void aBatchReadRefusesTheOptionsOfOtherFormats(
       String option, String value, String remedy, @TempDir Path folder) {
@@ -181,6 +183,8 @@ final class PositionOptionsTest {
   }
 
   @Test
+  // anOverwriteByAConditionReplacesThePresentRecords also writes with an option of time travel.
+  @Tag("slow")
   void anAppendThatSharesItsOptionsWithAReadGoesToThePresentRecords() {
     NumberedRows table = NumberedRows.create(spark, "appended_as_of");
     spark.sql("CALL vec.system.create_snapshot('appended_as_of', 'before')");
@@ -194,7 +198,8 @@ final class PositionOptionsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"versionAsOf, before", "versionAsOf, missing", "snapshot-id, 7"})
+  @CsvSource("versionAsOf, before")
+  @FullRunSource({"versionAsOf, missing", "snapshot-id, 7"})
   void anOverwriteByAConditionReplacesThePresentRecords(String option, String value) {
     String name = "overwritten_as_of_" + value;
     NumberedRows table = NumberedRows.create(spark, name);
@@ -274,6 +279,7 @@ final class PositionOptionsTest {
   }
 
   @Test
+  @Tag("slow") // ChangeStreamTest also starts streams at new changes and at a snapshot.
   void theAdvisedStartsOfAStreamReadOnlyLaterRecords(@TempDir Path ofNew, @TempDir Path ofSnapshot)
       throws Exception {
     NumberedRows table = NumberedRows.create(spark, "started_later");

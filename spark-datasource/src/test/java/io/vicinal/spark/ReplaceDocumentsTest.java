@@ -163,6 +163,7 @@ final class ReplaceDocumentsTest {
   }
 
   @Test
+  @Tag("slow") // refusesWhatCouldMixVersions also finds a repeated key.
   void findsARepeatedKeyAmongThoseThatACollationSortsAsEqual(@TempDir Path folder) {
     assumeTrue(SparkRelease.running().isAtLeast("4.0"));
     Dataset<Row> rows =

@@ -223,6 +223,7 @@ final class SchemaChangesTest {
   }
 
   @Test
+  @Tag("slow") // mergesSchemasUnlessTheJobFails also adds columns in a MERGE.
   void aMergeAddsColumnsThatAreNamedLikeMetadataColumns() {
     Dialect.assume("4.1");
     NumberedRows table = NumberedRows.create(spark, "shadowing_merge");
@@ -240,6 +241,7 @@ final class SchemaChangesTest {
   }
 
   @Test
+  @Tag("slow") // mergesSchemasUnlessTheJobFails also adds columns in a MERGE.
   void aMergeNeverDropsTheColumnsThatItWasToAdd() {
     Dialect.assume("4.0");
     NumberedRows.create(spark, "evolving");
@@ -382,6 +384,7 @@ final class SchemaChangesTest {
   }
 
   @Test
+  @Tag("slow") // mergesSchemasUnlessTheJobFails also adds no column for rows that do not fit.
   void addsNoColumnForAStreamThatDoesNotFit(@TempDir Path folder) {
     NumberedRows table = NumberedRows.create(spark, "mistyped_stream");
     Dataset<Row> rows = table.rows(0, 1, "1").selectExpr("id", "v", "'one' AS n", "1 AS rank");

@@ -25,6 +25,7 @@ import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -147,6 +148,7 @@ final class SharedStoreTest {
   }
 
   @Test
+  @Tag("slow") // tasksUploadTheirSegmentsAndTheNodeGetsNoRows also refuses a wrong location.
   void aWrongLocationIsNamedButASnapshotNeedsNone() {
     create("ivf", Map.of());
     insert(0, 10, "string(id), id");

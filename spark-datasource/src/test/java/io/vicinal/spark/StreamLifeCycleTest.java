@@ -104,7 +104,7 @@ final class StreamLifeCycleTest {
     arrive(random);
     catchUp();
 
-    for (Event event : events) {
+    for (Event event : events.subList(0, Sample.of(5, events.size()))) {
       happen(event, random);
       arrive(random);
       followRemedies();

@@ -7,6 +7,7 @@ import io.vicinal.api.Metric;
 import io.vicinal.spark.applications.Neighborhood;
 import io.vicinal.spark.applications.OutlierScores;
 import io.vicinal.spark.join.NearestSettings;
+import io.vicinal.testkit.FullRunSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +90,8 @@ final class SymmetricJoinTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1024, 1, Infinity", "1, 512, Infinity", "1024, 512, 2.6"})
+  @CsvSource("1, 512, Infinity")
+  @FullRunSource({"1024, 1, Infinity", "1024, 512, 2.6"})
   void findsEachNeighborOnceAndAsManyAsItMeasured(int shardMegabytes, int block, double farthest) {
     session.conf().set(NearestSettings.BROADCAST, shardMegabytes);
     session.conf().set(NearestSettings.BLOCK, block);
@@ -116,6 +118,7 @@ final class SymmetricJoinTest {
   }
 
   @Test
+  @Tag("slow") // IvfJoinTest also loses the shuffle files of a join by lists.
   void keepsItsMeaningWhenShuffleFilesAreLost() {
     Dataset<Row> joined =
         join(rows.drop("text"), "v").where(CONDITION).leftOuter().join().hint(HINT);

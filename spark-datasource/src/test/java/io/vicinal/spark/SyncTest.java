@@ -147,6 +147,7 @@ final class SyncTest {
   }
 
   @Test
+  @Tag("slow") // reloadsAndSaysWhyWhereChangesDoNotSuffice has the common reasons for a reload.
   void reloadsIfAColumnThatWasLeftOutTakesAListedName() {
     commit("id, v, a, b", "(1, V, 1, 2)");
     sync(Map.of("columns", "id, v, a"));
@@ -159,6 +160,8 @@ final class SyncTest {
   }
 
   @Test
+  // followsRenamesDropsAndWideningsAndKeepsItsSnapshots also aligns columns with the source.
+  @Tag("slow")
   void undoesTheRenamesAndDropsOfAStatement() {
     commit("id, v, a, b", "(1, V, 1, 2)");
     sync();
@@ -228,6 +231,7 @@ final class SyncTest {
   }
 
   @Test
+  @Tag("slow") // aNewDimensionKeepsTheRecordsUntilAReload has the same refusal in an update.
   void aReloadThatNobodyAskedForKeepsTheRecordsBesideANewDimension() {
     Map<String, String> options = Map.of("on-error", "skip", "vector.v.dimension", "2");
     commit("id, v, n", "(1, V, 0), (2, V, 0), (3, V, 0)");
@@ -242,6 +246,8 @@ final class SyncTest {
   }
 
   @Test
+  // commitsNothingOfAVersionWithADuplicateKeyOrAnInvalidRow also refuses a null vector.
+  @Tag("slow")
   void aNullVectorNamesTheOptionsThatAllowIt() {
     commit("id, v", "(1, V)");
     sync();
@@ -288,6 +294,7 @@ final class SyncTest {
   }
 
   @Test
+  @Tag("slow") // DocumentSyncTest also embeds through an endpoint that hangs up or refuses a text.
   void embedsInBatchesThroughAnEndpointThatOnlyTheCallNames(@TempDir Path models)
       throws IOException {
     try (MockEndpoint endpoint = MockEndpoint.start()) {
@@ -360,6 +367,8 @@ final class SyncTest {
 
   @ParameterizedTest
   @CsvSource({"NULL, true", "array(1f), false"})
+  // keepsDoublesBesideAnEmbeddingUnlessAPropertyMakesThemVectors also has a second array.
+  @Tag("slow")
   void indexesTheOnlyArrayBesideAnEmbeddingUnlessItsLengthsDiffer(String second, boolean indexed) {
     commit("id, body, Image", "(1, 'a cat', V), (2, NULL, " + second + ")");
     sync(Map.of("embed", "body", "vector.embedding.metric", "dot"));
@@ -430,6 +439,7 @@ final class SyncTest {
   }
 
   @Test
+  @Tag("slow") // This checks the wording of nine errors, each of which takes a call of its own.
   void refusesBadInputWithItsRemedy() {
     commit("doc, v", "(1, V)");
     assertThatThrownBy(this::sync)

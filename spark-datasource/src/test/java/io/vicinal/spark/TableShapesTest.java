@@ -102,6 +102,8 @@ final class TableShapesTest {
   }
 
   @Test
+  // JoinStrategiesTest.evaluatesAConditionForEachQuery has such conditions with a plain key.
+  @Tag("slow")
   void aColumnIdThatIsNoKeyIsComparedAsAnyOther() {
     Dataset<Row> table = spark.session().table("vec.shaped");
     Dataset<Row> joined =
@@ -118,12 +120,15 @@ final class TableShapesTest {
   }
 
   @Test
+  @Tag("slow") // ApplicationsTest.anAuditCountsWhatAPoorIndexMisses audits with a plain key.
   void anAuditFindsTheKey() {
     assertThat(sorted(RecallAudit.of(spark.session().table("vec.shaped"), "v").at(List.of(16))))
         .isEqualTo("[16,1.0,1.0,3]");
   }
 
   @Test
+  // DirectoryTest.anOverwriteKeepsTheKeyAndTheProperties also searches under a composite key.
+  @Tag("slow")
   void aDirectoryHasTheSameRowsAndNeighbours(@TempDir Path directory) {
     Dataset<Row> rows = spark.sql(ROWS);
     rows.write()
@@ -175,6 +180,8 @@ final class TableShapesTest {
   }
 
   @Test
+  // ChangeStreamTest reads changes, and ColumnEvolutionTest a snapshot that lacks a column.
+  @Tag("slow")
   void changesBeforeAColumnWasAddedHaveNullsInIt() {
     spark.sql("CREATE TABLE vec.widened " + PROPERTIES + " AS " + ROWS);
     spark.sql("CALL vec.system.create_snapshot('widened', 'first')");
@@ -193,6 +200,8 @@ final class TableShapesTest {
   }
 
   @Test
+  // AtomicWriteTest.overwritesInOneStepAlsoWithWhatItReadsItself also writes what it reads.
+  @Tag("slow")
   void aViewOfATableCanBeMergedAndInsertedIntoIt() {
     String extra = Dialect.has("4.0") ? "parse_json('[1]')" : "struct(1)";
     spark.sql("CREATE TABLE vec.reread AS SELECT 1L AS id, array(1F) AS v, " + extra + " AS extra");

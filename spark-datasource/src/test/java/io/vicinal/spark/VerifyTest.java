@@ -79,7 +79,8 @@ final class VerifyTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = "COLLECTION")
+  @FullRunSource("DIRECTORY")
   void findsAndRepairsAHundredDifferencesOfEachKind(Kind kind) {
     create(
         kind,
@@ -112,6 +113,7 @@ final class VerifyTest {
   }
 
   @Test
+  @Tag("slow") // findsAndRepairsAHundredDifferencesOfEachKind also compares columns of other types.
   void comparesValuesAsAnInsertStoresThem() {
     session.sql(
         "CREATE TABLE vec."
@@ -148,6 +150,8 @@ final class VerifyTest {
   @ParameterizedTest
   @EnumSource(names = "COLLECTION")
   @FullRunSource("DIRECTORY")
+  // DocumentSyncTest.aRepairGivesTheChunksOfAFreshLoad also embeds no text twice in a repair.
+  @Tag("slow")
   void embedsOnlyTheTextsThatARepairChanges(Kind kind) throws IOException {
     create(
         kind,
@@ -184,7 +188,7 @@ final class VerifyTest {
   }
 
   @Test
-  @Tag("slow") // Runs two syncs beside the repair, which the test above covers.
+  @Tag("slow") // DocumentSyncTest also repairs a target with the model of its sync.
   void repairsASyncedDirectoryWithTheModelOfItsSync() throws IOException {
     target = folder.resolve("index").toString();
     MemoryLake lake = new MemoryLake(session);
@@ -207,6 +211,8 @@ final class VerifyTest {
   }
 
   @Test
+  // PartitionedTableTest.mergeThatChangesTheTenantIsAnUpdateInTheChangeFeed also moves records.
+  @Tag("slow")
   void movesARecordWhosePartitionKeyDiffers() {
     create(
         Kind.COLLECTION,
@@ -246,6 +252,7 @@ final class VerifyTest {
   }
 
   @Test
+  @Tag("slow") // keepsWhatAStreamWritesMeanwhile also undoes an insert.
   void undoesOnlyItsOwnInsertsAndWithinTheLimit() {
     spark.database().createCollection(CollectionSpec.of(target, VERSIONED));
     ConnectionSettings node = new ConnectionSettings(spark.uri(), null, 30, 10);
@@ -284,6 +291,7 @@ final class VerifyTest {
   @ParameterizedTest
   @EnumSource(names = "COLLECTION")
   @FullRunSource("DIRECTORY")
+  @Tag("slow") // This is a rare case of a repair that embeds, which DocumentSyncTest also runs.
   void keepsAVectorThatNeverHadAText(Kind kind) {
     create(
         kind,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.spark.join.IndexHint;
+import io.vicinal.testkit.FullRunSource;
 import io.vicinal.testkit.Seed;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -209,7 +210,8 @@ final class WidenedFiltersTest {
 
   /** One join tries all conditions and their negations: each query row has the number of one. */
   @ParameterizedTest
-  @CsvSource({"true, vec.widened_numbers", "false, widened_directory"})
+  @CsvSource("true, vec.widened_numbers")
+  @FullRunSource("false, widened_directory")
   void aJoinOnTheIndexFindsThePairsOfAPlainJoin(boolean isAnsi, String targets) {
     spark.conf().set("spark.sql.ansi.enabled", isAnsi);
     List<String> all = new ArrayList<>(List.of("arrays_overlap(q.groups, t.groups)"));
