@@ -73,6 +73,7 @@ class ClusterIT {
 
   /** No pause between the write and the search, and each time another pair of nodes. */
   @Test
+  @Tag("slow") // ReadLevelsIT also reads on every node what another has just acknowledged.
   void aNodeThatAwaitsTheLatestFindsWhatAnyOtherHasAcknowledged() {
     cluster.node("a").createCollection(Points.spec(2));
     for (int i = 0; i < Sample.of(18, 60); i++) {
@@ -131,6 +132,7 @@ class ClusterIT {
 
   /** It was deleted, by a node that made one at the same time and was the second. */
   @Test
+  @Tag("slow") // ConsistentSnapshotIT also has a snapshot that is refused for its name.
   void ofSnapshotsThatNodesMakeUnderOneNameTheFirstStays() {
     cluster.node("a").createCollection(Points.spec(2)).upsert(Points.points(0, 10));
     for (int i = 0; i < 20; i++) {
@@ -167,7 +169,7 @@ class ClusterIT {
       EntryBatch missed = EntryBatch.of(new TransactionId("loader", 7), none);
       Layouts.shards(shards).forEach(shard -> shard.writer().write(missed).join());
     }
-    for (int i = 0; i < 40; i++) {
+    for (int i = 0; i < Sample.of(20, 40); i++) {
       points("a").upsert(Points.points(10, 4000));
     }
     for (String node : List.of("a", "b")) {
@@ -227,6 +229,7 @@ class ClusterIT {
   }
 
   @Test
+  @Tag("slow") // SpreadClusterIT also restores snapshots, and reads them on every node.
   void aRestoredCollectionHasItsRecordsOnEveryNode() {
     cluster.node("a").createCollection(Points.spec(2)).upsert(Points.points(0, 10));
     points("a").createSnapshot("first", Optional.empty());

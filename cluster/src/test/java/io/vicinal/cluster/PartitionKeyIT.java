@@ -29,12 +29,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes, each of which coordinates writes to shards that mostly others have. */
+@Tag("slow") // PartitionKeyTest has the same model, and moves with their locks, on one node.
 class PartitionKeyIT {
   private static final List<String> NODES = List.of("a", "b", "c");
   private static final int POINTS = 6;
 
   @Test
-  @Tag("slow") // PartitionKeyTest has the same model on one node.
   void agreesWithAnExactDatabaseThroughAnyNode(@TempDir Path folder) {
     try (TestCluster cluster = new TestCluster(folder, SimulatedDatabase.OPTIONS, 1)) {
       Seed.ofRun()
@@ -55,7 +55,6 @@ class PartitionKeyIT {
   }
 
   @Test
-  @Tag("slow") // The same with replicas, which take seconds to split.
   void norDoTheyDuringSnapshotsAndASplit(@TempDir Path folder) {
     race(
         folder,

@@ -96,7 +96,7 @@ class RepairIT {
   }
 
   @Test
-  @Tag("slow") // LogProgressIT has the stall that this race used to end in.
+  @Tag("slow") // The test above repairs the leader once.
   @Timeout(value = 1, unit = TimeUnit.HOURS)
   void aHundredRepairsOfTheLeaderFinishUnderWrites() {
     expected.put(SteadyWriter.RECORD.id(), SteadyWriter.RECORD);
@@ -357,6 +357,7 @@ class RepairIT {
 
   /** No repair withdraws the replica at once, since only the snapshot needs the damaged file. */
   @Test
+  @Tag("slow") // ConsistentSnapshotIT has a backup pass over a replica that is down.
   void aBackupPassesOverAReplicaWhoseSnapshotIsDamaged() throws IOException {
     points("a").createSnapshot("before", Optional.empty());
     Map<RecordId, VectorRecord> before = Map.copyOf(expected);

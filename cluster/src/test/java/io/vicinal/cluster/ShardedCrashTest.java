@@ -22,9 +22,10 @@ class ShardedCrashTest {
 
   @Test
   void losesNothingAcknowledgedWhereverThePowerFails() {
-    assertThat(CrashSweep.run(Trial::new, Sample.stride(), 1))
+    int stride = Sample.of(17, 1);
+    assertThat(CrashSweep.run(Trial::new, stride, 1))
         .as("states of the disk")
-        .isGreaterThan(300 / Sample.stride());
+        .isGreaterThan(300 / stride);
   }
 
   private static final class Trial implements CrashTrial {

@@ -180,6 +180,7 @@ class ShardedDatabaseIT {
   }
 
   @Test
+  @Tag("slow") // ShardedDatabaseTest also cuts a large write into entries, and opens it again.
   void writesMoreThanAnEntryHoldsInOneStep(@TempDir Path path) {
     ShardedOptions options = OPTIONS.withLog(new RatisOptions(64 << 10, 64 << 10));
     try (ShardedDatabase database = ShardedDatabase.open(path, options)) {

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ class SingleMemberIT {
 
   /** The advice for another, damaged collection is to start the node with an empty directory. */
   @Test
+  @Tag("slow") // It starts nodes seven times; ClusterIT has a node that lost its directory.
   void cannotRejoinEmptyWhileItHasTheOnlyReplicaOfAShard(@TempDir Path folder) throws IOException {
     try (TestCluster cluster = new TestCluster(folder, ShardedOptions.DEFAULT, 0, List.of("a"))) {
       cluster.node("a").createCollection(Points.spec(1)).upsert(Points.points(0, 30));

@@ -122,6 +122,7 @@ class SpreadClusterIT {
   }
 
   @Test
+  @Tag("slow") // ChangeFeedTest checks the changes between snapshots on one node.
   void everyNodeTellsTheChangesOfAllShards() {
     cluster.node("a").createCollection(Points.spec(SHARDS)).upsert(Points.points(0, 100));
     points("b").createSnapshot("first", Optional.empty());

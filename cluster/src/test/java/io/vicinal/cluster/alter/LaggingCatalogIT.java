@@ -192,6 +192,7 @@ class LaggingCatalogIT {
   @ParameterizedTest
   @EnumSource(names = "ALTER_COLLECTION")
   @FullRunSource({"CREATE_COLLECTION", "RENAME_COLLECTION"})
+  @Tag("slow") // It starts a cluster for each case, to check the error after a rare failure.
   void aChangeThatOnlyItsOwnNodeFailsToApplyIsNotReportedAsRefused(EntryType change) {
     ShardedDatabase sound = catalogLeader();
     held = change;

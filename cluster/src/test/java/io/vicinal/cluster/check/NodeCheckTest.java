@@ -42,6 +42,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -308,6 +309,7 @@ class NodeCheckTest {
   }
 
   @Test
+  @Tag("slow") // namesMembersThatCannotBeParsed damages the same file.
   void namesTheMembersThatDifferFromTheLogAndNeedsNoCopyOfThem() throws IOException {
     Path file = log(0).resolve("current").resolve("raft-meta.conf");
     flipNodeName(file);

@@ -76,7 +76,7 @@ class ShardMoveIT {
   }
 
   @Test
-  @Tag("slow") // NodeChangeIT also moves shards from a node that is away.
+  @Tag("slow") // aShardGoesRoundWhileItIsWrittenAndRead has moves between nodes that run.
   void aMoveToANodeThatIsAwayIsTakenBackAndOneFromSuchANodeEnds() {
     cluster.node("a").createCollection(Points.spec(1)).upsert(Points.points(0, 100));
     List<String> before = nodes("a").replicas();

@@ -13,9 +13,11 @@ import io.vicinal.cluster.TestCluster;
 import io.vicinal.testkit.Pages;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow") // PagingTest is the quick test, and RollingUpgradeIT pages through remote shards.
 class PagingIT {
   @Test
   void aCursorWorksOnAnyNodeButOneThatMayBeBehind(@TempDir Path folder) {

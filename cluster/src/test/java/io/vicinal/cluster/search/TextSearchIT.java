@@ -34,10 +34,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Searches texts on shards of which each node has only some. */
+@Tag("slow") // RemoteSearchTest also scores texts by the statistics of all shards.
 class TextSearchIT {
   private static final CollectionSchema SCHEMA =
       Points.SCHEMA

@@ -186,6 +186,7 @@ class EvictionIT extends EvictingCluster {
   }
 
   @Test
+  @Tag("slow") // CensusTest keeps a folder until its last reference is deleted.
   void aSnapshotAndACloneKeepTheirObjectsAndCopyNone() {
     load();
     Map<RecordId, VectorRecord> first = new TreeMap<>(model);
@@ -248,7 +249,7 @@ class EvictionIT extends EvictingCluster {
   }
 
   @Test
-  @Tag("slow") // A clone takes over folders as a split does.
+  @Tag("slow") // It is a long form: a split, a backup and a restore on three nodes.
   void aSplitABackupAndTheEndOfSharingKeepEveryRecord() {
     load();
     cluster().node("a").admin().split(NAME, 2);
@@ -344,6 +345,7 @@ class EvictionIT extends EvictingCluster {
   }
 
   @Test
+  @Tag("slow") // anUnmountedVolumeIsAnOutageAndNoDamage also takes the store away.
   void aNodeWithEvictedFilesUploadsNothingToAnEmptyStoreInPlaceOfItsOwn() throws IOException {
     start(List.of("a"), 0);
     loadAlone();
@@ -407,6 +409,7 @@ class EvictionIT extends EvictingCluster {
   }
 
   @Test
+  @Tag("slow") // RecoverCommandTest recovers a node that has no store.
   void aRecoveredNodeGoesOnWithTheObjectsOfItsCluster() {
     load();
     patch(0, 10, "patched");
@@ -482,6 +485,7 @@ class EvictionIT extends EvictingCluster {
   }
 
   @Test
+  @Tag("slow") // aDamagedObjectReplacesNoFileAndALostOneClosesNoReplica also spoils an upload.
   void aSpoiledUploadIsReplacedAlthoughNothingIsEvicted() {
     cacheBytes = OptionalLong.empty();
     AtomicReference<String> spoiled = startAloneAndSpoilTheFirstUpload();

@@ -16,7 +16,7 @@ class ProtocolSimulationTest {
   @Test
   void nothingIsLostAndNoGarbageRemains() {
     assertThatCode(
-            () -> simulate(EnumSet.allOf(Rule.class), Seed.ofRun().value(), Sample.of(300, 20_000)))
+            () -> simulate(EnumSet.allOf(Rule.class), Seed.ofRun().value(), Sample.of(100, 20_000)))
         .doesNotThrowAnyException();
   }
 

@@ -120,6 +120,7 @@ class SharedSegmentsIT extends SharingCluster {
   }
 
   @Test
+  @Tag("slow") // ShardSimulationTest also stalls the leaders of shared collections.
   void aLeaderThatWakesUpAfterItsUploadPublishesNothingAndLeavesNoObject() {
     create();
     String former = leader();
@@ -159,6 +160,7 @@ class SharedSegmentsIT extends SharingCluster {
   }
 
   @Test
+  @Tag("slow") // EvictionIT replaces a spoiled upload, and ShardSimulationTest harms objects.
   void aDamagedOrLostObjectIsUploadedAgain() {
     create();
     followers().forEach(node -> way(node).refuseAll());
@@ -278,6 +280,7 @@ class SharedSegmentsIT extends SharingCluster {
   }
 
   @Test
+  @Tag("slow") // whileTheStoreIsDownWritesGoOnAndAPurgeSaysWhyItWaits also purges after an outage.
   void theFirstPurgeAfterARestartDeletesTheObjectsOfAFormerShard() {
     start(List.of("a"), 0);
     cluster().node("a").createCollection(new CollectionSpec(NAME, shared(SCHEMA, "true"), 1));

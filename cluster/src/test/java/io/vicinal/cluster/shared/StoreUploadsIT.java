@@ -62,6 +62,7 @@ class StoreUploadsIT extends EvictingCluster {
   }
 
   @Test
+  @Tag("slow") // The next test also commits an uploaded segment after a purge, on one node.
   void aSegmentOutlastsSweepsAndIsCommittedWithoutTheStoreAndWithoutTransfers() {
     create();
     alter(new SchemaChange.Add(List.of(), new Attribute("added", ScalarType.INT64)));

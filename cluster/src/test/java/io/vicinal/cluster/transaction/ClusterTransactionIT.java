@@ -34,10 +34,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Transactions on four nodes, each of which lacks some of the shards. */
+@Tag("slow") // ShardedStagingTest is the quick test, and ChaosIT has transactions on a cluster.
 class ClusterTransactionIT {
   private static final List<String> NODES = List.of("a", "b", "c", "d");
   private static final Executor THREADS = task -> new Thread(task).start();

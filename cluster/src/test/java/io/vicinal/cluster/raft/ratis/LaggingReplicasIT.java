@@ -21,7 +21,7 @@ class LaggingReplicasIT extends ThreeReplicas {
   }
 
   @Test
-  @Tag("slow") // The former leader below lacks as much, and has stray entries too.
+  @Tag("slow") // ClusterIT also brings a state to a node that was away for too long.
   void bringUpWhoLacksMoreThanTheyKept() {
     Replica absent = leader();
     absent.submit("first");
@@ -32,8 +32,7 @@ class LaggingReplicasIT extends ThreeReplicas {
   }
 
   @Test
-  // bringUpAFormerLeaderWithEntriesThatNobodyElseTook also brings a state to a replica that lags.
-  @Tag("slow")
+  @Tag("slow") // ClusterIT also brings a state to a node that was away for too long.
   void bringUpOneAgainWhenTheyTrimmedMoreInTheMeantime() {
     Replica absent = other(leader());
     absent.stop();
@@ -85,6 +84,7 @@ class LaggingReplicasIT extends ThreeReplicas {
 
   /** Its state came from another, and its log had entries with the same numbers. */
   @Test
+  @Tag("slow") // ClusterIT also brings a state to a node that was away for too long.
   void bringUpAFormerLeaderWithEntriesThatNobodyElseTook() {
     Replica absent = leader();
     replicas.stream().filter(each -> each != absent).forEach(Replica::stop);

@@ -47,6 +47,7 @@ class LogProgressIT extends ThreeReplicas {
 
   /** Ratis never replied to that append, and so to no later one: a repair stalled for good. */
   @Test
+  @Tag("slow") // It waits for a deadline after a rare race; RepairIT has the usual repair.
   void aStreamWhoseAppendWasDroppedByTheCloseOfItsLogIsEnded() throws IOException {
     stop();
     Replica follower = replicas.get(0);
@@ -137,7 +138,7 @@ class LogProgressIT extends ThreeReplicas {
   }
 
   @Test
-  @Tag("slow") // FaultyLeaderIT also has a leader give way.
+  @Tag("slow") // It waits for several elections; HostsIT has a node whose disk hangs.
   void aLeaderGivesWayToAMajorityButNotToAMinority() {
     Replica faulty = leader();
     List<Replica> sound = List.of(other(faulty), other(other(faulty)));

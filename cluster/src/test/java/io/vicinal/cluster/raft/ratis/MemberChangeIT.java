@@ -52,7 +52,7 @@ class MemberChangeIT {
   }
 
   @Test
-  @Tag("slow") // NodeChangeIT also replaces a member, and the next test adds one.
+  @Tag("slow") // ClusterCommandIT also replaces a member, and the next test adds one.
   void aNodeThatJoinsHasEveryEntryAndTakesThePlaceOfAnother() {
     Replica leader = Replica.leader(replicas);
     List.of("a", "b", "c").forEach(leader::submit);

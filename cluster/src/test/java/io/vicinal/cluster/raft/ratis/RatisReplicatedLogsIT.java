@@ -32,6 +32,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -211,6 +212,7 @@ class RatisReplicatedLogsIT {
   }
 
   @Test
+  @Tag("slow") // LogTailTest refuses damaged logs, and the next test names a damaged file.
   void namesTheFileOfALogThatIsDamaged(@TempDir Path path) throws IOException {
     RecordingMachine machine = RecordingMachine.create();
     try (RatisReplicatedLogs logs = start(path)) {

@@ -28,6 +28,7 @@ import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.stub.AbstractStub;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -75,6 +76,7 @@ class RecipientCheckIT {
 
   /** Votes, questions of readers and entries, and heartbeats each have a stub of their own. */
   @Test
+  @Tag("slow") // noNodeVotesForAnother checks the recipient of one of these calls.
   void everyCallOfRatisNamesItsRecipient() throws IOException {
     Object client =
         ((GrpcServicesImpl) logs.server().getServerRpc())

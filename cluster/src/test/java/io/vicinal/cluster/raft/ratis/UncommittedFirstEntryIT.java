@@ -11,10 +11,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The first leader of a new log is deposed before its first entry reaches another member. */
+@Tag("slow") // It waits for elections to bring about one rare interleaving.
 class UncommittedFirstEntryIT {
   /** Ratis runs this hook on a follower, before it looks at an append. */
   private static final String APPEND_ARRIVES = "RaftServerImpl.appendEntries";
