@@ -17,6 +17,7 @@ import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -129,6 +130,7 @@ class FieldEmbedderTest {
   }
 
   @Test
+  @Tag("slow") // honoursTheDimensionAndTheLengthOfEachKindOfText also sets the lengths.
   void prefersTheLengthOfProcessingKwargs() throws IOException {
     String arguments = "'processing_kwargs': {'text': {'max_length': 9, 'padding': true}}";
     try (SentenceEmbedder embedder = open(PROMPTS, ", 'document_length': 12, " + arguments)) {

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
  * the command line, and a class path of 4 KB overflows the stack of the native code (docs/decisions
  * 0080).
  */
+@Tag("slow") // It loads the model in a second JVM; MiniLmEmbedderTest embeds in this one.
 class LongCommandLineTest {
   private static final int CHARACTERS = 32_768;
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.testkit.Sample;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.stream.IntStream;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -73,7 +75,7 @@ class MiniLmEmbedderTest {
   @Test
   void givesVectorsOfLengthOneInTheOrderOfTheTextsWhateverTheBatch() {
     List<String> texts = new ArrayList<>();
-    for (int i = 0; i < 40; i++) {
+    for (int i = 0; i < Sample.of(15, 40); i++) {
       texts.add("word ".repeat(1 + i * 37 % 160) + i);
     }
 
@@ -131,6 +133,8 @@ class MiniLmEmbedderTest {
   }
 
   @Test
+  // ModelFolderTest.keepsASharedModelUntilItsLastShareIsGivenBack also uses a closed model.
+  @Tag("slow")
   void refusesToWorkAfterCloseWhichMayBeRepeated() {
     MiniLmEmbedder closed = MiniLmEmbedder.open();
     closed.close();

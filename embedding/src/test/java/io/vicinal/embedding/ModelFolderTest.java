@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.testkit.BuiltInFolder;
+import io.vicinal.testkit.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +62,8 @@ class ModelFolderTest {
     List<String> texts =
         List.of("oak ".repeat(254), "oak ".repeat(255), "oak", "oak ".repeat(253) + "unaffable");
     Logger log = Logger.getLogger(TruncationLog.class.getName());
-    for (String model : List.of(SentenceEmbedder.BUILT_IN, folder.path().toString())) {
+    List<String> models = List.of(folder.path().toString(), SentenceEmbedder.BUILT_IN);
+    for (String model : models.subList(0, Sample.of(1, 2))) {
       List<Integer> truncated = new ArrayList<>();
       List<String> warnings = new ArrayList<>();
       log.setFilter(warning -> warnings.add(warning.getMessage()));

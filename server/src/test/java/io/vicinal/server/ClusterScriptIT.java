@@ -80,7 +80,7 @@ class ClusterScriptIT {
   }
 
   @Test
-  @Tag("slow") // The test above runs the script, and ChaosIT kills the nodes of a cluster.
+  @Tag("slow") // The test above runs the script, and HostsIT or ChaosIT kills nodes.
   void goesOnWithoutANodeWhichThenComesBack() throws Exception {
     Map<String, String> nodes = up("--port", "0");
     assertThat(nodes).containsOnlyKeys("a", "b", "c");

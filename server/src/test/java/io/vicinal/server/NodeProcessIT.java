@@ -20,6 +20,7 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.client.BatchWriter;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
+import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.TestPorts;
 import java.io.IOException;
 import java.net.URI;
@@ -79,6 +80,7 @@ class NodeProcessIT {
 
   /** It ended with 143, and left its directory as a crash would. */
   @Test
+  @Tag("slow") // stopsWhileItWaitsForTheOthersOfItsCluster also stops a node that starts.
   void stopsInOrderWhileItIsStarting() throws Exception {
     assertThat(stopWhileItStarts("--flight-port", "0")).contains("the node has stopped");
   }
@@ -121,7 +123,7 @@ class NodeProcessIT {
     long seed = Long.getLong("vicinal.seed", System.nanoTime());
     System.out.println("seed " + seed);
     Random random = new Random(seed);
-    for (int round = 0; round < 2; round++) {
+    for (int round = 0; round < Sample.of(1, 2); round++) {
       long first = round * 1_000_000L;
       int killAfter = BATCH * (1 + random.nextInt(40));
       try (NodeProcess node = NodeProcess.start(folder, "--set", "log.level=warn");

@@ -230,11 +230,16 @@ class VicinalVectorStoreIT {
             .withPropertyValues(PREFIX + "uri=" + uri);
 
     @Test
-    void runsTheApplicationOfTheManual(@TempDir Path folder) throws Exception {
+    void hasTheApplicationOfTheManual() throws Exception {
       assertThat(
               Files.readString(Path.of("src/test/java/io/vicinal/springai/example/Articles.java")))
           .contains(ManualPage.block("java"));
+    }
 
+    @Test
+    // It starts a JVM; appliesItsPropertiesAndTheApplicationsObservations also uses Spring Boot.
+    @Tag("slow")
+    void runsTheApplicationOfTheManual(@TempDir Path folder) throws Exception {
       ManualPage.Run run = ManualPage.runApplication(folder, uri, ManualPage.flags());
 
       assertThat(run.output()).contains("How to repair a pump").doesNotContain("How to prime");

@@ -32,6 +32,7 @@ import io.vicinal.protocol.backfill.BackfillResult;
 import io.vicinal.protocol.backfill.FillDocument;
 import io.vicinal.server.TestNode;
 import io.vicinal.server.text.DocumentModels;
+import io.vicinal.testkit.FullRunSource;
 import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,6 +48,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,7 +95,8 @@ class BackfillTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"versionField", "partitionKey"})
+  @ValueSource(strings = "versionField")
+  @FullRunSource("partitionKey")
   void writesAVectorOnlyForAnUnchangedTextThatLacksOne(String role) {
     Films films =
         manual(
@@ -225,6 +228,7 @@ class BackfillTest {
   }
 
   @Test
+  @Tag("slow") // waitsOutAnOutageAndKeepsTheVectorsOfAFailedJob also resumes a failed job.
   void fillsALenientSourceOnRequestAndResumesIt() {
     Films films = withUnfilledField("lenient").set("backfill", "manual");
     assertThatThrownBy(() -> films.open().backfill("w"))
@@ -277,6 +281,7 @@ class BackfillTest {
   }
 
   @Test
+  @Tag("slow") // staysStoppedAfterACancel also keeps a field manual after a cancel.
   void aCompleteFieldStaysManualAfterACancelAndAfterASuccess() {
     Films films = withUnfilledField("asked").set("backfill", "manual");
     films.open().upsert(LongStream.range(3, 100).mapToObj(id -> film(id, "film " + id)).toList());

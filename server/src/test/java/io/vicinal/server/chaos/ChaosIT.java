@@ -1,12 +1,12 @@
 package io.vicinal.server.chaos;
 
 import io.vicinal.testkit.Prerequisite;
-import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A few faults; {@code bin/torture chaos} has more, for as long as wanted. */
 class ChaosIT {
-  private static final Duration TIME = Duration.ofSeconds(Sample.of(36, 120));
+  private static final Duration TIME = Duration.ofMinutes(2);
 
   private static final List<Fault.Kind> OF_MAINTENANCE =
       List.of(
@@ -28,6 +28,20 @@ class ChaosIT {
 
   @Test
   @Timeout(value = 15, unit = TimeUnit.MINUTES) // On a machine that does much else.
+  @EnabledOnOs(OS.LINUX)
+  void losesNothingWhenANodeIsKilledOrCutOff(@TempDir Path folder) throws Exception {
+    Assumptions.assumeFalse(
+        Namespaces.missingPrograms().isEmpty() && Namespaces.refusal().isEmpty(),
+        "HostsIT runs this trial on separate hosts instead");
+    TrialPlan plan = TrialPlan.once(3, List.of(Fault.Kind.KILL, Fault.Kind.ISOLATION));
+    ChaosTrial trial = new ChaosTrial(plan, Seed.ofRun().value(), System.out);
+    trial.run(folder);
+    System.out.println(trial.summary());
+  }
+
+  @Test
+  @Tag("slow") // HostsIT, or else the test above, runs this trial with fewer faults.
+  @Timeout(value = 15, unit = TimeUnit.MINUTES)
   @EnabledOnOs(OS.LINUX)
   void losesNothingWhateverHappensToTheNodes(@TempDir Path folder) throws Exception {
     if (!Machine.isAvailable()) {

@@ -35,8 +35,9 @@ class HostsIT {
   }
 
   @Test
-  void keepsServingWhileALinkIsBrokenOrADiskHangs(@TempDir Path folder) throws Exception {
-    meetOnce("broken-link,frozen-disk", folder);
+  void keepsServingWhileALinkIsBrokenADiskHangsOrANodeIsKilled(@TempDir Path folder)
+      throws Exception {
+    meetOnce("broken-link,frozen-disk,kill", folder);
   }
 
   @Test

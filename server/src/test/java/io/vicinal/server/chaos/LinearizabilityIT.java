@@ -13,7 +13,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A few histories; {@code bin/torture linearizability} has more, and requires their rate. */
-@Tag("slow") // ChaosIT checks histories under faults, too, and so does SpreadClusterIT.
+@Tag("slow") // HostsIT or ChaosIT checks histories under faults, as does SpreadClusterIT.
 class LinearizabilityIT {
   private static final int HISTORIES = 20;
   private static final int ABREAST = HISTORIES / 2;

@@ -50,7 +50,14 @@ record TrialPlan(
         nodes, Hosting.PROCESSES, kinds, time, time.dividedBy(pace), new Histories(1, 0, 0), false);
   }
 
-  /** The same on separate hosts, with each kind at least once. With no time, it is a sample. */
+  /** Each kind once, and no longer than that takes. */
+  static TrialPlan once(int nodes, List<Fault.Kind> kinds) {
+    Histories histories = new Histories(1, 0, 0);
+    return new TrialPlan(
+        nodes, Hosting.PROCESSES, kinds, Duration.ZERO, kinds.size(), histories, false);
+  }
+
+  /** Faults on separate hosts, with each kind at least once. With no time, it is a sample. */
   static TrialPlan hosts(int nodes, List<Fault.Kind> kinds, Duration time) {
     return new TrialPlan(
         nodes, Hosting.HOSTS, kinds, time, kinds.size(), new Histories(1, 0, 0), false);

@@ -416,6 +416,7 @@ class ChangeModelCommandTest {
   }
 
   @Test
+  @Tag("slow") // It is a rare interleaving; snapshotsAndRenamesKeepTheChoice also renames.
   void aChangeFollowsARenamedTextColumn() {
     RemoteCollection films = create("retitled");
     films.upsert(LongStream.range(10, 200).mapToObj(id -> film(id, "Reel " + id)).toList());

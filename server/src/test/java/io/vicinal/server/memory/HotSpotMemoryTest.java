@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.testkit.FullRunSource;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -14,12 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Each case has a JVM of its own, since it depends on the flags. */
 class HotSpotMemoryTest {
   @ParameterizedTest
-  @CsvSource({
-    "-XX:+UseG1GC, shrunk; ratio 70",
-    "-XX:ActiveProcessorCount=1, shrunk; ratio 70",
-    "-XX:MaxHeapFreeRatio=60, kept; ratio 60",
-    "-Xms400m, kept; ratio 70"
-  })
+  @CsvSource({"-XX:+UseG1GC, shrunk; ratio 70", "-XX:MaxHeapFreeRatio=60, kept; ratio 60"})
+  @FullRunSource({"-XX:ActiveProcessorCount=1, shrunk; ratio 70", "-Xms400m, kept; ratio 70"})
   void shrinksTheHeapUnlessAFlagSaysOtherwise(String flag, String expected) throws IOException {
     Process child =
         new ProcessBuilder(

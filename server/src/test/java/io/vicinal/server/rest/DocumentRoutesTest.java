@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -185,6 +186,7 @@ class DocumentRoutesTest {
   }
 
   @Test
+  @Tag("slow") // It loads the built-in model for the wording of one error.
   void namesItsModelsWhereTheBuiltInOneDoesNotFit() {
     String path = create("unnamed", "'chunking.text': 'body'");
     String write = "{'changes': [{'upsert': {'id': 'a', 'attributes': {'body': 'Pumps'}}}]}";

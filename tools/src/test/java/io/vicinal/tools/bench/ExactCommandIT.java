@@ -7,10 +7,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command where it measures, which takes seconds. */
+@Tag("slow") // It runs a benchmark tool, which measures for seconds.
 class ExactCommandIT {
   @Test
   void measuresSearchesForAllQueries(@TempDir Path folder) throws IOException {

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,6 +99,7 @@ class ParquetAttributesTest {
   }
 
   @Test
+  @Tag("slow") // It damages every byte in turn; refusesWhatIsNoParquet also reads a bad file.
   void reportsWhateverByteIsDamagedAsAFaultOfTheFile() throws Exception {
     byte[] intact = Files.readAllBytes(resource("none"));
     Path file = folder.resolve("damaged.parquet");

@@ -88,6 +88,7 @@ class TextImportTest {
   }
 
   @Test
+  @Tag("slow") // anEditedFileEmbedsItsNewChunksAndEqualsAFreshLoad also splits documents.
   void aDocumentIsEmbeddedToItsEndOnceTheLimitOfTheModelIsSet() throws IOException {
     String body =
         IntStream.range(0, 150).mapToObj(i -> "word" + i).collect(Collectors.joining(" "));
@@ -199,6 +200,8 @@ class TextImportTest {
   }
 
   @Test
+  // It runs the built-in model; embedsColumnsWhetherOrNotTheyAreStored embeds with a mock.
+  @Tag("slow")
   void embedsADeclaredSourceAndKeepsTheVectorsOfItsExport() throws IOException {
     Path file = Files.writeString(folder.resolve("declared.csv"), "id,title\n1,Up\n");
     assertThat(run("import", file.toString(), "--embed=title=t").err()).isEmpty();
@@ -269,6 +272,7 @@ class TextImportTest {
   }
 
   @Test
+  @Tag("slow") // It runs six imports for the wording of one error.
   void namesAnUnpairedSurrogateAndItsRecord() throws IOException {
     String start = "x".repeat(200);
     for (String value : List.of("\"%s\\ud835!\"", "[\"%s\\ud835!\"]", "{\"a\": \"%s\\ud835!\"}")) {
@@ -322,6 +326,7 @@ class TextImportTest {
   }
 
   @Test
+  @Tag("slow") // embedsColumnsWhetherOrNotTheyAreStored has the note on a missing model, too.
   void saysThatChunksWithoutVectorsWillNotBeFound() throws IOException {
     Path whole = Files.writeString(folder.resolve("whole.csv"), "doc,body\na,Text\n");
     Path cut = Files.writeString(folder.resolve("cut.csv"), "doc,chunk,body\nb,0,Text\n");

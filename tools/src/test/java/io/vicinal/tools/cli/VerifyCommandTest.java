@@ -19,6 +19,7 @@ import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.server.Node;
+import io.vicinal.testkit.FullRunSource;
 import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -315,7 +317,8 @@ class VerifyCommandTest {
 
   /** The new row has the key of the extra record, or another. */
   @ParameterizedTest
-  @ValueSource(ints = {0, 1})
+  @ValueSource(ints = 0)
+  @FullRunSource("1")
   void deletesNothingIfTheFilesChangeDuringARepair(int appearing) throws IOException {
     String name = "changing" + appearing;
     String header = "id,body,n\n";
@@ -390,6 +393,28 @@ class VerifyCommandTest {
       String versioned = repair.replace("guides", "revised");
       String added = kept + "{'doc': 'b', 'body': '%s', 'note': '%s', 'n': 1}";
       Path small = json("small", added.formatted("New.", "x"));
+
+      assertThat(run(1, versioned + small).err()).contains("add a chunk", "writers-stopped");
+      assertThat(run(1, repair + small + " --ignore=note").err())
+          .contains("need the columns [note]");
+      assertThat(endpoint.requests()).hasSize(requests);
+      assertThat(run(0, repair + first).out()).contains("no differences");
+      assertThat(run(0, versioned + small + " --writers-stopped").out()).contains("2 missing");
+    }
+  }
+
+  @Test
+  // It reads 16 MB; refusesAnUnsafeRepairOfDocumentsBeforeItEmbeds has the other refusals.
+  @Tag("slow")
+  void refusesARepairOfOversizedDocumentsBeforeItEmbeds() throws IOException {
+    try (MockEndpoint endpoint = MockEndpoint.start()) {
+      String model = " --embed-model=" + endpoint.folder(folder.resolve("oversizing"));
+      String kept = "{'doc': 'a', 'body': 'Kept.', 'note': 'x', 'n': 1}\n";
+      Path first = json("tomes", kept);
+      run(0, "import --key=doc --chunk=body --chunk-tokens=16 " + first + model);
+      int requests = endpoint.requests().size();
+      String repair = "collections verify tomes --repair" + model + " ";
+      String added = kept + "{'doc': 'b', 'body': '%s', 'note': '%s', 'n': 1}";
       Path tooLong =
           json("long", added.formatted("x".repeat(DocumentBatch.MAX_TEXT_LENGTH + 1), "x"));
       Path tooWide =
@@ -399,15 +424,11 @@ class VerifyCommandTest {
                   "The pump must be primed before its first start. ".repeat(64),
                   "x".repeat(1 << 20)));
 
-      assertThat(run(1, versioned + small).err()).contains("add a chunk", "writers-stopped");
-      assertThat(run(1, repair + small + " --ignore=note").err())
-          .contains("need the columns [note]");
       assertThat(run(1, repair + tooLong).err()).contains("document b: 'body' has 16777217");
       assertThat(run(1, repair + tooWide).err()).contains("document b: its chunks have more");
 
       assertThat(endpoint.requests()).hasSize(requests);
       assertThat(run(0, repair + first).out()).contains("no differences");
-      assertThat(run(0, versioned + small + " --writers-stopped").out()).contains("2 missing");
     }
   }
 

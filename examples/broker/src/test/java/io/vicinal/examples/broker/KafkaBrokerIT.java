@@ -56,6 +56,7 @@ class KafkaBrokerIT {
   }
 
   @Test
+  @Tag("slow") // It starts a broker for one refusal; QuickstartIT runs such a broker.
   void refusesADirectoryThatAnotherBrokerHolds(@TempDir Path data) {
     try (KafkaBroker holder = KafkaBroker.start(data, KafkaBroker.ANY_PORT)) {
       assertThatThrownBy(() -> KafkaBroker.start(data, KafkaBroker.ANY_PORT))
