@@ -34,7 +34,7 @@ class ShardedKillIT {
           .withThreads(1, 1);
 
   @Test
-  @Tag("slow") // NodeProcessIT and ChaosIT kill nodes that write, too.
+  @Tag("slow") // NodeProcessIT, and HostsIT or ChaosIT, kill nodes that write, too.
   void losesNoAcknowledgedWriteOfProcessesThatAreKilled(@TempDir Path path) {
     Map<Long, Long> acknowledged = new TreeMap<>();
     int lines = 0;

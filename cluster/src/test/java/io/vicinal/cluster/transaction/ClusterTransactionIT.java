@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Transactions on four nodes, each of which lacks some of the shards. */
-@Tag("slow") // ShardedStagingTest is the quick test, and ChaosIT has transactions on a cluster.
+@Tag("slow") // ShardedStagingTest is the quick test; HostsIT or ChaosIT commits on a cluster.
 class ClusterTransactionIT {
   private static final List<String> NODES = List.of("a", "b", "c", "d");
   private static final Executor THREADS = task -> new Thread(task).start();
