@@ -50,6 +50,7 @@ import org.apache.flink.test.junit5.InjectMiniCluster;
 import org.apache.flink.test.junit5.MiniClusterExtension;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -92,6 +93,7 @@ final class ExactlyOnceSinkIT {
   }
 
   @Test
+  @Tag("slow") // FlinkProcessesIT judges what a reader sees while it kills Flink and the node.
   void readersSeeOnlyPrefixesOfTheStreamThroughAFailoverAndARestartOfTheNode() throws Exception {
     FAILED.set(false);
     JobClient running = restartingOnce(job(sink("job"), 2, new Configuration(), 1_000));
@@ -148,6 +150,8 @@ final class ExactlyOnceSinkIT {
   }
 
   @Test
+  // failsAtOnceOnAnErrorThatNoRetryHelps has a refused key, and FlinkProcessesIT resumes a job.
+  @Tag("slow")
   void failsWhenItsKeyIsRevokedAndGoesOnFromItsLastCheckpointWithAnother() throws Exception {
     NodeKeys keys = node.askForKeys();
     String revoked = keys.create("first", "write");

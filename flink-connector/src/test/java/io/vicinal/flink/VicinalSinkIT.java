@@ -18,6 +18,7 @@ import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.test.junit5.MiniClusterExtension;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +60,8 @@ final class VicinalSinkIT {
   }
 
   @Test
+  // goesOnWithItsColumnsWhenTheCollectionGetsMore also restarts the node under a writer.
+  @Tag("slow")
   void goesOnWhenTheNodeStopsAndStartsInTheMiddleOfTheJob() throws Exception {
     node.create(CollectionSpec.of("points", KeyedChanges.SCHEMA));
     VicinalSinkBuilder<Long> sink = KeyedChanges.sink(node.uri(), 100).setBatchRows(20);

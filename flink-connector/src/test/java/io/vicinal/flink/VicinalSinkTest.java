@@ -26,6 +26,7 @@ import io.vicinal.flink.connection.Target;
 import io.vicinal.flink.kafka.KafkaMessages;
 import io.vicinal.formats.Message;
 import io.vicinal.formats.MessageFormat;
+import io.vicinal.testkit.FullRunSource;
 import io.vicinal.testkit.TestPorts;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -44,6 +45,7 @@ import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.test.junit5.MiniClusterExtension;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -153,7 +155,8 @@ final class VicinalSinkTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 2})
+  @ValueSource(ints = 0)
+  @FullRunSource("2")
   void aMessageMayHaveAnyNameThatAColumnHasHad(int schemaOfJob) throws Exception {
     UUID uuid = createWithStructs();
     alter(new SchemaChange.Rename("a", "between"), new SchemaChange.Rename(List.of("r", "x"), "y"));
@@ -252,6 +255,7 @@ final class VicinalSinkTest {
   }
 
   @Test
+  @Tag("slow") // VicinalSinkIT expects the same of a job that fails on the way.
   void writesTheLastChangeOfEachKey() throws Exception {
     node.create(CollectionSpec.of("points", KeyedChanges.SCHEMA));
     KeyedChanges.job(10_000, 100, KeyedChanges.sink(node.uri(), 100).setBatchRows(64), n -> n)
@@ -298,6 +302,7 @@ final class VicinalSinkTest {
   }
 
   @Test
+  @Tag("slow") // aLateChangeDoesNotReviveWhatWasDeletedWithAVersion also has a late version.
   void leavesLateVersionsWithoutEffectWhereAFieldDecides() throws Exception {
     node.create(CollectionSpec.of("points", KeyedChanges.SCHEMA.withVersionField("version")));
     VicinalSinkBuilder<Long> backwards =
@@ -309,6 +314,7 @@ final class VicinalSinkTest {
   }
 
   @Test
+  @Tag("slow") // followsItsAliasOnlyToACollectionOfTheSameModel also follows an alias.
   void followsItsAliasWithOneWarning() throws Exception {
     node.create(CollectionSpec.of("old", KeyedChanges.SCHEMA));
     node.create(CollectionSpec.of("new", KeyedChanges.SCHEMA));
@@ -440,6 +446,7 @@ final class VicinalSinkTest {
   }
 
   @Test
+  @Tag("slow") // writesRowsOfEveryTypeToACollectionThatItCreates sets the same option through SQL.
   void createsTheCollectionIfThereIsNone() throws Exception {
     VicinalSinkBuilder<Long> sink =
         KeyedChanges.sink(node.uri(), 10).setCreateCollection(KeyedChanges.SCHEMA);
@@ -450,6 +457,7 @@ final class VicinalSinkTest {
   }
 
   @Test
+  @Tag("slow") // namesTheCollectionsThatExist expects the same names when SQL is planned.
   void namesTheCollectionsWhenTheJobStartsWithoutIts() {
     node.create(CollectionSpec.of("others", KeyedChanges.SCHEMA));
     assertThatThrownBy(

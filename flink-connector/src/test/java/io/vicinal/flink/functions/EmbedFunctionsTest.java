@@ -141,7 +141,6 @@ final class EmbedFunctionsTest {
   }
 
   @Test
-  @Tag("layer")
   void followsAChangelogOfTheSinksKeyThroughAnEndpoint(@TempDir Path folder) throws Exception {
     StreamExecutionEnvironment env =
         StreamExecutionEnvironment.getExecutionEnvironment().setParallelism(1);
@@ -249,6 +248,7 @@ final class EmbedFunctionsTest {
   }
 
   @Test
+  @Tag("slow") // fillsAFieldAndNamesItsModel embeds the same texts in streaming mode.
   void embedsInBatchMode() {
     TableEnvironment sql = catalog(EnvironmentSettings.inBatchMode());
 
@@ -418,6 +418,7 @@ final class EmbedFunctionsTest {
   }
 
   @Test
+  @Tag("slow") // stopsOnceItsFieldNamesAnotherModel also changes the model under a job.
   void aSinkThatIsGivenItsVectorsWarnsOfAnotherModel() throws Exception {
     TableEnvironment sql = catalog(EnvironmentSettings.inStreamingMode());
     sql.executeSql(

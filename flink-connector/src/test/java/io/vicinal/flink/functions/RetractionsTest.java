@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.vicinal.embedding.SentenceEmbedder;
 import io.vicinal.flink.TestNode;
 import io.vicinal.flink.compat.FlinkRelease;
+import io.vicinal.testkit.FullRunSource;
 import io.vicinal.testkit.MockEndpoint;
 import io.vicinal.testkit.TestPorts;
 import java.io.IOException;
@@ -34,7 +35,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs queries through an endpoint that never gives a text the same vector twice. */
-@Tag("layer")
 final class RetractionsTest {
   // Each job has a Flink of its own, so that those which fail at once cannot keep its slots.
 
@@ -115,7 +115,9 @@ final class RetractionsTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = "JOIN")
+  @FullRunSource({"RANK", "AGGREGATION"})
+  @Tag("layer")
   void refusesAnOperatorThatWouldMissADelete(Operator operator) {
     // Or the materializer would be a reason to refuse, whatever precedes it.
     sql.getConfig().set("table.exec.sink.upsert-materialize", "NONE");
@@ -141,6 +143,7 @@ final class RetractionsTest {
   }
 
   @Test
+  @Tag("slow") // refusesAnEndpointBeforeTheUpsertMaterializer also refuses a computed model.
   void refusesAnEndpointThatThePlannerCannotRecognize() {
     sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
     for (String computed : List.of("IF(id > 0, '%s', body)", "TRIM(' %s')")) {
@@ -151,6 +154,7 @@ final class RetractionsTest {
   }
 
   @Test
+  @Tag("layer")
   void refusesAThresholdThatARowMayPassAndItsDeleteNot() {
     sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
     sql.getConfig().set("table.exec.sink.upsert-materialize", "NONE");
@@ -172,6 +176,8 @@ final class RetractionsTest {
   }
 
   @Test
+  // refusesAThresholdThatARowMayPassAndItsDeleteNot has this threshold before Vicinal's sink.
+  @Tag("slow")
   void refusesAThresholdBeforeAnotherConnectorsSink() {
     sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
     String query = "SELECT id FROM (%s) e WHERE e.v[1] < " + (1 + 2.5 * Math.ulp(1f));
@@ -182,7 +188,7 @@ final class RetractionsTest {
   }
 
   @Test
-  @Tag("slow") // refusesAThresholdBeforeAnotherConnectorsSink has the same refusal.
+  @Tag("slow") // refusesAThresholdThatARowMayPassAndItsDeleteNot has the same refusal.
   void refusesAThresholdBeforeATopicThatSharesItsCallWithVicinal() throws Exception {
     sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
     sql.getConfig().set("table.optimizer.reuse-optimize-block-with-digest-enabled", "true");
@@ -246,6 +252,7 @@ final class RetractionsTest {
   }
 
   @Test
+  @Tag("slow") // refusesAThresholdThatARowMayPassAndItsDeleteNot has the same refusal.
   void refusesAThresholdBeforeAWindowThatMakesInsertsOfUpdates() {
     sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
     sql.createTemporaryView(
@@ -278,6 +285,7 @@ final class RetractionsTest {
   }
 
   @Test
+  @Tag("slow") // followsAChangelogOfTheSinksKeyThroughAnEndpoint also deletes by key.
   void deletesByKeyThroughAFilterOfTheSameSelect() throws Exception {
     sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
     String query = "SELECT id, embed_async(body, '%s') FROM keyed WHERE id * 0.5 < 9";
@@ -315,6 +323,7 @@ final class RetractionsTest {
   }
 
   @Test
+  @Tag("slow") // needsNoSettingForInsertsIntoVicinal also accepts a query without retractions.
   void needsNoSettingInBatchMode() {
     TableEnvironment batch = TableEnvironment.create(EnvironmentSettings.inBatchMode());
     batch.getConfig().set("parallelism.default", "1");

@@ -21,6 +21,7 @@ import org.apache.flink.util.CollectionUtil;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -107,6 +108,7 @@ public final class JoinsTest {
   }
 
   @Test
+  @Tag("slow") // eachRowHasItsOwnFilterBesideThatOfAll also searches with the function.
   void theFunctionEqualsVectorSearch() {
     assertThat(
             rows(
@@ -139,6 +141,7 @@ public final class JoinsTest {
   }
 
   @Test
+  @Tag("slow") // lookupsKeepToPushedConditionsAndToEveryEquality also has two lookups of one table.
   void twoLookupsThatDifferInAPushedConditionAreNotTakenForOne() {
     String lookup =
         """
@@ -175,6 +178,7 @@ public final class JoinsTest {
   }
 
   @Test
+  @Tag("slow") // eachRowHasItsOwnFilterBesideThatOfAll also filters by each row.
   void theFilterMayBeAColumnOrLeftOut() {
     assertThat(
             rows(

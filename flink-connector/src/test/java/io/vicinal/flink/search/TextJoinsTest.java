@@ -50,7 +50,6 @@ import org.apache.flink.util.CollectionUtil;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -130,7 +129,6 @@ final class TextJoinsTest {
   }
 
   @ParameterizedTest
-  @Tag("layer")
   @ValueSource(strings = {"search_now", "search_later"})
   void joinsByKeywordsWithinTheFiltersOfMapAndRow(String function) {
     List<Row> expected = new ArrayList<>();
@@ -172,7 +170,6 @@ final class TextJoinsTest {
   }
 
   @ParameterizedTest
-  @Tag("layer")
   @ValueSource(strings = {"search_now", "search_later"})
   void fusesTheTextAndTheVectorThatARowHas(String function) {
     FusedBranch nothing = FusedBranch.of("body", MatchQuery.of(""), 4);

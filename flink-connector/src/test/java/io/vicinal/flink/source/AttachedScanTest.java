@@ -44,6 +44,7 @@ import org.apache.flink.types.Row;
 import org.apache.flink.util.CollectionUtil;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,6 +74,7 @@ final class AttachedScanTest {
   }
 
   @Test
+  @Tag("slow") // resumesOnlyTheVersionThatItHasBegun plans and reads such a scan without a job.
   void sqlScansTheLatestVersionAndRefusesAChangelogOrASnapshot() throws IOException {
     attach("books");
     publish("books", 2, 4, 5, 6);

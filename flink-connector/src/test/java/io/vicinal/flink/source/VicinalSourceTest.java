@@ -191,6 +191,7 @@ final class VicinalSourceTest {
   }
 
   @Test
+  @Tag("slow") // goesOnFromTheSavepointOfARelease restores the same savepoint with its positions.
   void aRestoredJobWhosePositionsAreGoneSaysWhatToDo() throws Exception {
     Path golden = savepoints().get(0);
     GatedSource.open();

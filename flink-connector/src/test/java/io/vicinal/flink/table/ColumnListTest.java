@@ -93,6 +93,7 @@ final class ColumnListTest {
   }
 
   @Test
+  @Tag("slow") // eachPatchOfASetChangesOnlyWhatItLists also keeps unlisted columns.
   void aRetractionRemovesOnlyWhatIsListedAlsoInACompiledPlan() throws Exception {
     String plan =
         sql.compilePlanSql(

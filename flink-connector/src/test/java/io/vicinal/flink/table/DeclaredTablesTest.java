@@ -363,6 +363,7 @@ final class DeclaredTablesTest {
   }
 
   @Test
+  @Tag("slow") // aCompositeKeyIsWrittenReadJoinedAndSearched also looks up a declared key.
   void aLookupNeedsAllDigitsOfATimestampKey() throws Exception {
     run("CREATE TABLE ticks (id TIMESTAMP(6), v ARRAY<FLOAT>) WITH ('vector.v.dimension' = '1')");
     run("INSERT INTO ticks SELECT TIMESTAMP '2026-01-02 03:04:05.678', ARRAY[CAST(1 AS FLOAT)]");
@@ -380,6 +381,8 @@ final class DeclaredTablesTest {
   }
 
   @Test
+  // anAtomicCreateTableAsShowsAllRowsOrChangesNothing also creates a table from a query.
+  @Tag("slow")
   void createTableAsKeepsTheOrderOfItsQuery() throws Exception {
     run(
         """
@@ -563,6 +566,7 @@ final class DeclaredTablesTest {
 
   @Test
   @Tag("layer")
+  @Tag("slow") // everyTypeComesBackAsItWentIn also reads and writes nested types.
   void aTableAsSparkStoresItIsReadAndWrittenBack() throws Exception {
     CollectionSchema schema = sparkTable();
     node.create(CollectionSpec.of("sparks", schema));

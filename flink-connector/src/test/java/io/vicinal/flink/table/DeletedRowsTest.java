@@ -101,6 +101,7 @@ final class DeletedRowsTest {
   }
 
   @Test
+  @Tag("slow") // aTombstoneDeletesDespiteARequiredColumn has the same delete with a numeric key.
   void aTombstoneOfAKeyWithALengthDeletesOnceTheWarningIsFollowed() throws Exception {
     sql.getConfig().set("table.exec.sink.type-length-enforcer", "TRIM_PAD");
 
@@ -258,6 +259,7 @@ final class DeletedRowsTest {
   }
 
   @Test
+  @Tag("slow") // aTombstoneGetsTheVersionOfItsRow also deletes with a version.
   void aDeleteStatementCarriesVersionsToo() throws Exception {
     backfill(1, 2);
     TableEnvironment batch = TableEnvironment.create(EnvironmentSettings.inBatchMode());

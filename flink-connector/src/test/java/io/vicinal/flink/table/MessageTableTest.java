@@ -28,6 +28,7 @@ import org.apache.flink.table.api.TableResult;
 import org.apache.flink.test.junit5.MiniClusterExtension;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,6 +81,7 @@ final class MessageTableTest {
   }
 
   @Test
+  @Tag("slow") // HeldTombstonesTest refuses such tombstones without a job.
   void aLaterJobRefusesTheTombstoneOfAKeyThatIsNotKnownToBeAnId(@TempDir Path directory)
       throws Exception {
     try (TestNode node = TestNode.start(directory)) {
@@ -102,6 +104,7 @@ final class MessageTableTest {
   }
 
   @Test
+  @Tag("slow") // waitsForAServiceOfTheConverter has the same wait without a job.
   void waitsForARegistryThatIsDownAndSkipsNothing(@TempDir Path directory) throws Exception {
     try (TestNode node = TestNode.start(directory);
         UnreliableRegistry registry = UnreliableRegistry.start()) {

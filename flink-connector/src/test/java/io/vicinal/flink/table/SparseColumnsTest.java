@@ -28,7 +28,6 @@ import org.apache.flink.util.CollectionUtil;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,7 +69,6 @@ final class SparseColumnsTest {
   }
 
   @Test
-  @Tag("layer")
   void writesScansAndLooksUpSparseVectors() throws Exception {
     sql.executeSql(CREATE.formatted("notes", SPARSE, ""));
     insert(

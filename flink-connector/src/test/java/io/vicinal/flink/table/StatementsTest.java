@@ -103,6 +103,7 @@ final class StatementsTest {
   }
 
   @Test
+  @Tag("slow") // deletesFromAPartitionedTableAtAnotherParallelism also runs DELETE.
   void deletesRecordsWhateverTheModesOfTheTable() throws Exception {
     TableEnvironment sql = session(EnvironmentSettings.inBatchMode());
     create(sql, "chunks", "v ARRAY<FLOAT>, n INT, doc STRING", "'primary-key' = 'doc,n'");

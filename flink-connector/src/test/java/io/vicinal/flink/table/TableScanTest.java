@@ -34,6 +34,7 @@ import org.apache.flink.util.CloseableIterator;
 import org.apache.flink.util.CollectionUtil;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,7 +75,7 @@ final class TableScanTest {
       seen TIMESTAMP_LTZ(6), payload BYTES, tags ARRAY<STRING>""";
 
   private static TestNode node;
-  private TableEnvironment sql = environment(EnvironmentSettings.inStreamingMode());
+  private TableEnvironment sql;
 
   @BeforeAll
   static void start(@TempDir Path directory) {
@@ -88,6 +89,11 @@ final class TableScanTest {
   @AfterAll
   static void stopNode() {
     node.close();
+  }
+
+  @BeforeEach
+  void createTheSession() {
+    sql = environment(EnvironmentSettings.inStreamingMode());
   }
 
   private static TableEnvironment environment(EnvironmentSettings mode) {

@@ -29,6 +29,7 @@ import org.apache.flink.test.junit5.MiniClusterExtension;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -125,6 +126,7 @@ final class VicinalTableTest {
   }
 
   @Test
+  @Tag("slow") // deletesRowsThatLeaveTheQuery also follows an aggregation.
   void followsAnAggregationAsItChanges() throws Exception {
     node.create(CollectionSpec.of("docs", DOCS));
     createTable(
@@ -159,6 +161,7 @@ final class VicinalTableTest {
   }
 
   @Test
+  @Tag("slow") // removesTheChunksOfAKeyThatAnUpdateChanges also writes a query of another key.
   void wantsAConflictClauseWhereTheQueryHasAnotherKey() throws Exception {
     node.create(CollectionSpec.of("docs", DOCS));
     createTable(

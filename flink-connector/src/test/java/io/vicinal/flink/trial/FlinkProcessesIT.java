@@ -109,6 +109,7 @@ final class FlinkProcessesIT {
   }
 
   @Test
+  @Tag("slow") // MessageTableTest has the guide's tables, and KafkaMessagesTest sends dead letters.
   void sqlOfTheKafkaGuideDeletesAtATombstoneAndSendsItsDeadLetters() throws Exception {
     Pipeline pipeline = requireNonNull(started);
     Map<String, Object> kafka = Map.of("bootstrap.servers", pipeline.bootstrapServers());

@@ -46,7 +46,7 @@ class SynsetJobIT {
   private static final int SYNSETS = 200;
 
   @Test
-  @Tag("slow") // QuickstartIT runs this job, and FlinkProcessesIT has deletes and dead letters.
+  @Tag("slow") // QuickstartIT runs this job, and KafkaMessagesTest has deletes and dead letters.
   void appliesUpdatesAndDeletesInOrderAndPutsTheUnreadableAside(@TempDir Path data)
       throws Exception {
     FollowedCollection.RECORDS.clear();
