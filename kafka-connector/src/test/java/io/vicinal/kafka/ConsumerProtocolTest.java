@@ -14,6 +14,7 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.GroupType;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -57,6 +58,8 @@ class ConsumerProtocolTest {
   }
 
   @Test
+  // leavesOutAbortedMessagesAndPassesTheMarkers has the markers with the classic protocol.
+  @Tag("slow")
   void theCommandEndsBehindTheMarkersOfTransactionsAlsoInADryRun() throws Exception {
     try (Producer<String, String> producer = platform.producer(Map.of("transactional.id", group))) {
       producer.initTransactions();
@@ -78,6 +81,8 @@ class ConsumerProtocolTest {
   }
 
   @Test
+  // commandsShareThePartitionsAndTakeThemOver has this protocol, and ConnectWorkerTest a worker.
+  @Tag("slow")
   void connectResumesAtTheStoredOffsetsOfTheClassicProtocol() {
     books.publishNumbered(0, 4);
     try (var classic = RunningCommand.on(books, "--group=" + group)) {

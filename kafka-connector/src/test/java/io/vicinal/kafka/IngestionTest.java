@@ -130,6 +130,7 @@ class IngestionTest {
   }
 
   @Test
+  @Tag("slow") // It fills the room for properties with the commits of 64 writers.
   void offsetsLeaveOtherWritersAllTheirRoomForProperties() {
     owner().reads(book("a", "first")).flushes();
 

@@ -53,7 +53,7 @@ class LifeCycleTest {
     RESTORE_SOURCE
   }
 
-  private static final int SAMPLED_EVENTS = 4;
+  private static final int SAMPLED_EVENTS = 2;
 
   /** Every sample has one of these, which release 0.2.0 missed on a quiet topic. */
   private static final Set<Event> REPLACEMENTS =

@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -141,6 +142,7 @@ class SchemaChoiceTest {
   }
 
   @Test
+  @Tag("slow") // formerAndPresentNamesReachTheSameColumn also reads former names.
   void aDeleteKeepsItsVersionUnderTheFormerNameOfTheVersionColumn() {
     CollectionSchema schema =
         books

@@ -12,6 +12,7 @@ import io.vicinal.api.ScalarType;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.kafka.LifeCycleTest.Kind;
 import io.vicinal.kafka.cli.RunningCommand;
+import io.vicinal.testkit.FullRunSource;
 import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,7 +52,8 @@ class TableEventsTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = "COMMAND")
+  @FullRunSource("CONNECT")
   void aRenamedTextAndATruncateStopTheReaderUntilItHasTheirOptions(Kind kind) {
     Books books = Manuals.books(platform, Manuals.CHUNKS);
     row(books, "c", "a", "'title': 'old', 'body': 'Oil it.'");
@@ -70,6 +73,7 @@ class TableEventsTest {
   }
 
   @Test
+  @Tag("slow") // AbsentRecordsTest refuses the same renewal in the decoder.
   void theRenewalOfAnExpiredDocumentStopsTheReader() {
     CollectionSchema chunks =
         Manuals.CHUNKS.withAttributes(List.of(new Attribute("due", ScalarType.TIMESTAMP)));
@@ -91,6 +95,7 @@ class TableEventsTest {
   }
 
   @Test
+  @Tag("slow") // namesTheVersionThatAMessageLacks has the same warning in the decoder.
   void anUpdateWithoutItsVersionTakesEffectOnceItIsSentAgain() {
     Books books =
         Manuals.books(
@@ -120,6 +125,7 @@ class TableEventsTest {
   }
 
   @Test
+  @Tag("slow") // DocumentsTest also sets aside a placeholder that the collection refuses.
   void aPlaceholderThatOnlyTheCollectionNamesStopsTheReaderUntilItIsSetAside() {
     Books books = platform.books(1);
     books.alter(

@@ -89,6 +89,8 @@ class DocumentCommandTest {
   }
 
   @Test
+  // stopsAtARefusedTextWithAllBeforeItStored also stops at a refused text and gets past it.
+  @Tag("slow")
   void getsPastARefusedTextAndAChangedKeyWithDeadLetters() {
     endpoint.refusesTextsWith("taboo");
     Books books = Manuals.books(platform, Manuals.CHUNKS);
@@ -225,6 +227,7 @@ class DocumentCommandTest {
   }
 
   @Test
+  @Tag("slow") // It starts four commands for one warning of an option without effect.
   void warnsOfThreadsOnlyWhereNothingIsEmbedded() {
     Books plain = platform.books(1);
     plain.publish(0, "a", Books.json("first"));
@@ -249,6 +252,8 @@ class DocumentCommandTest {
   }
 
   @Test
+  // It starts five commands for the wording of errors; other tests here use these options.
+  @Tag("slow")
   void refusesOptionsThatTheCollectionCannotServe() {
     Books chunked = Manuals.books(platform, Manuals.CHUNKS);
     Books own = Manuals.books(platform, OWN_VECTORS);

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -91,6 +92,8 @@ class EmbedCommandTest {
   }
 
   @Test
+  // setsAsideMessagesWithoutATextOrWithAVector also refuses a message that lacks the text.
+  @Tag("slow")
   void refusesAMessageWhoseTextHasTheNewNameOfTheEmbeddedColumn() {
     Books books = Texts.books(platform, MEANING.asNullable());
     platform
@@ -154,6 +157,7 @@ class EmbedCommandTest {
   }
 
   @Test
+  @Tag("slow") // patchesAVectorWithItsTextOnly also embeds partial rows.
   void mergesATextAndOtherFieldsInEitherOrder() {
     Books books = Texts.books(platform, MEANING.asNullable());
     books.publish(0, "a", json("{'pages': 7}"));
@@ -197,6 +201,7 @@ class EmbedCommandTest {
   }
 
   @Test
+  @Tag("slow") // embedsStoredAndNestedTextsAndGoesOnWhereItStopped embeds other fields.
   void embedsAKeyThatIsTheText() {
     Books books = Texts.books(platform, MEANING);
     books.publish(0, MEAL, "{}");

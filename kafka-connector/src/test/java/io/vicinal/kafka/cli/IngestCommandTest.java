@@ -25,6 +25,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import picocli.CommandLine.Model.OptionSpec;
@@ -260,6 +261,7 @@ class IngestCommandTest {
   }
 
   @Test
+  @Tag("slow") // VicinalSinkTaskTest has the same outage of the registry.
   void stallsWhileTheRegistryIsDownAndLogsOnlyWhatItRefusesAfterwards() throws IOException {
     Books books = platform.books(1);
     Books bad = platform.topic(1);
@@ -297,6 +299,7 @@ class IngestCommandTest {
   }
 
   @Test
+  @Tag("slow") // It sends 35 MB; abridgesDeadLettersThatAreTooLarge also has large dead letters.
   void setsAsideWholeWhatFitsOnlyCompressedAndExceedsAProducersUsualBuffer() {
     Books books = platform.books(1);
     Books bad = platform.topic(1);
@@ -379,6 +382,8 @@ class IngestCommandTest {
   }
 
   @Test
+  // pausesWhileTheNodeIsAwayAndGivesUpAfterTheRetryTimeout also stops the node under a reader.
+  @Tag("slow")
   void keepsItsPartitionWhileTheNodeIsAway() throws IOException {
     Books books = platform.books(1);
     try (RunningCommand command = RunningCommand.on(books, "--metrics-port=0")) {
@@ -432,6 +437,8 @@ class IngestCommandTest {
   }
 
   @Test
+  // dryRunSamplesEveryPartitionFromTheStoredOffsetAndLeavesNoTrace also has a dry run that fails.
+  @Tag("slow")
   void dryRunFailsWhereAReaderWouldStop() {
     Books books = platform.books(1);
     books.publish(0, "a", json("first"));

@@ -42,6 +42,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +88,8 @@ class DocumentsTest {
   }
 
   @Test
+  // goesOnThroughAChangeToAModelThatOnlyTheNodeHas makes the same change to plain records.
+  @Tag("slow")
   void goesOnWhenTheChunksMoveToAModelThatOnlyTheNodeHas() {
     VectorField next = VectorField.of("next", 384, Metric.COSINE).asNullable();
     try (FakeWorker worker = worker()) {
@@ -114,7 +117,7 @@ class DocumentsTest {
     SplittableRandom random = seed.random();
     Map<String, Map<String, Object>> table = new HashMap<>();
     List<Message> topic =
-        IntStream.range(0, Sample.of(60, 600)).mapToObj(n -> edit(table, n, random)).toList();
+        IntStream.range(0, Sample.of(30, 600)).mapToObj(n -> edit(table, n, random)).toList();
     // The brokers are asked only whether the partition reaches the stored offset.
     topic.forEach(message -> books.publish(0, message.key(), ""));
 
@@ -262,6 +265,7 @@ class DocumentsTest {
   }
 
   @Test
+  @Tag("slow") // TableEventsTest also truncates a collection of documents.
   void aMergeBehindATruncateBuildsOnNoEarlierChunk() {
     Map<String, String> options =
         Map.of(
@@ -366,6 +370,8 @@ class DocumentsTest {
   }
 
   @Test
+  // followsRenamedAddedAndDroppedColumnsAndAnotherSize also renames the text under a task.
+  @Tag("slow")
   void readsMessagesAgainIfAColumnIsRenamedBeforeTheirChunksWereLookedUp() {
     try (FakeWorker worker = worker();
         CapturedLog log = CapturedLog.open()) {

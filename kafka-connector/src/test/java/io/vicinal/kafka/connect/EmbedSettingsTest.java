@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(Platform.Shared.class)
 class EmbedSettingsTest {
   @Test
+  // reportsTheRecordWhoseTextTheEndpointRefuses also embeds in a task and reports a record.
+  @Tag("slow")
   void embedsWhatAConverterHasReadAndReportsARecordWithoutText(Platform platform) {
     Books books = Texts.books(platform, MEANING, VectorField.of("body", 384, Metric.COSINE));
     Map<String, String> embed = Map.of("vicinal.embed", "title=meaning, doc.body=body");
@@ -99,6 +102,8 @@ class EmbedSettingsTest {
   }
 
   @Test
+  // stallsWhileItsEndpointFailsAndRepeatsNoRequestThatSucceeded also gets the status 429.
+  @Tag("slow")
   void getsPastAQuotaWithFewerTextsInARequest(Platform platform, @TempDir Path folder)
       throws IOException {
     Books books = Texts.books(platform, VectorField.of("v", MockEndpoint.DIMENSION, Metric.COSINE));
@@ -174,6 +179,7 @@ class EmbedSettingsTest {
   }
 
   @Test
+  @Tag("slow") // embedsADeclaredSourceOnTheWorkerWithoutAnOption also gets a new source.
   void goesOnAndStartsAgainAfterARenameAndANewSource(Platform platform) {
     Books books = Texts.books(platform, Texts.MEANING.asNullable());
     platform
@@ -221,6 +227,7 @@ class EmbedSettingsTest {
   }
 
   @Test
+  @Tag("slow") // commitsAtSoManyRowsBytesOrAfterTheInterval also ends a batch by its bytes.
   void countsTheVectorsThatTheNodeAddsToMessagesWithFormerNames(Platform platform) {
     Books books = Texts.books(platform, VectorField.of("v", 3, Metric.COSINE).asNullable());
     platform
