@@ -15,7 +15,8 @@ class EmbeddedCrashTest {
   @ParameterizedTest
   @EnumSource(Workload.class)
   void losesNoAcknowledgedWriteWhereverThePowerFails(Workload workload) {
-    assertThat(CrashSweep.run(() -> new EmbeddedCrashTrial(workload), 17, 1)).isGreaterThan(60);
+    assertThat(CrashSweep.run(() -> new EmbeddedCrashTrial(workload), Sample.of(37, 17), 1))
+        .isGreaterThan(Sample.of(27, 60));
   }
 
   /** The log is what may tear. */

@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -36,6 +37,7 @@ class EmbeddedDamageIT {
 
   /** A part of the places, each of which takes longer; the keys are there twice. */
   @Test
+  @Tag("slow") // The next test damages plain files, and EncryptedDirectoryTest damages frames.
   void answersNothingWrongFromDamagedEncryptedFiles() {
     encryption = TestKeys.under(1);
     stride = 29;

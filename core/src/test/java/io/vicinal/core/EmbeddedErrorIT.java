@@ -27,17 +27,23 @@ class EmbeddedErrorIT {
   private static final Set<ErrorCategory> EXPECTED =
       EnumSet.of(ErrorCategory.UNAVAILABLE, ErrorCategory.UNKNOWN_OUTCOME, ErrorCategory.CONFLICT);
 
+  /** Each place is a life and two restarts, so the sample is wider than that of other sweeps. */
+  private static final int STRIDE = Sample.of(29, 1);
+
+  /** For the sweeps that have fewer places. */
+  private static final int SHORT_STRIDE = Sample.of(21, 1);
+
   @ParameterizedTest
   @EnumSource(Workload.class)
   void losesNothingWhereAnOperationFails(Workload workload) {
-    int places = sweep(workload, (disk, n) -> disk.failOperation(n, "Input/output error"));
+    int places = sweep(workload, STRIDE, (disk, n) -> disk.failOperation(n, "Input/output error"));
     assertThat(places).isGreaterThan(200);
   }
 
   @ParameterizedTest
   @EnumSource(Workload.class)
   void losesNothingWhereAReadFails(Workload workload) {
-    int places = sweep(workload, (disk, n) -> disk.failRead(n, "Input/output error"));
+    int places = sweep(workload, SHORT_STRIDE, (disk, n) -> disk.failRead(n, "Input/output error"));
     assertThat(places).isGreaterThan(40);
   }
 
@@ -45,7 +51,7 @@ class EmbeddedErrorIT {
   @ParameterizedTest
   @EnumSource(Workload.class)
   void losesNothingWhereTheDiskIsFull(Workload workload) {
-    int places = sweep(workload, FaultyDirectory::fillAt);
+    int places = sweep(workload, STRIDE, FaultyDirectory::fillAt);
     assertThat(places).isGreaterThan(200);
   }
 
@@ -54,6 +60,7 @@ class EmbeddedErrorIT {
     int places =
         sweep(
             () -> new DatabaseLife(Workload.WRITE, TestKeys.under(1)),
+            SHORT_STRIDE,
             (disk, n) -> disk.failOperation(3 * n, "Input/output error"));
     assertThat(places).isGreaterThan(60);
   }
@@ -61,18 +68,21 @@ class EmbeddedErrorIT {
   @Test
   void losesNothingOfWhatIsEncryptedWhereTheDiskIsFull() {
     int places =
-        sweep(() -> new DatabaseLife(Workload.WRITE, TestKeys.under(1)), FaultyDirectory::fillAt);
+        sweep(
+            () -> new DatabaseLife(Workload.WRITE, TestKeys.under(1)),
+            STRIDE,
+            FaultyDirectory::fillAt);
     assertThat(places).isGreaterThan(200);
   }
 
-  private static int sweep(Workload workload, BiConsumer<FaultyDirectory, Integer> fault) {
-    return sweep(() -> new DatabaseLife(workload), fault);
+  private static int sweep(
+      Workload workload, int stride, BiConsumer<FaultyDirectory, Integer> fault) {
+    return sweep(() -> new DatabaseLife(workload), stride, fault);
   }
 
   /** Lives with the fault further and further on, until one has none; says where the last was. */
   private static int sweep(
-      Supplier<DatabaseLife> lives, BiConsumer<FaultyDirectory, Integer> fault) {
-    int stride = Sample.stride();
+      Supplier<DatabaseLife> lives, int stride, BiConsumer<FaultyDirectory, Integer> fault) {
     for (int n = 1; ; n += stride) {
       String where = "fault " + n;
       FaultyDirectory disk = FaultyDirectory.create();

@@ -42,6 +42,7 @@ import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.SegmentFixture;
 import io.vicinal.testkit.ExactDatabase;
+import io.vicinal.testkit.FullRunSource;
 import io.vicinal.testkit.VectorGenerator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -101,7 +102,8 @@ class HalfPrecisionTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"HNSW, true", "IVF, false"})
+  @CsvSource("HNSW, true")
+  @FullRunSource("IVF, false")
   void everyReadSeesTheRoundedVectorsWhereverTheyAre(IndexType index, boolean nullable)
       throws IOException {
     followVectors((nullable ? FIELD.asNullable() : FIELD).with(index), DatabaseOptions.DEFAULT);

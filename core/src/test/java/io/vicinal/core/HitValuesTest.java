@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,6 +86,7 @@ class HitValuesTest {
   }
 
   @Test
+  @Tag("slow") // hitsHaveValuesOfEveryTypeWithAndWithoutNulls reads shorter texts.
   void hitsHaveTextsThatAreEmptyOrLongerThanABlock() {
     CollectionSchema schema =
         schema(IdType.INT64, List.of(new Attribute("text", ScalarType.STRING)));
@@ -98,6 +100,7 @@ class HitValuesTest {
   }
 
   @Test
+  @Tag("slow") // hitsHaveValuesOfEveryTypeWithAndWithoutNulls reads columns with some nulls.
   void hitsHaveColumnsThatAreAllNullOrAllEmpty() {
     CollectionSchema schema =
         schema(

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 class IndexedFiltersTest {
   private static final int IDS = 400;
   private static final int STORED_ROWS = 4100;
-  private static final int FILTERS = Sample.of(30, 200);
+  private static final int FILTERS = Sample.of(15, 200);
 
   private final Path folder;
 
@@ -62,6 +63,7 @@ class IndexedFiltersTest {
   }
 
   @Test
+  @Tag("slow") // StoredAttributesTest filters by stored indexes of fewer types.
   void storedIndexesOfEveryTypeFindWhatTheExactDatabaseFinds() {
     Seed.ofRun().run(this::compareSealed);
   }

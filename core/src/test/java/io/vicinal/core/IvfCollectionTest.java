@@ -42,6 +42,7 @@ import io.vicinal.core.memory.Demand;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.segment.SegmentCopies;
+import io.vicinal.testkit.FullRunSource;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -57,6 +58,7 @@ import org.apache.arrow.memory.RootAllocator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
@@ -118,7 +120,8 @@ class IvfCollectionTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
+  @CsvSource("true")
+  @FullRunSource("false")
   void servesEveryKindOfSearchAfterDeletesAndARestart(boolean encrypted) {
     DatabaseOptions options =
         DatabaseOptions.DEFAULT.withEncryption(encrypted ? TestKeys.under(1) : Encryption.NONE);

@@ -35,6 +35,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.apache.arrow.vector.complex.FixedSizeListVector;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,6 +60,7 @@ class NullableVectorsTest {
   }
 
   @ParameterizedTest
+  @Tag("slow") // The next test and EmbeddedModelIT also search among rows without a vector.
   @CsvSource("MAPPED")
   @FullRunSource({"MEMORY", "AUTO"})
   void searchesDoWhatTheyDoInACollectionOfTheVectorsAlone(Storage storage) {
@@ -67,8 +69,8 @@ class NullableVectorsTest {
 
   /** The filter cache has the matches from the second search on, and their lists after that. */
   @ParameterizedTest
-  @CsvSource({"MEMORY", "MAPPED"})
-  @FullRunSource("AUTO")
+  @CsvSource("MAPPED")
+  @FullRunSource({"MEMORY", "AUTO"})
   void aRecurringFilterFindsWhatItFoundFirst(Storage storage) {
     Seed.ofRun().run(random -> repeatAFilter(storage, random));
   }

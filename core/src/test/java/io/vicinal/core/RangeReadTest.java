@@ -39,6 +39,7 @@ import io.vicinal.core.io.ReadableFile;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
+import io.vicinal.testkit.FullRunSource;
 import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;
 import java.io.IOException;
@@ -60,7 +61,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Opens a segment whose files all have stored checksums, so that it is read by range. */
 class RangeReadTest {
@@ -99,7 +100,7 @@ class RangeReadTest {
 
   @BeforeAll
   static void write(@TempDir Path written) {
-    for (Disk disk : Disk.values()) {
+    for (Disk disk : List.of(Disk.PLAIN, Disk.ENCRYPTED).subList(0, Sample.of(1, 2))) {
       WRITTEN.put(disk, written.resolve(disk.name()));
       try (EmbeddedDatabase database =
           EmbeddedDatabase.open(written.resolve(disk.name()), options(disk))) {
@@ -112,7 +113,8 @@ class RangeReadTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @CsvSource("PLAIN")
+  @FullRunSource("ENCRYPTED")
   void opensByAFewBlocksAndThenHasEveryRecord(Disk disk) throws IOException {
     Path segment = copy(disk);
     Counting directory = new Counting(FileSystemDirectory.open(folder), new AtomicLong());
@@ -142,7 +144,8 @@ class RangeReadTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @CsvSource("PLAIN")
+  @FullRunSource("ENCRYPTED")
   void anIndexComesToTheHeapOnlyAfterItsFirstSearch(Disk disk) throws IOException {
     copy(disk);
     try (EmbeddedDatabase database = EmbeddedDatabase.open(folder, budgeted(disk))) {
@@ -158,7 +161,8 @@ class RangeReadTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @CsvSource("PLAIN")
+  @FullRunSource("ENCRYPTED")
   void aFlippedBitInAnyBlockGivesAnErrorOrTheRightAnswer(Disk disk) throws IOException {
     Seed seed = Seed.ofRun();
     SplittableRandom random = seed.random();
@@ -189,7 +193,8 @@ class RangeReadTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @CsvSource("PLAIN")
+  @FullRunSource("ENCRYPTED")
   void damageThatWasFoundKeepsTheCollectionClosedUntilTheFileIsBack(Disk disk) throws IOException {
     Path rows = copy(disk).resolve("rows.arrow");
     // Among the vectors of the first batch.
@@ -212,7 +217,8 @@ class RangeReadTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @CsvSource("PLAIN")
+  @FullRunSource("ENCRYPTED")
   void aReaderGoesOnWhenAMergeDeletesFilesThatItHasNotTouched(Disk disk) throws IOException {
     Path segment = copy(disk);
     try (EmbeddedDatabase database = EmbeddedDatabase.open(folder, options(disk));

@@ -44,6 +44,7 @@ import io.vicinal.core.encryption.TestKeys;
 import io.vicinal.core.text.LuceneOracle;
 import io.vicinal.core.text.RandomTexts;
 import io.vicinal.testkit.FullRunSource;
+import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,7 +66,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Collections with a text index. */
 class TextCollectionTest {
@@ -119,7 +119,7 @@ class TextCollectionTest {
 
   private void assertScoresAsLucene(VectorCollection notes, TextField field) throws IOException {
     LuceneOracle lucene = new LuceneOracle(live, field);
-    for (int trial = 0; trial < 40; trial++) {
+    for (int trial = 0; trial < Sample.of(12, 40); trial++) {
       MatchQuery query = texts.query();
       SearchRequest request = SearchRequest.nearest(field.name(), query, trial % 5 == 0 ? 300 : 5);
       Map<Long, Float> expected = lucene.scores(query);
@@ -244,7 +244,8 @@ class TextCollectionTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
+  @CsvSource("true")
+  @FullRunSource("false")
   void takesEmptyAndHugeTextsAndQueriesThatLookLikeSyntax(boolean sealed) {
     try (EmbeddedDatabase database = EmbeddedDatabase.open(folder, DatabaseOptions.DEFAULT)) {
       EmbeddedCollection notes =

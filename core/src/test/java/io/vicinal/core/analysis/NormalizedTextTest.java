@@ -7,6 +7,7 @@ import io.vicinal.api.TextAnalyzer;
 import io.vicinal.api.TextNormalization;
 import io.vicinal.api.internal.rules.TextAnalysis;
 import io.vicinal.core.io.GoldenFile;
+import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;
 import java.text.Normalizer;
 import java.util.ArrayList;
@@ -126,7 +127,7 @@ class NormalizedTextTest {
     normalizing()
         .forEach(
             analysis -> {
-              for (int trial = 0; trial < 100; trial++) {
+              for (int trial = 0; trial < Sample.of(25, 100); trial++) {
                 String text = draw(LETTERS + "   _");
                 assertThat(terms(analysis, Normalizer.normalize(text, Normalizer.Form.NFD)))
                     .as("%s of '%s', %s", analysis, text, Seed.ofRun())
@@ -140,7 +141,7 @@ class NormalizedTextTest {
     normalizing()
         .forEach(
             analysis -> {
-              for (int trial = 0; trial < 100; trial++) {
+              for (int trial = 0; trial < Sample.of(25, 100); trial++) {
                 String text = draw(LETTERS + OTHERS);
                 int start = 0;
                 for (Token token : tokens(analysis, text)) {

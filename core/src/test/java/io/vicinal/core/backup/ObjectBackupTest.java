@@ -139,7 +139,7 @@ class ObjectBackupTest {
   @Test
   void noOrderOfRequestsLetsAPruneDamageABackup() {
     int refused = 0;
-    for (int trial = 0; trial < Sample.of(400, 10_000); trial++) {
+    for (int trial = 0; trial < Sample.of(200, 10_000); trial++) {
       bucket.objects().clear();
       create(store, "monday", "a", "b");
       Instant now = trial % 2 == 0 ? Instant.EPOCH : MUCH_LATER;

@@ -214,7 +214,11 @@ public interface ExactScanContract {
             .isEqualTo(Float.valueOf(expected.distance(i)));
       } else {
         float tolerance = 1e-5f * (1 + Math.abs(expected.distance(i)));
-        assertThat(found.distance(i)).as(about).isEqualTo(expected.distance(i), within(tolerance));
+        if (!isPlainlyClose(found.distance(i), expected.distance(i), tolerance)) {
+          assertThat(found.distance(i))
+              .as(about)
+              .isEqualTo(expected.distance(i), within(tolerance));
+        }
       }
     }
   }
@@ -233,11 +237,19 @@ public interface ExactScanContract {
               case COSINE -> 1;
               case DOT -> size(query) * size(row);
             };
-        assertThat((double) found.distance(i))
-            .as("%s, seed %d", metric, SEED)
-            .isEqualTo(expected, within(1e-4 * scale + 1e-12));
+        double tolerance = 1e-4 * scale + 1e-12;
+        if (!isPlainlyClose(found.distance(i), expected, tolerance)) {
+          assertThat((double) found.distance(i))
+              .as("%s, seed %d", metric, SEED)
+              .isEqualTo(expected, within(tolerance));
+        }
       }
     }
+  }
+
+  /** AssertJ subtracts in BigDecimal, which is slow for a million distances. */
+  private static boolean isPlainlyClose(double actual, double expected, double tolerance) {
+    return Math.abs(actual - expected) < tolerance / 2;
   }
 
   private static double size(float[] vector) {

@@ -90,12 +90,11 @@ public abstract class StreamingScanContract {
     for (float offset : new float[] {0, 1e4f, 0x1p56f}) {
       int dimension = offset == 0 ? mostDimension : 1 + random.nextInt(mostDimension);
       List<float[]> rows = Stream.generate(() -> vector(dimension, offset)).limit(ROWS).toList();
-      List<float[]> sample =
-          rows.stream().map(row -> prepared(MetricDistance.of(metric), row)).toList();
-      Reduction reduction = reduced == 0 ? null : Reduction.train(sample, reduced);
+      List<float[]> ready = allPrepared(metric, rows);
+      Reduction reduction = reduced == 0 ? null : Reduction.train(ready, reduced);
       StreamingScan scan = new StreamingScan(metric, dimension, 10, reduction);
       List<Nearest> queries =
-          Stream.generate(() -> query(scan, metric, vector(dimension, offset), rows))
+          Stream.generate(() -> query(scan, metric, vector(dimension, offset), ready))
               .limit(QUERIES)
               .toList();
 
@@ -113,7 +112,7 @@ public abstract class StreamingScanContract {
         assertThat(query.kept().stream().sorted())
             .isNotEmpty()
             .containsExactlyElementsOf(
-                distances(metric, query.given(), rows).stream()
+                distances(metric, query.given(), ready).stream()
                     .filter(distance -> distance <= query.within())
                     .limit(query.k())
                     .toList());
@@ -131,13 +130,12 @@ public abstract class StreamingScanContract {
     for (float offset : new float[] {0, 1e4f, 0x1p56f}) {
       int dimension = 1 + random.nextInt(mostDimension);
       List<float[]> given = Stream.generate(() -> vector(dimension, offset)).limit(300).toList();
+      List<float[]> ready = allPrepared(metric, given);
       List<float[]> considered =
-          IntStream.range(0, given.size()).filter(i -> i % 3 > 0).mapToObj(given::get).toList();
-      List<float[]> sample =
-          given.stream().map(row -> prepared(MetricDistance.of(metric), row)).toList();
-      Reduction reduction = reduced == 0 ? null : Reduction.train(sample, reduced);
+          IntStream.range(0, ready.size()).filter(i -> i % 3 > 0).mapToObj(ready::get).toList();
+      Reduction reduction = reduced == 0 ? null : Reduction.train(ready, reduced);
       StreamingScan scan = new StreamingScan(metric, dimension, 10, reduction);
-      List<Nearest> queries = given.stream().map(one -> query(scan, metric, one, given)).toList();
+      List<Nearest> queries = given.stream().map(one -> query(scan, metric, one, ready)).toList();
       List<Nearest> rows =
           Stream.generate(() -> query(scan, metric, vector(dimension, offset), considered))
               .limit(75)
@@ -191,14 +189,19 @@ public abstract class StreamingScanContract {
         new PriorityQueue<>(Comparator.reverseOrder()));
   }
 
+  /** The sorted distances to rows that are prepared already. */
   private static List<Float> distances(Metric metric, float[] query, List<float[]> rows) {
     MetricDistance distance = MetricDistance.of(metric);
     float[] prepared = prepared(distance, query);
     return rows.stream()
-        .map(row -> distance.rank(prepared, 0, prepared(distance, row), 0, prepared.length))
+        .map(row -> distance.rank(prepared, 0, row, 0, prepared.length))
         .map(distance::toDistance)
         .sorted()
         .toList();
+  }
+
+  private static List<float[]> allPrepared(Metric metric, List<float[]> rows) {
+    return rows.stream().map(row -> prepared(MetricDistance.of(metric), row)).toList();
   }
 
   private static float[] prepared(MetricDistance distance, float[] vector) {

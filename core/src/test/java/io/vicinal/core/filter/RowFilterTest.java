@@ -20,6 +20,7 @@ import io.vicinal.core.engine.collection.EngineFixture;
 import io.vicinal.core.memory.FakeMeter;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.segment.SegmentFixture;
+import io.vicinal.testkit.Sample;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -52,7 +53,7 @@ class RowFilterTest {
     FilterOracle oracle = new FilterOracle(schema);
     try (BufferAllocator allocator = new RootAllocator()) {
       Rows rows = SegmentFixture.rows(schema, records, 64, allocator);
-      for (int i = 0; i < 1000; i++) {
+      for (int i = 0; i < Sample.of(250, 1000); i++) {
         Filter bound = FilterBinding.bind(conditions.next(3), schema);
         BitSet expected = new BitSet();
         for (int row = 0; row < records.size(); row++) {

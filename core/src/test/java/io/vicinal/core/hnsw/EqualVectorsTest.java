@@ -20,6 +20,7 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -67,6 +68,7 @@ class EqualVectorsTest {
 
   /** Recall is that of the vectors that differ, as if there were no others. */
   @Test
+  @Tag("slow") // doNotHideOthers also searches among thousands of equal rows.
   void inHalfOfTheRowsCostNoRecall() {
     float[][] different = source.next(4000);
     float[][] queries = source.next(200);

@@ -18,10 +18,12 @@ import io.vicinal.core.quantization.CoderTraining;
 import io.vicinal.core.quantization.QuantizedVectors;
 import io.vicinal.core.vector.ClusteredVectors;
 import io.vicinal.core.vector.HeapVectors;
+import io.vicinal.testkit.FullRunSource;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.ForkJoinPool;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,7 +38,8 @@ class HnswBuilderTest {
   private final ClusteredVectors source = ClusteredVectors.of(SEED, DIMENSION, 20);
 
   @ParameterizedTest
-  @CsvSource({"EUCLIDEAN,1", "COSINE,2"})
+  @CsvSource("COSINE, 2")
+  @FullRunSource("EUCLIDEAN, 1")
   void findsWhatAnIndexBuiltOnVectorsFinds(Metric metric, int threads) {
     float[][] base = source.next(ROWS);
     float[][] queries = source.next(100);
@@ -113,6 +116,7 @@ class HnswBuilderTest {
 
   /** Codes put the original anywhere among the rows that are nearly the same. */
   @Test
+  @Tag("slow") // EqualVectorsTest finds copies in graphs that are built on vectors.
   void findsTheOriginalOfACopyAmongRowsThatCodesDoNotTellApart() {
     float[][] base = source.next(ROWS);
     Random random = new Random(SEED);
@@ -135,6 +139,8 @@ class HnswBuilderTest {
 
   /** Codes in which near rows cannot be told from far ones would make a bad graph. */
   @Test
+  // walksOnVectorsWhereClustersAreSmallBesideTheirDistance also has codes that order badly.
+  @Tag("slow")
   void walksOnFinerCodesWhereCoarseOnesDoNotOrderRows() {
     int dimension = 256;
     Random random = new Random(SEED);

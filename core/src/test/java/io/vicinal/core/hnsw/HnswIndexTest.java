@@ -20,6 +20,7 @@ import io.vicinal.core.vector.ClusteredVectors;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.SearchPlan;
 import io.vicinal.core.vector.VectorSource;
+import io.vicinal.testkit.FullRunSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -30,6 +31,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -74,7 +76,8 @@ class HnswIndexTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 1, 7, 8, 100})
+  @CsvSource({"0", "1", "7", "8"})
+  @FullRunSource("100")
   void manyQueriesAreAnsweredAsEachAlone(int queries) {
     ClusteredVectors source = ClusteredVectors.of(SEED, 19, 5);
     HnswIndex index = indexOf(Metric.COSINE, source.next(800));
@@ -193,7 +196,8 @@ class HnswIndexTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 3, 20, 300, 2999, 3000})
+  @CsvSource({"3", "20", "2999"})
+  @FullRunSource({"1", "300", "3000"})
   void filteredSearchReturnsKRowsWheneverKAreAcceptedAndNoOthers(int accepted) {
     ClusteredVectors source = ClusteredVectors.of(SEED, 16, 20);
     HnswIndex index = indexOf(Metric.COSINE, source.next(3000));

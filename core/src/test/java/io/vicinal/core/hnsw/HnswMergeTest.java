@@ -21,6 +21,8 @@ import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.IntTable;
 import io.vicinal.core.vector.SearchPlan;
 import io.vicinal.core.vector.VectorSource;
+import io.vicinal.testkit.FullRunSource;
+import io.vicinal.testkit.Sample;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -28,10 +30,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class HnswMergeTest {
   private static final long SEED = Long.getLong("vicinal.seed", 61L);
@@ -47,7 +50,8 @@ class HnswMergeTest {
 
   /** 64 indexes become 16, those 4, and those one. */
   @ParameterizedTest
-  @ValueSource(doubles = {0, 0.1, 0.3})
+  @CsvSource("0.3")
+  @FullRunSource({"0", "0.1"})
   void threeMergesOnTopOfEachOtherFindWhatAnIndexBuiltAnewFinds(double deletedShare) {
     List<Part> parts = new ArrayList<>();
     for (int i = 0; i < 64; i++) {
@@ -85,6 +89,7 @@ class HnswMergeTest {
    * another part has.
    */
   @Test
+  @Tag("slow") // The test above checks the recall of a merge of smaller parts.
   void rowsOfAClusterFindEachOtherWhateverPartTheyWereIn() {
     HnswParameters narrow = HnswParameters.of(8, 24, EF);
     VectorField field = new VectorField("v", DIMENSION, Metric.EUCLIDEAN, narrow);
@@ -209,7 +214,7 @@ class HnswMergeTest {
   /** With short lists and equal rows many nodes lose all that was near them. */
   @Test
   void graphsOfAnyShapeStaySound() {
-    for (int round = 0; round < 300; round++) {
+    for (int round = 0; round < Sample.of(75, 300); round++) {
       int m = 2 + random.nextInt(3);
       HnswParameters parameters = HnswParameters.of(m, m + random.nextInt(10), 10);
       VectorField field = new VectorField("v", 2, Metric.MANHATTAN, parameters);
@@ -342,6 +347,7 @@ class HnswMergeTest {
 
   /** There are codes only where the vectors do not lie in the processor's cache. */
   @Test
+  @Tag("slow") // It needs 5,500 long vectors; HnswBuilderTest inserts shorter ones by codes.
   void insertsByCodesWhereVectorsAreLong() {
     int dimension = 400;
     VectorField field = new VectorField("v", dimension, Metric.EUCLIDEAN, PARAMETERS);

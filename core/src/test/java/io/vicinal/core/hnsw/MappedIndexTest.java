@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Indexes without vectors in memory: they find what those with them find. */
 class MappedIndexTest {
@@ -45,7 +44,8 @@ class MappedIndexTest {
   private final float[][] queries = source.next(12);
 
   @ParameterizedTest
-  @EnumSource(Metric.class)
+  @CsvSource({"EUCLIDEAN", "COSINE"})
+  @FullRunSource({"DOT", "MANHATTAN"})
   void findWhatIndexesInMemoryFindOnVectors(Metric metric) {
     HnswIndex inMemory = HnswFixture.indexOf(PARAMETERS, metric, base);
     assertAlike(inMemory.mapped(VectorSource.of(base)), inMemory);
@@ -71,9 +71,8 @@ class MappedIndexTest {
   }
 
   @ParameterizedTest
-  @EnumSource(
-      value = Metric.class,
-      names = {"EUCLIDEAN", "COSINE", "DOT"})
+  @CsvSource("COSINE")
+  @FullRunSource({"EUCLIDEAN", "DOT"})
   void areReadFromTheFilesOfAnIndexInMemory(Metric metric) {
     HnswIndex written = HnswFixture.indexOf(PARAMETERS, metric, base);
     FaultyDirectory directory = FaultyDirectory.create();

@@ -278,7 +278,8 @@ class IvfIndexTest {
 
   /** Later searches see rows that were deleted for the first ones, as those of a snapshot do. */
   @ParameterizedTest
-  @CsvSource({"20, 0", "50, 3", "4, 0", "20, 20"})
+  @CsvSource({"50, 3", "4, 0"})
+  @FullRunSource({"20, 0", "20, 20"})
   void findsTheSameWhateverWasKeptForAFilter(int oneIn, int wholeClusters) {
     float[][] rows = clustered(ROWS, 0.7f, 0);
     float[][] queries = clustered(QUERIES, 0.7f, 0);
@@ -341,8 +342,8 @@ class IvfIndexTest {
 
   /** A row's neighbors share a part with it, and most of them lie in the list of another part. */
   @ParameterizedTest
-  @CsvSource({"COSINE, 10", "DOT, 3"})
-  @FullRunSource("COSINE, 3")
+  @CsvSource("COSINE, 10")
+  @FullRunSource({"DOT, 3", "COSINE, 3"})
   void keepsItsRecallWhereAFilterLeavesOnlyNeighborsInFarLists(Metric metric, int oneIn) {
     float[][] parts = new float[150][128];
     for (float[] part : parts) {
@@ -384,7 +385,8 @@ class IvfIndexTest {
 
   /** Rows and queries then point along or against each other, where signs say the least. */
   @ParameterizedTest
-  @EnumSource(names = {"EUCLIDEAN", "DOT"})
+  @CsvSource("EUCLIDEAN")
+  @FullRunSource("DOT")
   void keepsItsRecallOnAPlaneInManyDimensions(Metric metric) {
     float[][] axes = new float[2][448];
     for (int i = 0; i < axes[0].length; i++) {
@@ -489,7 +491,8 @@ class IvfIndexTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"COSINE, 600", "EUCLIDEAN, 3000", "DOT, 3000"})
+  @CsvSource("EUCLIDEAN, 3000")
+  @FullRunSource({"COSINE, 600", "DOT, 3000"})
   void meetsATargetWhereAFilterRejectsTheNearestRows(Metric metric, int rejected) {
     float[][] rows = clustered(2 * ROWS, 0.7f, 0);
     VectorIndex index = index(metric, rows);
@@ -548,7 +551,8 @@ class IvfIndexTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"EUCLIDEAN", "COSINE"})
+  @CsvSource("COSINE")
+  @FullRunSource("EUCLIDEAN")
   void readsOnlySomeOfThousandsOfDuplicatesOfTheQuery(Metric metric) {
     float[][] rows = clustered(ROWS, 0.7f, 0);
     Arrays.fill(rows, 0, ROWS / 2, rows[0]);

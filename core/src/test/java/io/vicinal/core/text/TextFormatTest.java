@@ -226,7 +226,7 @@ class TextFormatTest {
     texts.forEach(text -> byRow.put((long) byRow.size(), text));
     LuceneOracle lucene = new LuceneOracle(byRow, field);
 
-    for (int trial = 0; trial < Sample.of(120, 5000); trial++) {
+    for (int trial = 0; trial < Sample.of(36, 5000); trial++) {
       MatchQuery query = random.query();
       QueryTerms terms = QueryTerms.of(query, field);
       int k = 1 + trial % 12;

@@ -12,6 +12,7 @@ import io.vicinal.api.TextField;
 import io.vicinal.api.TextNormalization;
 import io.vicinal.api.internal.rules.TextAnalysis;
 import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;
 import java.io.IOException;
 import java.util.Arrays;
@@ -79,7 +80,7 @@ class TextMatcherTest {
     TextField field = TextField.of("text", TextAnalyzer.ENGLISH);
     LuceneOracle lucene = new LuceneOracle(all, field);
 
-    for (int trial = 0; trial < 60; trial++) {
+    for (int trial = 0; trial < Sample.of(20, 60); trial++) {
       MatchQuery query = texts.query();
       TextMatcher matcher = new TextMatcher(QueryTerms.of(query, field));
       assertThat(
@@ -114,7 +115,7 @@ class TextMatcherTest {
     List<TextIndex> index =
         TextIndexes.growing().covering("text", column, MemoryBudget.ofHeap(1L << 30));
 
-    for (int trial = 0; trial < 15; trial++) {
+    for (int trial = 0; trial < Sample.of(6, 15); trial++) {
       MatchQuery asked = new MatchQuery(words(4), List.of(Operator.values()).get(trial % 3));
       QueryTerms query = terms(asked, analyzer);
       assertThat(new MatchingRows(query, index).find().toArray())

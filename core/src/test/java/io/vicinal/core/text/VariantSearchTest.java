@@ -172,7 +172,7 @@ class VariantSearchTest {
   void scoresAsLuceneDoesWithTheBestVariantOfEachWord() throws IOException {
     EmbeddedCollection notes = createRandom();
     VariantOracle lucene = new VariantOracle(live);
-    for (int trial = 0; trial < Sample.of(100, 1000); trial++) {
+    for (int trial = 0; trial < Sample.of(40, 1000); trial++) {
       MatchQuery query = randomQuery();
       SearchRequest request =
           SearchRequest.nearest("body", query.highlighted(), trial % 5 == 0 ? 300 : 5);
@@ -204,7 +204,7 @@ class VariantSearchTest {
     VectorCollection notes = countingBy("partition");
     live.keySet().removeIf(id -> !shelves.contains(Long.toString(id % 7)));
     VariantOracle lucene = new VariantOracle(live);
-    for (int trial = 0; trial < 20; trial++) {
+    for (int trial = 0; trial < Sample.of(6, 20); trial++) {
       MatchQuery query = trial % 2 == 0 ? randomQuery() : MatchQuery.of(word() + " " + word());
       Map<Long, Float> expected = lucene.scores(query);
       expected.keySet().removeIf(id -> id >= 9000);

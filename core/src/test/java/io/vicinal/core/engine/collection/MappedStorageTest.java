@@ -28,6 +28,7 @@ import io.vicinal.api.filter.FilterParser;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.io.FileSystemDirectory;
+import io.vicinal.testkit.Sample;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,6 +45,7 @@ import java.util.stream.LongStream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +69,7 @@ class MappedStorageTest {
   }
 
   @Test
+  @Tag("slow") // MappedIndexTest compares the indexes, and the tests below seal, merge and reopen.
   void findsWhatACollectionInMemoryFinds() {
     Pair pair = new Pair();
     pair.upsert(0, 2300);
@@ -127,7 +130,7 @@ class MappedStorageTest {
   void searchesWhileSegmentsAreMergedAndTheCollectionIsClosed() throws Exception {
     CollectionSchema schema = schema(Storage.MAPPED);
     ExecutorService threads = Executors.newFixedThreadPool(3);
-    for (int round = 0; round < 2; round++) {
+    for (int round = 0; round < Sample.of(1, 2); round++) {
       CollectionEngine engine = open("round-" + round, schema);
       Semaphore searches = new Semaphore(0);
       AtomicBoolean closed = new AtomicBoolean();

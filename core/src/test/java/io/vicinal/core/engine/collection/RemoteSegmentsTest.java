@@ -266,6 +266,7 @@ class RemoteSegmentsTest {
   }
 
   @Test
+  @Tag("slow") // It opens ten cold caches; the test above bounds the rounds of a cold search.
   void theLeastEfFindsClusteredNeighborsWithoutFetchingMostLists() {
     long found = 0;
     long bytes = 0;
@@ -471,6 +472,7 @@ class RemoteSegmentsTest {
   }
 
   @Test
+  @Tag("slow") // The next test spoils answers too, and RangeCacheTest has requests fail.
   void aStoreThatFailsOrSpoilsAnswersGivesAnErrorOrTheRightNeighborsAndRecovers() {
     FaultyFiles store = new FaultyFiles(books);
     try (RangeCache cache = cache(RangeCache.LEAST_BYTES);

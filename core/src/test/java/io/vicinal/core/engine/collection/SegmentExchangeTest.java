@@ -21,6 +21,7 @@ import io.vicinal.core.io.FaultyDirectory.Operation;
 import io.vicinal.core.io.ReadableFile;
 import io.vicinal.core.memory.FakeMeter;
 import io.vicinal.core.shared.SharedSegment;
+import io.vicinal.testkit.FullRunSource;
 import io.vicinal.testkit.Sample;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ import org.apache.arrow.memory.RootAllocator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two engines apply the same log, and the follower adopts the segments of the leader. */
 class SegmentExchangeTest {
@@ -251,7 +252,8 @@ class SegmentExchangeTest {
   }
 
   @ParameterizedTest
-  @EnumSource(IdType.class)
+  @CsvSource("STRING")
+  @FullRunSource("INT64")
   void noInterleavingOfWritesSealsMergesAndRestartsChangesARecord(IdType idType) {
     System.out.println("seed " + SEED);
     leader.close();

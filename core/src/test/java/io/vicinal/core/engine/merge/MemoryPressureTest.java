@@ -56,6 +56,7 @@ import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -235,6 +236,7 @@ class MemoryPressureTest {
   }
 
   @Test
+  @Tag("slow") // aMergeWaitsForMemoryAndIsMadeWhenThereIsSome also has a merge lack memory.
   void aRewriteWhoseCodesCannotFitDoesWithoutAndAWaitIsReportedOnce() {
     VectorField field =
         new VectorField("v", 128, Metric.EUCLIDEAN, HNSW).with(Quantization.of(Scheme.SQ8));

@@ -25,6 +25,7 @@ import io.vicinal.core.engine.collection.EngineFixture;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.testkit.RecordChange;
 import io.vicinal.testkit.RecordGenerator;
+import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -64,7 +65,7 @@ class ChangeScanTest {
   }
 
   private void liveAndCompare(CollectionSchema schema, SplittableRandom random) {
-    for (int life = 0; life < 3; life++) {
+    for (int life = 0; life < Sample.of(2, 3); life++) {
       try (CollectionEngine engine = EngineFixture.open(disk, schema, allocator)) {
         for (int round = 0; round < 6; round++) {
           for (int entry = random.nextInt(4); entry > 0; entry--) {

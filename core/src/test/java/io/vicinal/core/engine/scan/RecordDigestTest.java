@@ -38,7 +38,7 @@ class RecordDigestTest {
         .run(
             random -> {
               compareLayouts(SchemaGenerator.everyColumn(), folder.resolve("every"), random);
-              for (int i = 0; i < Sample.of(4, 60); i++) {
+              for (int i = 0; i < Sample.of(1, 60); i++) {
                 compareLayouts(SchemaGenerator.any(random), folder.resolve("any-" + i), random);
               }
             });

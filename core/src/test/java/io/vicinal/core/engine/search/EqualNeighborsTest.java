@@ -15,6 +15,7 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.core.engine.collection.CollectionEngine;
 import io.vicinal.core.engine.collection.EngineFixture;
 import io.vicinal.core.io.FaultyDirectory;
+import io.vicinal.testkit.FullRunSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -25,8 +26,8 @@ import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The order of records that are equally near. */
 class EqualNeighborsTest {
@@ -38,7 +39,8 @@ class EqualNeighborsTest {
 
   /** They were inserted in another order than that of their ids. */
   @ParameterizedTest
-  @ValueSource(ints = {1, 50, 500})
+  @CsvSource("50")
+  @FullRunSource({"1", "500"})
   void pagesOfCopiesHaveEachOnceById(int copies) {
     List<Long> found = new ArrayList<>();
     try (BufferAllocator allocator = new RootAllocator();

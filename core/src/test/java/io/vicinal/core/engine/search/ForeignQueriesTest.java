@@ -46,6 +46,7 @@ import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -82,8 +83,9 @@ class ForeignQueriesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"NEAR_DUPLICATES, COSINE, HNSW", "FAR_FROM_THE_ORIGIN, DOT, IVF"})
+  @CsvSource("NEAR_DUPLICATES, COSINE, HNSW")
   @FullRunSource({
+    "FAR_FROM_THE_ORIGIN, DOT, IVF",
     "A_THIRD_ZEROS, EUCLIDEAN, HNSW",
     "A_THIRD_ZEROS, EUCLIDEAN, IVF",
     "NEAR_DUPLICATES, COSINE, IVF",
@@ -126,6 +128,7 @@ class ForeignQueriesTest {
   }
 
   @Test
+  @Tag("slow") // theFirstQueriesReachTheirTarget has the same rows and queries before a check.
   void foreignQueriesReachTheDefaultAfterACheckHasDroppedTheMargin() {
     try (CollectionEngine engine = filled(Rows.NEAR_DUPLICATES, Metric.COSINE, IndexType.HNSW)) {
       engine.checkpoint();
@@ -146,6 +149,7 @@ class ForeignQueriesTest {
   }
 
   @Test
+  @Tag("slow") // onlyAQueryWithFarHitsPaysForAWideSearch also widens searches of these rows.
   void anEfAboveTheWidestAdaptiveOneFindsNoLess() {
     float[][] rows = draw(Rows.NEAR_DUPLICATES);
     HnswIndex index = HnswFixture.indexOf(HnswParameters.of(8, 24, 64), Metric.COSINE, rows);

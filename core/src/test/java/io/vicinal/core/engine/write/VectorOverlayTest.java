@@ -41,6 +41,7 @@ import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.rows.Rows;
 import io.vicinal.core.segment.SegmentFiles;
 import io.vicinal.core.shared.StoreFixture;
+import io.vicinal.testkit.FullRunSource;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
@@ -60,7 +61,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -72,7 +72,8 @@ final class VectorOverlayTest {
   private FaultyDirectory disk = FaultyDirectory.create();
 
   @ParameterizedTest
-  @EnumSource(names = {"HNSW", "IVF"})
+  @CsvSource("HNSW")
+  @FullRunSource("IVF")
   void rowsKeepTheirSegmentAndItsIndexes(IndexType index) {
     try (BackfillTrial trial = loaded(disk, index, 1, 2 * ROWS)) {
       SearchRequest rough = SearchRequest.nearest("v", trial.vector(), 10).withEf(10);

@@ -27,6 +27,7 @@ import io.vicinal.core.vector.LogPolarVectors;
 import io.vicinal.core.vector.SearchPlan;
 import io.vicinal.core.vector.SharedWork;
 import io.vicinal.core.vector.VectorSource;
+import io.vicinal.testkit.FullRunSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -36,6 +37,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -244,7 +246,8 @@ class BulkLinkerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"COSINE, 0.88, 0.85", "DOT, 0.78, 0.65"})
+  @CsvSource("COSINE, 0.88, 0.85")
+  @FullRunSource("DOT, 0.78, 0.65")
   void findsTheNearestWhereFarCellsAreComparedBySketches(
       Metric metric, double least, double leastOfTight) {
     IntFunction<float[]> diffuse = diffuse();
@@ -270,6 +273,7 @@ class BulkLinkerTest {
   }
 
   @Test
+  @Tag("slow") // isWhatAddingManyRowsTakesAndIsDeterministic checks this on shorter vectors.
   void isDeterministicWithSketches() {
     float[][] rows = rows(ROWS, diffuse());
 

@@ -40,8 +40,8 @@ class RecallCalibrationTest {
   private final ClusteredVectors source = ClusteredVectors.of(SEED, DIMENSION, 20);
 
   @ParameterizedTest
-  @CsvSource({"EUCLIDEAN,false", "COSINE,true", "DOT,true", "MANHATTAN,false"})
-  @FullRunSource({"EUCLIDEAN,true", "DOT,false"})
+  @CsvSource({"EUCLIDEAN, false", "DOT, true"})
+  @FullRunSource({"COSINE, true", "MANHATTAN, false", "EUCLIDEAN, true", "DOT, false"})
   void findWhatIsAskedFor(Metric metric, boolean coded) {
     HnswIndex index = HnswFixture.indexOf(PARAMETERS, metric, source.next(4000));
     if (coded) {
@@ -65,7 +65,8 @@ class RecallCalibrationTest {
 
   /** A twin that was not hidden led straight to the neighbours, and narrow walks seemed to do. */
   @ParameterizedTest
-  @CsvSource({"2, 0", "6, 0", "2, 0.001", "4, 0.001"})
+  @CsvSource({"2, 0", "2, 0.001"})
+  @FullRunSource({"6, 0", "4, 0.001"})
   void findWhatIsAskedForWhereEveryVectorIsThereSeveralTimes(int times, float noise) {
     Random random = new Random(SEED);
     int different = 1500;
