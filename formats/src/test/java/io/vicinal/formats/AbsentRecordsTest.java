@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class AbsentRecordsTest {
@@ -184,6 +185,7 @@ class AbsentRecordsTest {
   }
 
   @Test
+  @Tag("slow") // It decodes over 50,000 messages to fill the memory of pending records.
   void refusesNoUpdateOfARecordThatItMayHaveForgotten() {
     Reader reader = new Reader(EXPIRING);
     for (int nr = 7; nr <= 7 + PendingRecords.LIMIT; nr++) {

@@ -120,7 +120,7 @@ class ChangeLogPropertyTest {
   @Test
   void theTrueOptionsReadEveryTopicAlsoAcrossRestarts() {
     forEachTopic(
-        Sample.of(2, 100),
+        Sample.of(1, 100),
         (trial, random) -> {
           for (Door door : trial.doors()) {
             Start start = random.nextBoolean() ? Start.NEW : Start.UPGRADED;
@@ -133,6 +133,7 @@ class ChangeLogPropertyTest {
   }
 
   @Test
+  @Tag("slow") // combinationsAcrossAllOptionsGiveTheLogOrARefusal also reads with wrong options.
   void nearlyTrueOptionsGiveTheLogOrARefusal() {
     int[] succeeded = {0};
     forEachTopic(
@@ -302,7 +303,7 @@ class ChangeLogPropertyTest {
   @Test
   void followingTheAdviceOfEachRefusalLeadsToTheLog() {
     forEachTopic(
-        Sample.of(2, 100),
+        Sample.of(1, 100),
         (trial, random) -> {
           if (!trial.topic.isUnreadable() && !trial.hasAvroKeyThatIsText()) {
             followAdvice(trial, random);

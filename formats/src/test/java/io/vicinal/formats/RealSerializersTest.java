@@ -15,6 +15,8 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.formats.encoding.SchemaId;
 import io.vicinal.formats.value.JsonValues;
 import io.vicinal.formats.value.Refusal;
+import io.vicinal.testkit.FullRunSource;
+import io.vicinal.testkit.Sample;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -115,7 +117,8 @@ class RealSerializersTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"prefix", "header"})
+  @CsvSource("prefix")
+  @FullRunSource("header")
   void takesAnEmptyVectorForNone(String place) {
     Mutation patch = decoder("write-mode=patch").decode(message("empty", place));
 
@@ -183,7 +186,7 @@ class RealSerializersTest {
     Message good = message("rich", "header");
     byte[] value = requireNonNull(good.value());
 
-    for (int bit = 0; bit < value.length * Byte.SIZE; bit++) {
+    for (int bit = 0; bit < value.length * Byte.SIZE; bit += Sample.stride()) {
       byte[] damaged = Arrays.copyOf(value, value.length);
       damaged[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
       try {
@@ -195,7 +198,8 @@ class RealSerializersTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"PII, title, false", "PII, title, true", "COUNT, small, false", "COUNT, small, true"})
+  @CsvSource({"PII, title, false", "COUNT, small, true"})
+  @FullRunSource({"PII, title, true", "COUNT, small, false"})
   void refusesAnEncryptedFieldOfProtobufByName(String tag, String field, boolean text) {
     for (Map<Object, Object> schema : text ? Recording.schemasAsText() : Recording.schemas()) {
       Map<String, Object> rule = new HashMap<>(Map.of("name", "hide", "type", "ENCRYPT"));

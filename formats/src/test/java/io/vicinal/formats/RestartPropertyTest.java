@@ -8,6 +8,7 @@ import io.vicinal.api.IdType;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.testkit.ExactDatabase;
+import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +72,7 @@ class RestartPropertyTest {
     Random random = new Random(seed);
     MessageFormat format = MessageFormat.of(options);
     List<String> all = new ArrayList<>();
-    for (int trial = 0; trial < 50; trial++) {
+    for (int trial = 0; trial < Sample.of(15, 50); trial++) {
       MessageDecoder running = decoder(format, collection());
       VectorCollection shared = collection();
       List<Message> stream = random.ints(8, 0, kinds.size()).mapToObj(kinds::get).toList();
