@@ -119,6 +119,7 @@ def save_and_let_expire(collection, rows, save, **options):
     pytest.fail("The rows always expired before they were saved")
 
 
+@pytest.mark.slow  # It starts the command line several times.
 def test_a_restore_warns_of_its_expiry_and_can_leave_it_out(node, db, name):
     events = db.create_collection(name, SEEN, properties=EXPIRY | {"owner": "a"})
 
@@ -172,6 +173,7 @@ def manuals(db, name):
     )
 
 
+@pytest.mark.slow  # It starts the tools several times.
 def test_an_old_export_brings_no_chunk_of_a_document_back(node, db, name, tmp_path):
     chunks, export = manuals(db, name), tmp_path / "chunks.parquet"
     whole = chunks.count("doc = 'c'")

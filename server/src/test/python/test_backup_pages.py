@@ -70,6 +70,7 @@ def flip_a_bit(cluster: ProcessCluster, node: str) -> Path:
     return rows
 
 
+@pytest.mark.slow  # RepairIT repairs a damaged leader in one process.
 def test_a_damaged_leader_is_repaired_while_its_node_answers(cluster: ProcessCluster) -> None:
     damaged = leader(cluster)
     rows = flip_a_bit(cluster, damaged)

@@ -158,6 +158,7 @@ def test_spark_reads_what_flight_wrote(spark, supervised_node, plain):
     assert_same_in_spark(spark.table("vec.by_flight"), plain)
 
 
+@pytest.mark.slow  # The tests of the tools compare imports with their sources.
 def test_spark_and_flight_read_what_was_imported(spark, supervised_node, plain, tmp_path):
     files = tmp_path / "by_import"
     plain.write.parquet(str(files))

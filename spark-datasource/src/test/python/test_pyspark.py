@@ -97,6 +97,7 @@ def test_joins_by_the_module_in_the_jar(spark, points, vicinal_spark):
         vicinal_spark.knn_join(table, table, "v", metric="l3")
 
 
+@pytest.mark.slow
 def test_takes_the_keywords_of_groups_and_of_an_audit(spark, points, vicinal_spark):
     table = spark.table("vec.default.points")
     own = table.where("id = 7")

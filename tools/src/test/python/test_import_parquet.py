@@ -396,6 +396,7 @@ def test_a_damaged_part_leaves_no_collection(tools, tmp_path):
     assert f"cannot read {second} as Parquet" in tools.refused(tmp_path)
 
 
+@pytest.mark.slow  # It needs a large file.
 def test_a_large_append_is_one_transaction_in_which_the_highest_version_wins(tools, tmp_path):
     rows = 21_000
     ids = np.append(np.arange(rows), [0, 1])
