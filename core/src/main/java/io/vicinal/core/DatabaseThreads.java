@@ -1,5 +1,6 @@
 package io.vicinal.core;
 
+import io.vicinal.api.internal.Daemons;
 import io.vicinal.core.engine.collection.EngineExecutors;
 import io.vicinal.core.engine.collection.EngineOptions;
 import io.vicinal.core.engine.collection.EngineThreads;
@@ -94,6 +95,6 @@ final class DatabaseThreads implements AutoCloseable {
   }
 
   private static ThreadFactory named(String purpose) {
-    return EngineThreads.daemons("vicinal-" + purpose);
+    return Daemons.numbered("vicinal-" + purpose);
   }
 }

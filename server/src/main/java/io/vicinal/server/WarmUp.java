@@ -1,5 +1,6 @@
 package io.vicinal.server;
 
+import io.vicinal.api.internal.Daemons;
 import io.vicinal.server.flight.FlightService;
 import io.vicinal.server.rest.RestService;
 import java.io.IOException;
@@ -97,8 +98,7 @@ final class WarmUp implements AutoCloseable {
     if (limit.isZero()) {
       return;
     }
-    Thread thread = new Thread(() -> run(node), "warm-up");
-    thread.setDaemon(true);
+    Thread thread = Daemons.thread("warm-up", () -> run(node));
     started = true;
     thread.start();
     await(firstPartOver, firstPart);

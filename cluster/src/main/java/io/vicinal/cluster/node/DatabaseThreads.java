@@ -1,5 +1,6 @@
 package io.vicinal.cluster.node;
 
+import io.vicinal.api.internal.Daemons;
 import io.vicinal.core.engine.collection.EngineExecutors;
 import io.vicinal.core.engine.collection.EngineOptions;
 import io.vicinal.core.engine.collection.EngineThreads;
@@ -185,7 +186,7 @@ public final class DatabaseThreads implements AutoCloseable {
 
   /** Daemons whose names say what they are for. */
   public static ThreadFactory named(String purpose) {
-    return EngineThreads.daemons("vicinal-shard-" + purpose);
+    return Daemons.numbered("vicinal-shard-" + purpose);
   }
 
   /** A pool of at most so many threads, which end when they have been idle for a minute. */

@@ -1,5 +1,6 @@
 package io.vicinal.cluster.raft;
 
+import io.vicinal.api.internal.Daemons;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -63,19 +64,13 @@ public final class HibernatingLogs extends ForwardingLogs {
    */
   public static HibernatingLogs start(ReplicatedLogs logs, UUID metadata) {
     ScheduledThreadPoolExecutor threads =
-        new ScheduledThreadPoolExecutor(THREADS, HibernatingLogs::thread);
+        new ScheduledThreadPoolExecutor(THREADS, Daemons.named("vicinal-log-hibernation"));
     HibernatingLogs started =
         new HibernatingLogs(logs, metadata, threads, System::nanoTime, threads::shutdown);
     // It ends with the executor; nobody waits for it.
     Future<?> unused =
         threads.scheduleWithFixedDelay(started::hibernateIdle, 1, 1, TimeUnit.SECONDS);
     return started;
-  }
-
-  private static Thread thread(Runnable task) {
-    Thread thread = new Thread(task, "vicinal-log-hibernation");
-    thread.setDaemon(true);
-    return thread;
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.vicinal.cluster.tls;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.Daemons;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,12 +38,7 @@ public final class ReloadingCredentials implements AutoCloseable {
   private final ReloadingKeyStore identity;
   private final Optional<ReloadingTrustStore> trust;
   private final ScheduledExecutorService watch =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "vicinal-certificates");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newSingleThreadScheduledExecutor(Daemons.named("vicinal-certificates"));
 
   /** When the files had changed last as they were read, and as they were looked at. */
   private List<FileTime> read;

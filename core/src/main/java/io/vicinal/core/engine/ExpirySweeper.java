@@ -9,6 +9,7 @@ import io.vicinal.api.RecordCursor;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.StagedName;
 import io.vicinal.api.VectorCollection;
+import io.vicinal.api.internal.Daemons;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -47,7 +48,7 @@ public final class ExpirySweeper implements AutoCloseable {
   private final Function<String, VectorCollection> collections;
   private final ExecutorService thread =
       new ThreadPoolExecutor(
-          0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), ExpirySweeper::daemon);
+          0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), Daemons.named("vicinal-expiry"));
 
   /** By name; only the sweeps use it. */
   private final Map<String, Long> dueNanos = new HashMap<>();
@@ -133,12 +134,6 @@ public final class ExpirySweeper implements AutoCloseable {
     try (RecordCursor expired = collection.reading(ReadOptions.of(ReadLevel.ANY)).scan(first)) {
       return expired.hasNext();
     }
-  }
-
-  private static Thread daemon(Runnable task) {
-    Thread thread = new Thread(task, "vicinal-expiry");
-    thread.setDaemon(true);
-    return thread;
   }
 
   /** Begins no more sweeps. One under way ends when its collection closes. */

@@ -1,5 +1,6 @@
 package io.vicinal.core.ivf;
 
+import io.vicinal.api.internal.Daemons;
 import io.vicinal.core.vector.SharedWork;
 import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
@@ -29,7 +30,7 @@ final class ParallelReads {
           IDLE_SECONDS,
           TimeUnit.SECONDS,
           new SynchronousQueue<>(),
-          ParallelReads::thread);
+          Daemons.named("vicinal-read"));
 
   private ParallelReads() {}
 
@@ -46,11 +47,5 @@ final class ParallelReads {
       }
       before = now;
     }
-  }
-
-  private static Thread thread(Runnable work) {
-    Thread thread = new Thread(work, "vicinal-read");
-    thread.setDaemon(true);
-    return thread;
   }
 }

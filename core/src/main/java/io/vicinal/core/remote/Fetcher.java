@@ -2,6 +2,7 @@ package io.vicinal.core.remote;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.Daemons;
 import io.vicinal.api.internal.request.RequestMeter;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -88,14 +89,8 @@ final class Fetcher implements AutoCloseable {
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            Fetcher::thread);
+            Daemons.named("vicinal-fetch"));
     pool.allowCoreThreadTimeOut(true);
-  }
-
-  private static Thread thread(Runnable work) {
-    Thread thread = new Thread(work, "vicinal-fetch");
-    thread.setDaemon(true);
-    return thread;
   }
 
   /** Has the next miss fetch the pages {@code from} to {@code to − 1} too. */

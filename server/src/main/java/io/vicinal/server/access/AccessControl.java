@@ -2,6 +2,7 @@ package io.vicinal.server.access;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.Daemons;
 import io.vicinal.cluster.raft.LogStatus;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.server.audit.AuditLog;
@@ -26,12 +27,7 @@ public final class AccessControl implements AutoCloseable {
   private final KeyGate gate;
   private final AuditLog audit;
   private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "vicinal-access");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newSingleThreadScheduledExecutor(Daemons.named("vicinal-access"));
 
   /** For the timer's thread. */
   private boolean unreadable;

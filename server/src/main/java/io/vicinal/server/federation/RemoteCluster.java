@@ -3,6 +3,7 @@ package io.vicinal.server.federation;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.Daemons;
 import io.vicinal.api.internal.request.TraceContext;
 import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteDatabase;
@@ -63,14 +64,8 @@ final class RemoteCluster {
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            this::thread);
+            Daemons.named("vicinal-federation-" + name));
     threads.allowCoreThreadTimeOut(true);
-  }
-
-  private Thread thread(Runnable task) {
-    Thread thread = new Thread(task, "vicinal-federation-" + name);
-    thread.setDaemon(true);
-    return thread;
   }
 
   /**
@@ -150,7 +145,8 @@ final class RemoteCluster {
     if (known == null || known.isCompletedExceptionally()) {
       known =
           CompletableFuture.supplyAsync(
-              () -> RemoteDatabase.connect(nodes.get(node)), task -> thread(task).start());
+              () -> RemoteDatabase.connect(nodes.get(node)),
+              task -> threads.getThreadFactory().newThread(task).start());
       connections.put(node, known);
     }
     return known;

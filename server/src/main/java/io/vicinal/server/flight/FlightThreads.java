@@ -1,12 +1,11 @@
 package io.vicinal.server.flight;
 
+import io.vicinal.api.internal.Daemons;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The threads of the endpoint.
@@ -18,12 +17,14 @@ record FlightThreads(ExecutorService streams, ScheduledExecutorService watch) {
   private static final long SHUTDOWN_SECONDS = 10;
 
   static FlightThreads start() {
-    return new FlightThreads(Executors.newCachedThreadPool(named("flight-stream-")), lookout());
+    return new FlightThreads(
+        Executors.newCachedThreadPool(Daemons.numbered("flight-stream")), lookout());
   }
 
   /** What is no longer looked after is let go at once, with all that it holds. */
   private static ScheduledExecutorService lookout() {
-    ScheduledThreadPoolExecutor watch = new ScheduledThreadPoolExecutor(1, named("flight-watch-"));
+    ScheduledThreadPoolExecutor watch =
+        new ScheduledThreadPoolExecutor(1, Daemons.numbered("flight-watch"));
     watch.setRemoveOnCancelPolicy(true);
     return watch;
   }
@@ -33,14 +34,5 @@ record FlightThreads(ExecutorService streams, ScheduledExecutorService watch) {
     streams.awaitTermination(SHUTDOWN_SECONDS, TimeUnit.SECONDS);
     // Last: until here there may be calls to look after.
     watch.shutdownNow();
-  }
-
-  private static ThreadFactory named(String prefix) {
-    AtomicInteger count = new AtomicInteger();
-    return task -> {
-      Thread thread = new Thread(task, prefix + count.getAndIncrement());
-      thread.setDaemon(true);
-      return thread;
-    };
   }
 }

@@ -1,5 +1,6 @@
 package io.vicinal.server.health;
 
+import io.vicinal.api.internal.Daemons;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -42,7 +43,7 @@ public final class ReadinessWatch implements AutoCloseable {
   private final BooleanSupplier hasOtherMembers;
   private final List<Listener> listeners;
   private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(ReadinessWatch::thread);
+      Executors.newSingleThreadScheduledExecutor(Daemons.named("readiness-watch"));
 
   // Polls never overlap, and only they use these.
   private long failedPolls;
@@ -68,12 +69,6 @@ public final class ReadinessWatch implements AutoCloseable {
         watch.timer.scheduleWithFixedDelay(
             watch::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
     return watch;
-  }
-
-  private static Thread thread(Runnable work) {
-    Thread thread = new Thread(work, "readiness-watch");
-    thread.setDaemon(true);
-    return thread;
   }
 
   void poll() {

@@ -1,5 +1,6 @@
 package io.vicinal.server.memory;
 
+import io.vicinal.api.internal.Daemons;
 import io.vicinal.core.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.concurrent.Executors;
@@ -71,15 +72,9 @@ public final class IdleMemory {
   public static void watch(MemoryBudget budget, Pauses pauses, Predicate<Duration> hasRequests) {
     IdleMemory memory = new IdleMemory(new HotSpotMemory(budget, pauses), hasRequests);
     Future<?> unused =
-        Executors.newSingleThreadScheduledExecutor(IdleMemory::daemon)
+        Executors.newSingleThreadScheduledExecutor(Daemons.named("idle-memory"))
             .scheduleWithFixedDelay(
                 memory::stepOrGiveUp, PERIOD.toMillis(), PERIOD.toMillis(), TimeUnit.MILLISECONDS);
-  }
-
-  private static Thread daemon(Runnable task) {
-    Thread thread = new Thread(task, "idle-memory");
-    thread.setDaemon(true);
-    return thread;
   }
 
   private void stepOrGiveUp() {

@@ -2,6 +2,7 @@ package io.vicinal.server.text;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.Daemons;
 import io.vicinal.api.internal.document.TokenCounter;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +41,9 @@ public record DocumentModel(
 
   private List<float[]> callWithin(Duration timeout, List<String> texts) {
     try {
-      return CompletableFuture.supplyAsync(() -> calls.apply(texts), DocumentModel::start)
+      return CompletableFuture.supplyAsync(
+              () -> calls.apply(texts),
+              call -> Daemons.thread("vicinal-lenient-embedding", call).start())
           .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
           .join();
     } catch (CompletionException e) {
@@ -50,11 +53,5 @@ public record DocumentModel(
       }
       throw e.getCause() instanceof RuntimeException failure ? failure : e;
     }
-  }
-
-  private static void start(Runnable call) {
-    Thread thread = new Thread(call, "vicinal-lenient-embedding");
-    thread.setDaemon(true);
-    thread.start();
   }
 }

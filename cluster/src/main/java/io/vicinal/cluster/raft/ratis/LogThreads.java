@@ -1,11 +1,11 @@
 package io.vicinal.cluster.raft.ratis;
 
+import io.vicinal.api.internal.Daemons;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /** Threads beside those of Ratis, of all logs together. They end when there is nothing to do. */
@@ -14,21 +14,14 @@ final class LogThreads {
    * Tells those who asked, and answers other nodes. Ratis has answers to reads come by a thread
    * that holds a lock, under which another question would wait for ever.
    */
-  static final Executor ANSWERS = Executors.newCachedThreadPool(daemons("vicinal-log-answers"));
+  static final Executor ANSWERS =
+      Executors.newCachedThreadPool(Daemons.named("vicinal-log-answers"));
 
   /** Tries again in a moment. */
   static final Executor AGAIN =
       CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, ANSWERS);
 
   private LogThreads() {}
-
-  static ThreadFactory daemons(String name) {
-    return task -> {
-      Thread thread = new Thread(task, name);
-      thread.setDaemon(true);
-      return thread;
-    };
-  }
 
   /** Finds threads of Ratis, without the stacks that a thousand logs that close need not see. */
   static List<Thread> named(String name) {

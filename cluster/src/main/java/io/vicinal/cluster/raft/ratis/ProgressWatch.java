@@ -1,5 +1,6 @@
 package io.vicinal.cluster.raft.ratis;
 
+import io.vicinal.api.internal.Daemons;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,7 +31,7 @@ final class ProgressWatch implements AutoCloseable {
   private final Map<RatisReplicatedLog, Writer> logs = new ConcurrentHashMap<>();
   private final Standstill probes = new Standstill();
   private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(LogThreads.daemons("vicinal-log-progress"));
+      Executors.newSingleThreadScheduledExecutor(Daemons.named("vicinal-log-progress"));
   private volatile @Nullable DiskProbe probe;
   private volatile boolean isDiskStalled;
 
