@@ -2,9 +2,7 @@ package io.vicinal.core.access;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.vicinal.api.internal.text.Sha256;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -85,13 +83,7 @@ public record ApiKey(
 
   /** The hash of a key that somebody shows. */
   public static String hashOf(String key) {
-    try {
-      byte[] hash =
-          MessageDigest.getInstance("SHA-256").digest(key.getBytes(StandardCharsets.UTF_8));
-      return HexFormat.of().formatHex(hash);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
+    return HexFormat.of().formatHex(Sha256.of(key));
   }
 
   /** Whether the owner may that with the collection of a name. */

@@ -3,6 +3,7 @@ package io.vicinal.core.backup;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.text.Sha256;
 import io.vicinal.core.io.ObjectStore;
 import io.vicinal.core.io.ReadableFile;
 import io.vicinal.core.io.StorageDirectory;
@@ -61,7 +62,7 @@ final class ChunkWriter implements BackupRepository.Writer {
 
   @Override
   public BackupFile add(StorageDirectory from, List<String> directories, String name) {
-    MessageDigest hash = FileCopy.sha256();
+    MessageDigest hash = Sha256.start();
     List<String> chunks = new ArrayList<>();
     try (ReadableFile file = from.open(name)) {
       long length = file.length();

@@ -3,6 +3,7 @@ package io.vicinal.core.backup;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.text.Sha256;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.encryption.KeyEncryptionKey;
 import io.vicinal.core.encryption.ObjectKeys;
@@ -106,7 +107,7 @@ final class EncryptedObjects {
 
   /** The hash by which equal content is recognized, in hexadecimal. */
   String hash(ByteBuffer content) {
-    MessageDigest digest = FileCopy.sha256();
+    MessageDigest digest = Sha256.start();
     digest.update(content.duplicate());
     byte[] hash = digest.digest();
     return HexFormat.of().formatHex(isEncrypted() ? keys().conceal(hash) : hash);

@@ -2,6 +2,7 @@ package io.vicinal.core.backup;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.text.Sha256;
 import io.vicinal.core.io.AppendableFile;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.StorageDirectory;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.function.LongConsumer;
 
@@ -94,7 +94,7 @@ final class FileCopy {
   private Content transfer(
       InputStream source, OutputStream target, long expected, LongConsumer counter)
       throws IOException {
-    MessageDigest hash = sha256();
+    MessageDigest hash = Sha256.start();
     byte[] buffer = new byte[BUFFER_LENGTH];
     long length = 0;
     checkStopped();
@@ -121,14 +121,6 @@ final class FileCopy {
     Content expected = new Content(file.length(), file.sha256());
     if (!found.equals(expected)) {
       throw new DamagedFileException(location, 0, "" + expected, "" + found);
-    }
-  }
-
-  static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
     }
   }
 

@@ -1,11 +1,10 @@
 package io.vicinal.core.manifest;
 
 import io.vicinal.api.RecordId;
+import io.vicinal.api.internal.text.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -45,7 +44,8 @@ public final class Tombstones {
    */
   record Digest(long high, long low) {
     static Digest of(RecordId id) {
-      ByteBuffer hash = ByteBuffer.wrap(sha256().digest(bytes(id))).order(ByteOrder.LITTLE_ENDIAN);
+      ByteBuffer hash =
+          ByteBuffer.wrap(Sha256.start().digest(bytes(id))).order(ByteOrder.LITTLE_ENDIAN);
       return new Digest(hash.getLong(), hash.getLong());
     }
 
@@ -53,14 +53,6 @@ public final class Tombstones {
       return id instanceof RecordId.Text text
           ? ("t" + text.value()).getBytes(StandardCharsets.UTF_8)
           : ("i" + ((RecordId.Int64) id).value()).getBytes(StandardCharsets.UTF_8);
-    }
-
-    private static MessageDigest sha256() {
-      try {
-        return MessageDigest.getInstance("SHA-256");
-      } catch (NoSuchAlgorithmException e) {
-        throw new IllegalStateException("every Java platform has SHA-256", e);
-      }
     }
   }
 

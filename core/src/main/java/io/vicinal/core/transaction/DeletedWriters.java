@@ -1,9 +1,7 @@
 package io.vicinal.core.transaction;
 
+import io.vicinal.api.internal.text.Sha256;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collection;
@@ -64,12 +62,7 @@ final class DeletedWriters {
   }
 
   private static long digest(String writer) {
-    try {
-      byte[] id = writer.getBytes(StandardCharsets.UTF_8);
-      return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(id)).getLong();
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
+    return ByteBuffer.wrap(Sha256.of(writer)).getLong();
   }
 
   @Override

@@ -1,8 +1,6 @@
 package io.vicinal.api.internal.model;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.vicinal.api.internal.text.Sha256;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -79,11 +77,6 @@ public interface EmbeddingCache {
   }
 
   private static String key(String scope, String text) {
-    try {
-      byte[] input = (scope.length() + ":" + scope + text).getBytes(StandardCharsets.UTF_8);
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(input));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every Java platform has SHA-256", e);
-    }
+    return HexFormat.of().formatHex(Sha256.of(scope.length() + ":" + scope + text));
   }
 }

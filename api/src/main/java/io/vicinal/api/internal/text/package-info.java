@@ -1,4 +1,4 @@
-/** Validates Unicode text, and matches LIKE patterns. */
+/** Validates Unicode text, hashes it, and matches LIKE patterns. */
 @NullMarked
 package io.vicinal.api.internal.text;
 

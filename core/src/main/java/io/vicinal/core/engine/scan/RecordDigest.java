@@ -5,10 +5,10 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.SparseVector;
 import io.vicinal.api.Variant;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.internal.text.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.temporal.Temporal;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -33,11 +33,7 @@ public final class RecordDigest {
 
   /** The digest of no records. */
   public RecordDigest() {
-    try {
-      this.hash = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
+    this.hash = Sha256.start();
   }
 
   /** Adds a record as a scan returns it. */
