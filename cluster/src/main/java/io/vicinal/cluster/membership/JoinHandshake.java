@@ -2,6 +2,7 @@ package io.vicinal.cluster.membership;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.Pause;
 import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.peer.JoinMessage;
 import io.vicinal.cluster.peer.PeerRequest;
@@ -16,8 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,7 +122,9 @@ public final class JoinHandshake {
         join(peers, node, request, tries % REPORTED_TRIES == 0)
             .ifPresent(answer -> others.removeIf(each -> each.equals(node) || answer.isAwaited()));
       }
-      pause(others);
+      if (!others.isEmpty()) {
+        Pause.of(200, "interrupted while waiting for the members " + others);
+      }
     }
     known.remember(self.node(), self.directory());
     return self;
@@ -147,19 +148,6 @@ public final class JoinHandshake {
         logger.info("a new member needs all others: waiting for {} ({})", node, e.getMessage());
       }
       return Optional.empty();
-    }
-  }
-
-  private static void pause(List<String> others) {
-    try {
-      if (!others.isEmpty()) {
-        // Nothing ends this wait but the time itself.
-        boolean unused = new CountDownLatch(1).await(200, TimeUnit.MILLISECONDS);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new VicinalException(
-          ErrorCode.UNAVAILABLE, "interrupted while waiting for the members " + others, e);
     }
   }
 

@@ -2,12 +2,11 @@ package io.vicinal.cluster.raft;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.Pause;
 import io.vicinal.core.encryption.EntryCipher;
 import io.vicinal.core.encryption.SharedEntryCipher;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -108,21 +107,11 @@ interface LogCipher {
           stall.ifPresent(logger::error);
         }
         if (tries > 0) {
-          pause();
+          Pause.of(500, "interrupted while waiting for a key");
         }
         search.run();
       }
       throw new VicinalException(ErrorCode.UNAVAILABLE, location + " waited for a key");
-    }
-
-    private static void pause() {
-      try {
-        // Nothing ends this wait but the time itself.
-        boolean unused = new CountDownLatch(1).await(500, TimeUnit.MILLISECONDS);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new VicinalException(ErrorCode.UNAVAILABLE, "interrupted while waiting for a key", e);
-      }
     }
 
     @Override

@@ -1,14 +1,11 @@
 package io.vicinal.server.cli.cluster;
 
-import io.vicinal.api.ErrorCode;
-import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.Pause;
 import io.vicinal.protocol.cluster.ClusterDocument;
 import io.vicinal.protocol.cluster.ClusterDocument.ShardDocument;
 import io.vicinal.server.cli.connection.NodeTarget;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
@@ -31,14 +28,7 @@ final class MoveWait {
       if (looks % LOOKS_A_REPORT == 0) {
         target.warn(report(moving));
       }
-      try {
-        // Nothing ends this wait but the time itself.
-        boolean unused = new CountDownLatch(1).await(LOOK_MILLIS, TimeUnit.MILLISECONDS);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new VicinalException(
-            ErrorCode.UNAVAILABLE, "interrupted; shards go to other nodes all the same", e);
-      }
+      Pause.of(LOOK_MILLIS, "interrupted; shards go to other nodes all the same");
     }
   }
 

@@ -1,13 +1,11 @@
 package io.vicinal.server.cli.job;
 
 import io.vicinal.api.ErrorCategory;
-import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.Pause;
 import io.vicinal.protocol.cluster.JobDocument;
 import io.vicinal.server.cli.connection.NodeClient;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Follows a job by short requests, which no proxy cuts off and which outlast a node's restart. */
@@ -54,12 +52,6 @@ public final class JobWatch {
   }
 
   private static void pause(long millis, String id) {
-    try {
-      // Nothing ends this wait but the time itself.
-      boolean unused = new CountDownLatch(1).await(millis, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new VicinalException(ErrorCode.UNAVAILABLE, "interrupted; job " + id + " goes on", e);
-    }
+    Pause.of(millis, "interrupted; job " + id + " goes on");
   }
 }
