@@ -8,7 +8,6 @@ import io.vicinal.api.FederationMember;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
 import io.vicinal.api.Grouping;
-import io.vicinal.api.Mutation;
 import io.vicinal.api.PageRequest;
 import io.vicinal.api.Projection;
 import io.vicinal.api.ReadOptions;
@@ -18,16 +17,14 @@ import io.vicinal.api.RecordPage;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
-import io.vicinal.api.Snapshot;
 import io.vicinal.api.TextQuery;
-import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.WriteResult;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterBinding;
+import io.vicinal.api.internal.ReadOnlyCollection;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.api.internal.scan.CursorFormat;
 import io.vicinal.api.internal.scan.MergedPage;
@@ -36,7 +33,6 @@ import io.vicinal.api.internal.search.QueryEmbedder;
 import io.vicinal.cluster.metadata.ExternalCollections;
 import io.vicinal.core.catalog.FederationEntry;
 import io.vicinal.core.engine.search.Highlighting;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -51,7 +47,7 @@ record FederatedCollection(
     RemoteClusters clusters,
     QueryEmbedder embedder,
     ReadOptions options)
-    implements VectorCollection {
+    implements ReadOnlyCollection {
   /** The queries for which a member has its timeout. */
   private static final int MOST_QUERIES = 128;
 
@@ -211,48 +207,9 @@ record FederatedCollection(
     return CollectionStatistics.total(each, 0);
   }
 
-  @Override
-  public List<Snapshot> snapshots() {
-    return List.of();
-  }
-
-  @Override
-  public WriteResult write(List<Mutation> mutations) {
-    throw readOnly();
-  }
-
-  @Override
-  public WriteResult commit(TransactionId transaction, List<Mutation> mutations) {
-    throw readOnly();
-  }
-
-  @Override
-  public long lastCommitted(String writer) {
-    throw readOnly();
-  }
-
-  @Override
-  public void flush() {
-    throw readOnly();
-  }
-
-  @Override
-  public Snapshot createSnapshot(String snapshot, Optional<Duration> keepFor) {
-    throw readOnly();
-  }
-
-  @Override
-  public void verifySnapshot(String snapshot) {
-    throw readOnly();
-  }
-
-  @Override
-  public void deleteSnapshot(String snapshot) {
-    throw readOnly();
-  }
-
   /** Clients do not retry this error, so the name must not mean a writable collection by now. */
-  private VicinalException readOnly() {
+  @Override
+  public VicinalException readOnly() {
     catalog.requirePresent(entry, options);
     return refused("is read-only; expected one of its members, in its own cluster");
   }

@@ -8,7 +8,6 @@ import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
-import io.vicinal.api.Mutation;
 import io.vicinal.api.PageRequest;
 import io.vicinal.api.Projection;
 import io.vicinal.api.ReadLevel;
@@ -23,15 +22,14 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.ShardOutcome;
 import io.vicinal.api.ShardReport;
-import io.vicinal.api.Snapshot;
 import io.vicinal.api.TextQuery;
-import io.vicinal.api.TransactionId;
 import io.vicinal.api.TypeText;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.filter.Filter;
+import io.vicinal.api.internal.ReadOnlyCollection;
 import io.vicinal.api.internal.scan.CursorFormat;
 import io.vicinal.api.internal.scan.MergedPage;
 import io.vicinal.api.internal.search.QueryEmbedder;
@@ -42,7 +40,6 @@ import io.vicinal.core.engine.search.HybridSearch;
 import io.vicinal.core.engine.search.LocalSearch;
 import io.vicinal.core.engine.search.NearestSearch;
 import io.vicinal.core.engine.search.ShardSearcher;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +63,7 @@ record AttachedCollection(
     Executor pool,
     Optional<ReadOptions> options,
     Optional<DirectoryVersion> pinned)
-    implements VectorCollection {
+    implements ReadOnlyCollection {
 
   static AttachedCollection of(AttachedDirectory directory, QueryEmbedder embedder, Executor pool) {
     try (DirectoryVersion version = directory.acquire()) {
@@ -252,21 +249,6 @@ record AttachedCollection(
   }
 
   @Override
-  public List<Snapshot> snapshots() {
-    return List.of();
-  }
-
-  @Override
-  public WriteResult write(List<Mutation> mutations) {
-    throw readOnly();
-  }
-
-  @Override
-  public WriteResult commit(TransactionId transaction, List<Mutation> mutations) {
-    throw readOnly();
-  }
-
-  @Override
   public WriteResult deleteWhere(Filter filter) {
     throw readOnly();
   }
@@ -276,37 +258,13 @@ record AttachedCollection(
     throw readOnly();
   }
 
-  @Override
-  public long lastCommitted(String writer) {
-    throw readOnly();
-  }
-
-  @Override
-  public void flush() {
-    throw readOnly();
-  }
-
-  @Override
-  public Snapshot createSnapshot(String snapshot, Optional<Duration> keepFor) {
-    throw readOnly();
-  }
-
-  @Override
-  public void verifySnapshot(String snapshot) {
-    throw readOnly();
-  }
-
-  @Override
-  public void deleteSnapshot(String snapshot) {
-    throw readOnly();
-  }
-
   private void requirePresentName() {
     directory.catalog().requirePresent(directory.entry(), options.orElse(ReadOptions.DEFAULT));
   }
 
   /** Clients do not retry this error, so the name must not mean a writable collection by now. */
-  VicinalException readOnly() {
+  @Override
+  public VicinalException readOnly() {
     requirePresentName();
     return directory.entry().readOnly();
   }
