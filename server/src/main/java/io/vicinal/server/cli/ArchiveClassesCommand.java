@@ -3,7 +3,7 @@ package io.vicinal.server.cli;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.server.cli.convention.ExitCodes;
-import io.vicinal.server.cli.convention.VersionProvider;
+import io.vicinal.server.cli.convention.StandardCommand;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -16,8 +16,6 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /**
  * Writes the archive for class-data sharing that the launchers pass to Java.
@@ -33,17 +31,11 @@ import picocli.CommandLine.Spec;
       "Writes one file next to the jars, for the current build of Java. Run this command again"
           + " after you upgrade Vicinal or Java. An outdated file is ignored."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
     footerHeading = "%nExamples:%n",
     footer = "  vicinal archive-classes")
-final class ArchiveClassesCommand implements Callable<Integer> {
+final class ArchiveClassesCommand extends StandardCommand implements Callable<Integer> {
   /** An archive fits only the same class path, whose first entry is the node's jar. */
   private final String classPath = System.getProperty("java.class.path");
-
-  @Spec
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-  private CommandSpec spec;
 
   @Override
   public Integer call() throws InterruptedException {

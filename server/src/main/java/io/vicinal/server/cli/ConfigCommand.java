@@ -2,7 +2,7 @@ package io.vicinal.server.cli;
 
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.server.cli.convention.CommandGroup;
-import io.vicinal.server.cli.convention.VersionProvider;
+import io.vicinal.server.cli.convention.StandardCommand;
 import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.Options;
 import io.vicinal.server.config.Setting;
@@ -10,18 +10,12 @@ import io.vicinal.server.config.Settings;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Looks at configurations without starting a node. */
 @Command(
     name = "config",
     description = "Checks a configuration, or shows what a node would use.",
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
-    synopsisSubcommandLabel = "COMMAND",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  vicinal config check --config node.yaml",
       "  vicinal config print --effective --config node.yaml --set rest.port=9000"
@@ -32,15 +26,8 @@ final class ConfigCommand extends CommandGroup {
   @Command(
       name = "check",
       description = "Validates the configuration: exit code 0 if valid, 3 if not.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal config check --config node.yaml")
-  static final class Check implements Runnable {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-    private CommandSpec spec;
-
+  static final class Check extends StandardCommand implements Runnable {
     @Mixin private final SettingsOptions options = new SettingsOptions();
 
     @Override
@@ -56,15 +43,8 @@ final class ConfigCommand extends CommandGroup {
   @Command(
       name = "print",
       description = "Prints each option that is set, with its value and source.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal config print --effective --config node.yaml")
-  static final class Print implements Runnable {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-    private CommandSpec spec;
-
+  static final class Print extends StandardCommand implements Runnable {
     @Mixin private final SettingsOptions options = new SettingsOptions();
 
     @Option(names = "--effective", description = "Show the defaults of the other options as well.")

@@ -1,28 +1,20 @@
 package io.vicinal.server.cli;
 
-import io.vicinal.server.cli.convention.VersionProvider;
+import io.vicinal.server.cli.convention.StandardCommand;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Shows the help of a command at any depth; picocli's own goes one level down. */
 @Command(
     name = "help",
     description = "Shows the help of a command.",
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
     helpCommand = true,
     footerHeading = "%nExamples:%n",
     footer = {"  vicinal help server", "  vicinal help bench ann"})
-final class HelpCommand implements Runnable {
-  @Spec
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-  private CommandSpec spec;
-
+final class HelpCommand extends StandardCommand implements Runnable {
   @Parameters(
       paramLabel = "COMMAND",
       description = "The command to explain. Default: vicinal itself.")

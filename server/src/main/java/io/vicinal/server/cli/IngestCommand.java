@@ -1,12 +1,10 @@
 package io.vicinal.server.cli;
 
-import io.vicinal.server.cli.convention.VersionProvider;
+import io.vicinal.server.cli.convention.StandardCommand;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
 
 /**
@@ -16,19 +14,13 @@ import picocli.CommandLine.Unmatched;
 @Command(
     name = "ingest",
     description = "Ingests Kafka topics into a collection, exactly once.",
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
     customSynopsis = "vicinal ingest kafka [OPTIONS]",
     footerHeading = "%nExamples:%n",
     footer = {
       "  vicinal ingest kafka --topic books --collection books",
       "  vicinal ingest kafka --help"
     })
-final class IngestCommand implements Runnable {
-  @Spec
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-  private CommandSpec spec;
-
+final class IngestCommand extends StandardCommand implements Runnable {
   @Unmatched private List<String> words = new ArrayList<>();
 
   @Override

@@ -1,9 +1,10 @@
 package io.vicinal.server.cli;
 
+import io.vicinal.api.internal.Daemons;
 import io.vicinal.server.NameCaches;
 import io.vicinal.server.Node;
 import io.vicinal.server.cli.convention.ExitCodes;
-import io.vicinal.server.cli.convention.VersionProvider;
+import io.vicinal.server.cli.convention.StandardCommand;
 import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.NodeVersion;
 import io.vicinal.server.logging.NodeLogging;
@@ -15,9 +16,7 @@ import java.util.concurrent.Callable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Runs a node until the process is told to stop. */
 @Command(
@@ -29,19 +28,13 @@ import picocli.CommandLine.Spec;
           + " log goes to standard error. SIGTERM and Ctrl-C shut the node down cleanly with exit"
           + " code 0, even during startup."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
     footerHeading = "%nExamples:%n",
     footer = {
       "  vicinal server --data /var/lib/vicinal",
       "  vicinal server --config node.yaml --set log.format=ecs",
       "  vicinal server --data /tmp/vicinal --port 0 --flight-port 0"
     })
-final class ServerCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-  private CommandSpec spec;
-
+final class ServerCommand extends StandardCommand implements Callable<Integer> {
   @Mixin private final SettingsOptions options = new SettingsOptions();
 
   @Option(
@@ -60,9 +53,7 @@ final class ServerCommand implements Callable<Integer> {
     Thread hook = new Thread(() -> stop(node), "shutdown");
     Runtime.getRuntime().addShutdownHook(hook);
     if (stopOnEof) {
-      Thread watch = new Thread(() -> stopAtEndOfInput(node), "standard-input");
-      watch.setDaemon(true);
-      watch.start();
+      Daemons.thread("standard-input", () -> stopAtEndOfInput(node)).start();
     }
     try {
       node.open();

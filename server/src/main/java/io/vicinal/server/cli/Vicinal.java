@@ -9,8 +9,8 @@ import io.vicinal.server.cli.cluster.ClusterCommand;
 import io.vicinal.server.cli.cluster.KeysCommand;
 import io.vicinal.server.cli.collection.AliasCommand;
 import io.vicinal.server.cli.collection.CollectionsCommand;
+import io.vicinal.server.cli.convention.CommandGroup;
 import io.vicinal.server.cli.convention.ExitCodes;
-import io.vicinal.server.cli.convention.VersionProvider;
 import io.vicinal.server.cli.job.JobsCommand;
 import io.vicinal.server.cli.read.CountCommand;
 import io.vicinal.server.cli.read.GetCommand;
@@ -23,22 +23,16 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The root of the command line. */
 @Command(
     name = "vicinal",
     description = "A vector database for Spark, Flink and Kafka.",
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
-    synopsisSubcommandLabel = "COMMAND",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  vicinal server --data /var/lib/vicinal",
       "  vicinal import books.parquet",
@@ -51,12 +45,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "The command collections verify exits with 8 if differences remain.",
       "The command check has its own exit codes: see vicinal help check."
     })
-public final class Vicinal implements Runnable {
+public final class Vicinal extends CommandGroup {
   private static final int REPLACEMENT = 0xFFFD;
-
-  @Spec
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-  private CommandSpec spec;
 
   @Option(
       names = "--verbose",
@@ -134,14 +124,6 @@ public final class Vicinal implements Runnable {
         new ClusterCommand(),
         new CheckCommand(),
         new ArchiveClassesCommand());
-  }
-
-  /** Without a command there is nothing to do. */
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(),
-        "no command; expected one of " + String.join(", ", spec.subcommands().keySet()));
   }
 
   /** Java replaces the bytes that the locale has no character for, and so changes a filter. */

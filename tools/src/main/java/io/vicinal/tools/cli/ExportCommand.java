@@ -3,8 +3,7 @@ package io.vicinal.tools.cli;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.server.cli.connection.FlightTarget;
-import io.vicinal.server.cli.connection.NodeTarget;
-import io.vicinal.server.cli.convention.VersionProvider;
+import io.vicinal.server.cli.connection.NodeCommand;
 import io.vicinal.tools.files.FileKind;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -17,16 +16,13 @@ import picocli.CommandLine.Mixin;
       "The file's extension decides the format. JSON Lines and CSV are compressed if the file name"
           + " ends in .gz or .zst."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
     footerHeading = "%nExamples:%n",
     footer = {
       "  vicinal export books books.parquet",
       "  vicinal export books@monday books.jsonl.gz",
       "  vicinal export books recent.csv --columns title,year --filter 'year > 2000'"
     })
-final class ExportCommand implements Runnable {
-  @Mixin private final NodeTarget target = new NodeTarget();
+final class ExportCommand extends NodeCommand {
   @Mixin private final FlightTarget flight = new FlightTarget();
   @Mixin private final ExportFlags flags = new ExportFlags();
 

@@ -3,8 +3,7 @@ package io.vicinal.tools.cli;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.server.cli.connection.FlightTarget;
-import io.vicinal.server.cli.connection.NodeTarget;
-import io.vicinal.server.cli.convention.VersionProvider;
+import io.vicinal.server.cli.connection.NodeCommand;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +21,6 @@ import picocli.CommandLine.Parameters;
           + " that has the same key. The import is atomic, except that documents imported into an"
           + " existing collection are replaced one by one."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
     footerHeading = "%nExamples:%n",
     footer = {
       "  vicinal import books.parquet",
@@ -31,8 +28,7 @@ import picocli.CommandLine.Parameters;
       "  vicinal import manuals.jsonl --key doc --chunk body",
       "  vicinal import shops.csv.gz --type zip:string"
     })
-final class ImportCommand implements Runnable {
-  @Mixin private final NodeTarget target = new NodeTarget();
+final class ImportCommand extends NodeCommand {
   @Mixin private final FlightTarget flight = new FlightTarget();
   @Mixin private final ImportFlags flags = new ImportFlags();
 

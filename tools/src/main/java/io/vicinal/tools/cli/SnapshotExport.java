@@ -1,8 +1,7 @@
 package io.vicinal.tools.cli;
 
 import io.vicinal.server.cli.connection.FlightTarget;
-import io.vicinal.server.cli.connection.NodeTarget;
-import io.vicinal.server.cli.convention.VersionProvider;
+import io.vicinal.server.cli.connection.NodeCommand;
 import io.vicinal.tools.files.FileKind;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -14,16 +13,13 @@ import picocli.CommandLine.Mixin;
       "Exports a snapshot, or the current records of a collection, to a local Parquet file.",
       "The file also holds the collection's definition, so that import can recreate the collection."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
     footerHeading = "%nExamples:%n",
     footer = {
       "  vicinal snapshot export books@monday books.parquet",
       "  vicinal snapshot export books books.parquet --overwrite",
       "  vicinal snapshot export users users.parquet --drop name --generalize born:year"
     })
-final class SnapshotExport implements Runnable {
-  @Mixin private final NodeTarget target = new NodeTarget();
+final class SnapshotExport extends NodeCommand {
   @Mixin private final FlightTarget flight = new FlightTarget();
   @Mixin private final ExportFlags flags = new ExportFlags();
 

@@ -1,8 +1,7 @@
 package io.vicinal.tools.cli;
 
 import io.vicinal.server.cli.connection.FlightTarget;
-import io.vicinal.server.cli.connection.NodeTarget;
-import io.vicinal.server.cli.convention.VersionProvider;
+import io.vicinal.server.cli.connection.NodeCommand;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -17,15 +16,12 @@ import picocli.CommandLine.Parameters;
       "Accepts the same files and options as vicinal import. Unlike that command, it requires --as,"
           + " and it writes to an existing collection only with --append."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
     footerHeading = "%nExamples:%n",
     footer = {
       "  vicinal snapshot import books.parquet --as books",
       "  vicinal snapshot import more-books.parquet --as books --append"
     })
-final class SnapshotImport implements Runnable {
-  @Mixin private final NodeTarget target = new NodeTarget();
+final class SnapshotImport extends NodeCommand {
   @Mixin private final FlightTarget flight = new FlightTarget();
   @Mixin private final ImportFlags flags = new ImportFlags();
 

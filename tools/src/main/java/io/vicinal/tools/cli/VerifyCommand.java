@@ -8,7 +8,7 @@ import io.vicinal.client.verify.ComparedState;
 import io.vicinal.client.verify.RepairGuard;
 import io.vicinal.server.cli.connection.FlightTarget;
 import io.vicinal.server.cli.connection.NodeTarget;
-import io.vicinal.server.cli.convention.VersionProvider;
+import io.vicinal.server.cli.convention.StandardCommand;
 import io.vicinal.tools.files.DataSet;
 import io.vicinal.tools.files.FileOptions;
 import io.vicinal.tools.load.FileRecords;
@@ -37,14 +37,12 @@ import picocli.CommandLine.Parameters;
       "Prints the kind and the id of each difference, and then a summary. The exit code is 8 if"
           + " differences remain."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
     footerHeading = "%nExamples:%n",
     footer = {
       "  vicinal collections verify books books.parquet",
       "  vicinal collections verify books 2025.csv 2026.csv --repair"
     })
-final class VerifyCommand implements Callable<Integer> {
+final class VerifyCommand extends StandardCommand implements Callable<Integer> {
   /** The exit code for differences, which no error has. */
   static final int DIFFERENT = 8;
 

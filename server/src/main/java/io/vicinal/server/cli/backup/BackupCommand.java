@@ -10,10 +10,10 @@ import io.vicinal.protocol.backup.StoreReference;
 import io.vicinal.protocol.backup.UnreadableBackup;
 import io.vicinal.protocol.collection.CollectionDescription;
 import io.vicinal.server.cli.backup.BackupPruning.Candidate;
+import io.vicinal.server.cli.connection.NodeCommand;
 import io.vicinal.server.cli.connection.NodeTarget;
 import io.vicinal.server.cli.convention.CommandGroup;
 import io.vicinal.server.cli.convention.SizeFormat;
-import io.vicinal.server.cli.convention.VersionProvider;
 import io.vicinal.server.cli.job.DetachOption;
 import java.time.Instant;
 import java.util.List;
@@ -35,10 +35,6 @@ import picocli.CommandLine.Parameters;
       "Backups are incremental. The node's options under 'backups' set where backups are stored."
           + " Each backup runs as a job: see vicinal jobs."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
-    synopsisSubcommandLabel = "COMMAND",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  vicinal snapshot create books@monday --keep-for P7D",
       "  vicinal backup create books@monday",
@@ -104,12 +100,8 @@ public final class BackupCommand extends CommandGroup {
   @Command(
       name = "create",
       description = "Backs up a snapshot.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal backup create books@monday")
-  static final class Create implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+  static final class Create extends NodeCommand {
     @Mixin private final StoreOption store = new StoreOption();
     @Mixin private final DetachOption detach = new DetachOption();
 
@@ -130,12 +122,8 @@ public final class BackupCommand extends CommandGroup {
   @Command(
       name = "list",
       description = "Lists the backups by collection, oldest first.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal backup list")
-  static final class ListAll implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+  static final class ListAll extends NodeCommand {
     @Mixin private final StoreOption store = new StoreOption();
 
     @Override
@@ -151,12 +139,8 @@ public final class BackupCommand extends CommandGroup {
   @Command(
       name = "verify",
       description = "Verifies the checksums of a backup.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal backup verify books@monday")
-  static final class Verify implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+  static final class Verify extends NodeCommand {
     @Mixin private final StoreOption store = new StoreOption();
     @Mixin private final DetachOption detach = new DetachOption();
 
@@ -177,12 +161,8 @@ public final class BackupCommand extends CommandGroup {
   @Command(
       name = "restore",
       description = "Restores a backup as a collection.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal backup restore books@monday --as books")
-  static final class Restore implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+  static final class Restore extends NodeCommand {
     @Mixin private final ExpiryOption expiry = new ExpiryOption();
     @Mixin private final StoreOption store = new StoreOption();
     @Mixin private final DetachOption detach = new DetachOption();
@@ -225,12 +205,8 @@ public final class BackupCommand extends CommandGroup {
   @Command(
       name = "delete",
       description = "Deletes a backup without affecting the others.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal backup delete books@monday")
-  static final class Delete implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+  static final class Delete extends NodeCommand {
     @Mixin private final StoreOption store = new StoreOption();
 
     @Parameters(paramLabel = ADDRESS, description = "The backup.")
@@ -247,12 +223,8 @@ public final class BackupCommand extends CommandGroup {
   @Command(
       name = "prune",
       description = "Deletes the oldest backups of a collection.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal backup prune books --keep-last 7 --prefix nightly-")
-  static final class Prune implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+  static final class Prune extends NodeCommand {
     @Mixin private final StoreOption store = new StoreOption();
 
     @Parameters(paramLabel = "COLLECTION", description = "The collection.")
@@ -303,13 +275,8 @@ public final class BackupCommand extends CommandGroup {
       description =
           "Makes this cluster the owner of a backup store, so that it can write to the store and"
               + " prune the previous owner's backups.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal backup claim s3")
-  static final class Claim implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
-
+  static final class Claim extends NodeCommand {
     @Parameters(
         paramLabel = "STORE",
         description = "The backup store: directory, s3, azure or gcs.")

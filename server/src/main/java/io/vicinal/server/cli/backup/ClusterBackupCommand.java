@@ -8,9 +8,9 @@ import io.vicinal.protocol.backup.ClusterBackupDocument.Reference;
 import io.vicinal.protocol.backup.ClusterBackupDocument.Restore;
 import io.vicinal.protocol.backup.ClusterBackupDocument.Restored;
 import io.vicinal.server.cli.backup.BackupPruning.Candidate;
+import io.vicinal.server.cli.connection.NodeCommand;
 import io.vicinal.server.cli.connection.NodeTarget;
 import io.vicinal.server.cli.convention.CommandGroup;
-import io.vicinal.server.cli.convention.VersionProvider;
 import io.vicinal.server.cli.job.DetachOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -31,10 +31,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "cluster",
     description = "Backs up and restores a consistent snapshot of the whole cluster.",
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
-    synopsisSubcommandLabel = "COMMAND",
-    footerHeading = "%nExamples:%n",
     footer = {"  vicinal backup cluster create monday", "  vicinal backup cluster restore monday"},
     subcommands = {
       ClusterBackupCommand.Create.class,
@@ -90,18 +86,15 @@ final class ClusterBackupCommand extends CommandGroup {
         "Backs up all collections, aliases, federations and API keys.",
         "With --keep-last or --keep-within, older backups are pruned after the backup succeeds."
       },
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
       footerHeading = "%nExamples:%n",
       footer = {
         "  vicinal backup cluster create monday",
         "  vicinal backup cluster create --store s3 --prefix nightly- --keep-last 14"
       })
-  static final class Create implements Runnable {
+  static final class Create extends NodeCommand {
     private static final DateTimeFormatter TIME =
         DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    @Mixin private final NodeTarget target = new NodeTarget();
     @Mixin private final StoreOption store = new StoreOption();
     @Mixin private final DetachOption detach = new DetachOption();
 
@@ -143,12 +136,8 @@ final class ClusterBackupCommand extends CommandGroup {
   @Command(
       name = "list",
       description = "Lists the cluster backups, oldest first.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal backup cluster list")
-  static final class ListAll implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+  static final class ListAll extends NodeCommand {
     @Mixin private final StoreOption store = new StoreOption();
 
     @Override
@@ -164,12 +153,8 @@ final class ClusterBackupCommand extends CommandGroup {
   @Command(
       name = "verify",
       description = "Verifies the checksums of a cluster backup.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal backup cluster verify monday")
-  static final class Verify implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+  static final class Verify extends NodeCommand {
     @Mixin private final StoreOption store = new StoreOption();
     @Mixin private final DetachOption detach = new DetachOption();
 
@@ -190,12 +175,8 @@ final class ClusterBackupCommand extends CommandGroup {
       name = "restore",
       description =
           "Restores the collections and API keys of a backup. Other collections and keys are kept.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal backup cluster restore monday --replace")
-  static final class RestoreAll implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+  static final class RestoreAll extends NodeCommand {
     @Mixin private final ExpiryOption expiry = new ExpiryOption();
     @Mixin private final StoreOption store = new StoreOption();
     @Mixin private final DetachOption detach = new DetachOption();
@@ -259,12 +240,8 @@ final class ClusterBackupCommand extends CommandGroup {
   @Command(
       name = "delete",
       description = "Deletes a cluster backup with its collection backups.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal backup cluster delete monday")
-  static final class Delete implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+  static final class Delete extends NodeCommand {
     @Mixin private final StoreOption store = new StoreOption();
 
     @Parameters(paramLabel = "NAME", description = "The name of the backup.")
@@ -281,12 +258,8 @@ final class ClusterBackupCommand extends CommandGroup {
   @Command(
       name = "prune",
       description = "Deletes the oldest cluster backups.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal backup cluster prune --keep-last 7")
-  static final class Prune implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+  static final class Prune extends NodeCommand {
     @Mixin private final StoreOption store = new StoreOption();
 
     @Mixin private final BackupPruning pruning = new BackupPruning();

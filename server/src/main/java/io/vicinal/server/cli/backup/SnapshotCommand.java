@@ -9,9 +9,9 @@ import io.vicinal.protocol.snapshot.RestoreDocument;
 import io.vicinal.protocol.snapshot.SnapshotDocument;
 import io.vicinal.protocol.snapshot.SnapshotList;
 import io.vicinal.protocol.snapshot.SnapshotReference;
+import io.vicinal.server.cli.connection.NodeCommand;
 import io.vicinal.server.cli.connection.NodeTarget;
 import io.vicinal.server.cli.convention.CommandGroup;
-import io.vicinal.server.cli.convention.VersionProvider;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -29,10 +29,6 @@ import picocli.CommandLine.Parameters;
       "Creates, restores and exports snapshots of a running node's collections.",
       "For time travel, read COLLECTION@SNAPSHOT like a collection."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
-    synopsisSubcommandLabel = "COMMAND",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  vicinal snapshot create books@monday --keep-for P7D",
       "  vicinal snapshot list books",
@@ -78,13 +74,8 @@ public final class SnapshotCommand extends CommandGroup {
   @Command(
       name = "create",
       description = "Takes a consistent snapshot of a collection.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal snapshot create books@monday --keep-for P7D")
-  static final class Create implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
-
+  static final class Create extends NodeCommand {
     @Parameters(paramLabel = ADDRESS, description = "The collection and the snapshot's name.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String address;
@@ -115,13 +106,8 @@ public final class SnapshotCommand extends CommandGroup {
   @Command(
       name = "list",
       description = "Lists a collection's snapshots, oldest first.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal snapshot list books")
-  static final class ListAll implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
-
+  static final class ListAll extends NodeCommand {
     @Parameters(paramLabel = "COLLECTION", description = "The collection.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String collection;
@@ -137,13 +123,8 @@ public final class SnapshotCommand extends CommandGroup {
   @Command(
       name = "delete",
       description = "Deletes a snapshot; the collection keeps its records.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal snapshot delete books@monday")
-  static final class Delete implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
-
+  static final class Delete extends NodeCommand {
     @Parameters(paramLabel = ADDRESS, description = "The snapshot.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String address;
@@ -158,13 +139,8 @@ public final class SnapshotCommand extends CommandGroup {
   @Command(
       name = "verify",
       description = "Verifies the checksums of a snapshot.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal snapshot verify books@monday")
-  static final class Verify implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
-
+  static final class Verify extends NodeCommand {
     @Parameters(paramLabel = ADDRESS, description = "The snapshot.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String address;
@@ -185,12 +161,8 @@ public final class SnapshotCommand extends CommandGroup {
   @Command(
       name = "prune",
       description = "Deletes the oldest snapshots of a collection.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal snapshot prune books --keep-last 7 --prefix nightly-")
-  static final class Prune implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+  static final class Prune extends NodeCommand {
     @Mixin private final Retention retention = new Retention();
 
     @Parameters(paramLabel = "COLLECTION", description = "The collection.")
@@ -216,15 +188,12 @@ public final class SnapshotCommand extends CommandGroup {
   @Command(
       name = "restore",
       description = "Restores a snapshot as a collection.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
       footerHeading = "%nExamples:%n",
       footer = {
         "  vicinal snapshot restore books@monday --as books-of-monday",
         "  vicinal snapshot restore books@2026-12-07T08:00:00Z --as books --replace"
       })
-  static final class Restore implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+  static final class Restore extends NodeCommand {
     @Mixin private final ExpiryOption expiry = new ExpiryOption();
 
     @Parameters(

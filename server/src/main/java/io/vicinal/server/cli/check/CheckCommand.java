@@ -16,7 +16,7 @@ import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.server.cli.connection.NodeTarget;
 import io.vicinal.server.cli.convention.ExitCodes;
-import io.vicinal.server.cli.convention.VersionProvider;
+import io.vicinal.server.cli.convention.StandardCommand;
 import io.vicinal.server.config.LogFormat;
 import io.vicinal.server.config.LogLevel;
 import io.vicinal.server.config.NodeConfiguration;
@@ -33,10 +33,8 @@ import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Reads a data directory and says what is wrong with it. */
 @Command(
@@ -57,20 +55,14 @@ import picocli.CommandLine.Spec;
       "  3  The directory cannot be opened: it is in use, is missing, or is not Vicinal's.",
       "  4  Not everything could be checked. No damage was found in what was checked."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
     footerHeading = "%nExamples:%n",
     footer = {
       "  vicinal check /var/lib/vicinal",
       "  vicinal check --json /var/lib/vicinal > check.json",
       "  vicinal check --key file:/etc/vicinal/key /var/lib/vicinal"
     })
-public final class CheckCommand implements Callable<Integer> {
+public final class CheckCommand extends StandardCommand implements Callable<Integer> {
   private static final String REMEDY = "put the directory back from a copy";
-
-  @Spec
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-  private CommandSpec spec;
 
   @Parameters(paramLabel = "DIR", description = "The data directory.")
   @SuppressWarnings("NullAway.Init") // picocli refuses a command line without it

@@ -12,9 +12,9 @@ import io.vicinal.protocol.cluster.ReplicasDocument;
 import io.vicinal.protocol.cluster.SplitDocument;
 import io.vicinal.protocol.cluster.VersionsDocument;
 import io.vicinal.server.cli.connection.AnswerFormat;
+import io.vicinal.server.cli.connection.NodeCommand;
 import io.vicinal.server.cli.connection.NodeTarget;
 import io.vicinal.server.cli.convention.CommandGroup;
-import io.vicinal.server.cli.convention.VersionProvider;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,10 +29,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "cluster",
     description = "Shows a cluster's status, and manages its nodes, shards and replicas.",
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
-    synopsisSubcommandLabel = "COMMAND",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  vicinal cluster status --node http://127.0.0.1:8740",
       "  vicinal cluster move books 2 --from a --to d",
@@ -57,6 +53,13 @@ public final class ClusterCommand extends CommandGroup {
   static final String CLUSTER = "/v1/cluster";
   private static final String NODES = CLUSTER + "/nodes";
 
+  /** A command about one node. */
+  abstract static class OfNode extends NodeCommand {
+    @Parameters(paramLabel = "NODE", description = "The name of the node.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    String node;
+  }
+
   /** Shows nodes and logs. */
   @Command(
       name = "status",
@@ -69,15 +72,12 @@ public final class ClusterCommand extends CommandGroup {
         "The placement is omitted if every node holds every shard. Only the metadata leader is in"
             + " contact with all nodes."
       },
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
       footerHeading = "%nExamples:%n",
       footer = {
         "  vicinal cluster status",
         "  vicinal cluster status --json --node http://127.0.0.1:8750"
       })
-  static final class Status implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+  static final class Status extends NodeCommand {
     @Mixin private final AnswerFormat format = new AnswerFormat();
 
     @Override
@@ -94,15 +94,12 @@ public final class ClusterCommand extends CommandGroup {
         "Moves, adds or removes a replica of a shard, online.",
         "A new replica first copies the shard."
       },
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
       footerHeading = "%nExamples:%n",
       footer = {
         "  vicinal cluster move books 2 --from a --to d",
         "  vicinal cluster move books 2 --to e --wait"
       })
-  static final class Move implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+  static final class Move extends NodeCommand {
     @Mixin private final AnswerFormat format = new AnswerFormat();
     @Mixin private final MoveWait wait = new MoveWait();
 
@@ -137,12 +134,8 @@ public final class ClusterCommand extends CommandGroup {
         "Searches continue, and writes pause briefly. The new shards stay on the nodes of the old"
             + " shards until you run 'balance'. The command also works on a standalone node."
       },
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = {"  vicinal cluster split books 8"})
-  static final class Split implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+  static final class Split extends NodeCommand {
     @Mixin private final AnswerFormat format = new AnswerFormat();
 
     @Parameters(index = "0", paramLabel = "COLLECTION", description = "The collection.")
@@ -169,12 +162,8 @@ public final class ClusterCommand extends CommandGroup {
   @Command(
       name = "replicas",
       description = {"Changes the replication factor of a collection, online."},
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = {"  vicinal cluster replicas books 5 --wait"})
-  static final class Replicas implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+  static final class Replicas extends NodeCommand {
     @Mixin private final AnswerFormat format = new AnswerFormat();
     @Mixin private final MoveWait wait = new MoveWait();
 
@@ -206,12 +195,8 @@ public final class ClusterCommand extends CommandGroup {
         "Weighs shards by size, spreads replicas over zones, and evens out the leaders.",
         "Prints the number of moves."
       },
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = {"  vicinal cluster balance --wait"})
-  static final class Balance implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+  static final class Balance extends NodeCommand {
     @Mixin private final AnswerFormat format = new AnswerFormat();
     @Mixin private final MoveWait wait = new MoveWait();
 
@@ -229,18 +214,10 @@ public final class ClusterCommand extends CommandGroup {
         "Moves all shards off a node, and assigns no new shards to the node.",
         "Run this command before maintenance or removal. Prints the number of moves."
       },
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = {"  vicinal cluster drain a --wait"})
-  static final class Drain implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+  static final class Drain extends OfNode {
     @Mixin private final AnswerFormat format = new AnswerFormat();
     @Mixin private final MoveWait wait = new MoveWait();
-
-    @Parameters(paramLabel = "NODE", description = "The name of the node.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-    private String node;
 
     @Override
     public void run() {
@@ -255,17 +232,9 @@ public final class ClusterCommand extends CommandGroup {
       description = {
         "Lets a drained node hold shards again. Run 'balance' to move shards to the node."
       },
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = {"  vicinal cluster undrain a"})
-  static final class Undrain implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+  static final class Undrain extends OfNode {
     @Mixin private final AnswerFormat format = new AnswerFormat();
-
-    @Parameters(paramLabel = "NODE", description = "The name of the node.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-    private String node;
 
     @Override
     public void run() {
@@ -283,17 +252,10 @@ public final class ClusterCommand extends CommandGroup {
         "The node's replicas are kept however long the node is unavailable, and the node receives"
             + " no replacement replicas. Moves that have already begun continue."
       },
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
       footerHeading = "%nExamples:%n",
       footer = {"  vicinal cluster maintenance a", "  vicinal cluster maintenance a --end"})
-  static final class Maintenance implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+  static final class Maintenance extends OfNode {
     @Mixin private final AnswerFormat format = new AnswerFormat();
-
-    @Parameters(paramLabel = "NODE", description = "The name of the node.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-    private String node;
 
     @Option(names = "--end", description = "End the node's maintenance.")
     private boolean end;
@@ -319,12 +281,8 @@ public final class ClusterCommand extends CommandGroup {
             + " including the new node. The other nodes need no new configuration. Run 'balance' to"
             + " move shards to the new node."
       },
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = {"  vicinal cluster add d=db4:8742"})
-  static final class Add implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+  static final class Add extends NodeCommand {
     @Mixin private final AnswerFormat format = new AnswerFormat();
 
     @Parameters(paramLabel = "NAME=HOST:PORT", description = "The node's name, host and Raft port.")
@@ -351,17 +309,9 @@ public final class ClusterCommand extends CommandGroup {
         "Removes a drained node. Send this command to a different node.",
         "Then stop the removed node."
       },
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = {"  vicinal cluster remove a --node http://127.0.0.1:8750"})
-  static final class Remove implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+  static final class Remove extends OfNode {
     @Mixin private final AnswerFormat format = new AnswerFormat();
-
-    @Parameters(paramLabel = "NODE", description = "The name of the node.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-    private String node;
 
     @Override
     public void run() {
@@ -378,12 +328,8 @@ public final class ClusterCommand extends CommandGroup {
         "The node cannot return to its former release afterwards. A cluster raises its version by"
             + " itself, so there the command only fails while a node is not upgraded."
       },
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = {"  vicinal cluster finalize-upgrade"})
-  static final class FinalizeUpgrade implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+  static final class FinalizeUpgrade extends NodeCommand {
     @Mixin private final AnswerFormat format = new AnswerFormat();
 
     @Override

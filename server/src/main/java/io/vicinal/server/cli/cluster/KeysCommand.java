@@ -8,9 +8,9 @@ import io.vicinal.protocol.access.KeyRotation;
 import io.vicinal.protocol.access.KeyUpdate;
 import io.vicinal.protocol.access.NewKey;
 import io.vicinal.protocol.json.Durations;
+import io.vicinal.server.cli.connection.NodeCommand;
 import io.vicinal.server.cli.connection.NodeTarget;
 import io.vicinal.server.cli.convention.CommandGroup;
-import io.vicinal.server.cli.convention.VersionProvider;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,10 +29,6 @@ import picocli.CommandLine.Parameters;
       "The first key must have the role admin. Once it exists, every",
       "request needs a key."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
-    synopsisSubcommandLabel = "COMMAND",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  vicinal keys create operator --role admin",
       "  vicinal keys create loader --role write --collection 'books-*'",
@@ -49,9 +45,7 @@ public final class KeysCommand extends CommandGroup {
   private static final String KEYS = "/v1/keys";
 
   /** A command about one key. */
-  abstract static class OfKey implements Runnable {
-    @Mixin final NodeTarget target = new NodeTarget();
-
+  abstract static class OfKey extends NodeCommand {
     @Parameters(paramLabel = "NAME", description = "The name of the key.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     String name;
@@ -89,13 +83,8 @@ public final class KeysCommand extends CommandGroup {
   @Command(
       name = "list",
       description = "Lists the keys, oldest first: name, role, collections, creation time, limits.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal keys list")
-  static final class ListAll implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
-
+  static final class ListAll extends NodeCommand {
     @Override
     public void run() {
       target.print(
@@ -125,8 +114,6 @@ public final class KeysCommand extends CommandGroup {
   @Command(
       name = "create",
       description = "Creates a key and prints it once.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
       footerHeading = "%nExamples:%n",
       footer = {
         "  vicinal keys create operator --role admin",
@@ -174,8 +161,6 @@ public final class KeysCommand extends CommandGroup {
         "The old secret works until the overlap ends. The key keeps its role and rate limit, and"
             + " its lifetime starts again."
       },
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
       footerHeading = "%nExamples:%n",
       footer = {
         "  vicinal keys rotate loader --overlap PT1H",
@@ -203,8 +188,6 @@ public final class KeysCommand extends CommandGroup {
   @Command(
       name = "update",
       description = "Changes the expiry or the rate limit of a key. The key keeps its secret.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
       footerHeading = "%nExamples:%n",
       footer = {
         "  vicinal keys update shop --rate-limit 500",
@@ -226,12 +209,8 @@ public final class KeysCommand extends CommandGroup {
   @Command(
       name = "revoke",
       description = "Revokes a key, starting with the next request.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal keys revoke loader")
   static final class Revoke extends OfKey {
-
     @Override
     public void run() {
       target.client().delete(path(), KeyReference.class);

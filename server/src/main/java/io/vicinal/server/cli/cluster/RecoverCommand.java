@@ -4,7 +4,7 @@ import io.vicinal.api.Printable;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.recover.ClusterRecovery;
 import io.vicinal.core.remote.SegmentStore;
-import io.vicinal.server.cli.convention.VersionProvider;
+import io.vicinal.server.cli.convention.StandardCommand;
 import io.vicinal.server.config.CloudOptions;
 import io.vicinal.server.config.LogFormat;
 import io.vicinal.server.config.LogLevel;
@@ -20,9 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Makes a standalone data directory from the survivors of a cluster. */
 @Command(
@@ -34,19 +32,12 @@ import picocli.CommandLine.Spec;
       "Each shard is taken from the surviving node that has its most recent state. The command"
           + " prints which shards and writes may be missing. Without --yes, it does nothing else."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
     footerHeading = "%nExamples:%n",
     footer = {
       "  vicinal cluster recover --data /var/lib/vicinal --into /var/lib/recovered",
       "  vicinal cluster recover --data /mnt/a --data /mnt/b --into /mnt/new --yes"
     })
-final class RecoverCommand implements Runnable {
-
-  @Spec
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-  private CommandSpec spec;
-
+final class RecoverCommand extends StandardCommand implements Runnable {
   @Option(
       names = "--data",
       paramLabel = "DIR",

@@ -2,9 +2,8 @@ package io.vicinal.server.cli.cluster;
 
 import io.vicinal.protocol.cluster.ScrubDocument;
 import io.vicinal.server.cli.connection.AnswerFormat;
-import io.vicinal.server.cli.connection.NodeTarget;
+import io.vicinal.server.cli.connection.NodeCommand;
 import io.vicinal.server.cli.convention.SizeFormat;
-import io.vicinal.server.cli.convention.VersionProvider;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -15,12 +14,8 @@ import picocli.CommandLine.Mixin;
     name = "scrub",
     description =
         "Shows a node's damaged replicas, and the last pass of its background checksum scrub.",
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
-    footerHeading = "%nExample:%n",
     footer = "  vicinal cluster scrub --node http://127.0.0.1:8740")
-final class ScrubCommand implements Runnable {
-  @Mixin private final NodeTarget target = new NodeTarget();
+final class ScrubCommand extends NodeCommand {
   @Mixin private final AnswerFormat format = new AnswerFormat();
 
   @Override

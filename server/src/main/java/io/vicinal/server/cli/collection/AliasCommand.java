@@ -1,21 +1,17 @@
 package io.vicinal.server.cli.collection;
 
 import io.vicinal.protocol.collection.AliasDocument;
+import io.vicinal.server.cli.connection.NodeCommand;
 import io.vicinal.server.cli.connection.NodeTarget;
 import io.vicinal.server.cli.convention.CommandGroup;
-import io.vicinal.server.cli.convention.VersionProvider;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Gives the collections of a running node other names. */
 @Command(
     name = "alias",
     description = "Manages aliases, which switch clients between collections atomically.",
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
-    synopsisSubcommandLabel = "COMMAND",
     footerHeading = "%nExample:%n",
     footer = "  vicinal alias set books books-v2",
     subcommands = {AliasCommand.ListAll.class, AliasCommand.Assign.class, AliasCommand.Drop.class})
@@ -27,16 +23,8 @@ public final class AliasCommand extends CommandGroup {
   }
 
   /** Shows them. */
-  @Command(
-      name = "list",
-      description = "Lists the aliases.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
-      footer = "  vicinal alias list")
-  static final class ListAll implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
-
+  @Command(name = "list", description = "Lists the aliases.", footer = "  vicinal alias list")
+  static final class ListAll extends NodeCommand {
     @Override
     public void run() {
       target.print(
@@ -50,13 +38,8 @@ public final class AliasCommand extends CommandGroup {
   @Command(
       name = "set",
       description = "Creates an alias, or switches it to another collection.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal alias set books books-v2")
-  static final class Assign implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
-
+  static final class Assign extends NodeCommand {
     @Parameters(index = "0", paramLabel = "ALIAS", description = "The alias.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String alias;
@@ -83,13 +66,8 @@ public final class AliasCommand extends CommandGroup {
   @Command(
       name = "drop",
       description = "Drops an alias; its collection stays.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal alias drop books")
-  static final class Drop implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
-
+  static final class Drop extends NodeCommand {
     @Parameters(index = "0", paramLabel = "ALIAS", description = "The alias.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String alias;

@@ -13,16 +13,12 @@ import io.vicinal.protocol.collection.SchemaUpdate;
 import io.vicinal.protocol.json.TypeNames;
 import io.vicinal.server.cli.collection.ColumnFlags.Assignment;
 import io.vicinal.server.cli.connection.NodeClient;
-import io.vicinal.server.cli.connection.NodeTarget;
-import io.vicinal.server.cli.convention.VersionProvider;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** Changes the columns of a collection, all or none. */
 @Command(
@@ -32,20 +28,12 @@ import picocli.CommandLine.Parameters;
       "A PATH is a column, or a field of a struct as in author.name. Write a"
           + " name that has a dot or a colon in double quotes."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
     footerHeading = "%nExamples:%n",
     footer = {
       "  vicinal collections alter books --rename title:heading --widen year:int64",
       "  vicinal collections alter books --drop note --add author.born:int32 --yes"
     })
-final class AlterCommand implements Runnable {
-  @Mixin private final NodeTarget target = new NodeTarget();
-
-  @Parameters(paramLabel = "NAME", description = "The collection.")
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-  private String name;
-
+final class AlterCommand extends NamedCollectionCommand {
   @Option(names = "--drop", paramLabel = "PATH", description = "Drop a column and its values.")
   private List<String> drops = List.of();
 

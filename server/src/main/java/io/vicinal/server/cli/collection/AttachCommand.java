@@ -2,24 +2,17 @@ package io.vicinal.server.cli.collection;
 
 import io.vicinal.protocol.collection.AttachDocument;
 import io.vicinal.protocol.collection.CollectionDescription;
-import io.vicinal.server.cli.connection.NodeTarget;
-import io.vicinal.server.cli.convention.VersionProvider;
+import io.vicinal.server.cli.connection.NodeCommand;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Attaches an index directory. */
 @Command(
     name = "attach",
     description = "Serves an index directory that Spark has written, as a read-only collection.",
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
-    footerHeading = "%nExample:%n",
     footer = "  vicinal collections attach books s3://lake/indexes/books")
-final class AttachCommand implements Runnable {
-  @Mixin private final NodeTarget target = new NodeTarget();
-
+final class AttachCommand extends NodeCommand {
   @Parameters(index = "0", paramLabel = "NAME", description = "The new collection.")
   @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private String name;

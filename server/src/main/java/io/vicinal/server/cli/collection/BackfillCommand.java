@@ -9,7 +9,6 @@ import io.vicinal.protocol.cluster.JobDocument;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.server.cli.connection.NodeClient;
 import io.vicinal.server.cli.connection.NodeTarget;
-import io.vicinal.server.cli.convention.VersionProvider;
 import io.vicinal.server.cli.job.DetachOption;
 import io.vicinal.server.cli.job.JobWatch;
 import java.util.List;
@@ -25,17 +24,9 @@ import picocli.CommandLine.Parameters;
     description =
         "Embeds the stored texts that lack the vector of a field. If a backfill of the field is"
             + " running, waits for it.",
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
-    footerHeading = "%nExample:%n",
     footer = "  vicinal collections backfill books v2 --estimate")
-final class BackfillCommand implements Runnable {
-  @Mixin private final NodeTarget target = new NodeTarget();
+final class BackfillCommand extends NamedCollectionCommand {
   @Mixin private final DetachOption detach = new DetachOption();
-
-  @Parameters(index = "0", paramLabel = "NAME", description = "The collection.")
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-  private String name;
 
   @Parameters(index = "1", paramLabel = "FIELD", description = "A vector field with a source.")
   @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.

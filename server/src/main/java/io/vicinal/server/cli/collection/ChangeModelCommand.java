@@ -10,7 +10,6 @@ import io.vicinal.protocol.collection.ModelChangeRequest.Mode;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.server.cli.connection.NodeClient;
 import io.vicinal.server.cli.connection.NodeTarget;
-import io.vicinal.server.cli.convention.VersionProvider;
 import io.vicinal.server.cli.job.DetachOption;
 import io.vicinal.server.cli.job.JobWatch;
 import java.util.ArrayList;
@@ -28,17 +27,9 @@ import picocli.CommandLine.Parameters;
     description =
         "Changes the embedding model: adds a vector field, fills it, compares old and new results,"
             + " and switches searches by text. Repeat the command to continue a change.",
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
-    footerHeading = "%nExample:%n",
     footer = "  vicinal collections change-model books e5-small-v2 --min-overlap 0.3")
-final class ChangeModelCommand implements Runnable {
-  @Mixin private final NodeTarget target = new NodeTarget();
+final class ChangeModelCommand extends NamedCollectionCommand {
   @Mixin private final DetachOption detach = new DetachOption();
-
-  @Parameters(index = "0", paramLabel = "NAME", description = "The collection.")
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-  private String name;
 
   @Parameters(
       index = "1",

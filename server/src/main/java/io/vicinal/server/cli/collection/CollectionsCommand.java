@@ -18,17 +18,16 @@ import io.vicinal.protocol.collection.NewName;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.json.TypeNames;
 import io.vicinal.server.cli.connection.NodeClient;
+import io.vicinal.server.cli.connection.NodeCommand;
 import io.vicinal.server.cli.connection.NodeTarget;
 import io.vicinal.server.cli.convention.CommandGroup;
 import io.vicinal.server.cli.convention.ExitCodes;
-import io.vicinal.server.cli.convention.VersionProvider;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -36,10 +35,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "collections",
     description = "Lists, describes, creates, alters and drops collections of a running node.",
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
-    synopsisSubcommandLabel = "COMMAND",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  vicinal collections create books --vector summary:384:cosine --attribute title:string",
       "  vicinal collections list",
@@ -70,13 +65,8 @@ public final class CollectionsCommand extends CommandGroup {
   @Command(
       name = "list",
       description = "Lists the collections, one per line.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal collections list")
-  static final class ListAll implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
-
+  static final class ListAll extends NodeCommand {
     @Override
     public void run() {
       target.print(target.client().get(COLLECTIONS, CollectionList.class).collections());
@@ -87,17 +77,8 @@ public final class CollectionsCommand extends CommandGroup {
   @Command(
       name = "describe",
       description = "Prints a collection's schema and statistics as JSON.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal collections describe books")
-  static final class Describe implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
-
-    @Parameters(paramLabel = "NAME", description = "The collection.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-    private String name;
-
+  static final class Describe extends NamedCollectionCommand {
     @Option(names = "--table", description = "Print one line for each column instead of JSON.")
     private boolean table;
 
@@ -116,16 +97,11 @@ public final class CollectionsCommand extends CommandGroup {
   @Command(
       name = "create",
       description = "Creates an empty collection.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = {
         "  vicinal collections create books --vector summary:384:cosine \\",
         "      --attribute title:string --attribute year:int32"
       })
-  static final class Create implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
-
+  static final class Create extends NodeCommand {
     @Parameters(paramLabel = "NAME", description = "The new collection.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String name;
@@ -283,17 +259,8 @@ public final class CollectionsCommand extends CommandGroup {
       name = "rename",
       description =
           "Renames a collection. Aliases are updated to the new name, but API keys are not.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal collections rename books novels")
-  static final class Rename implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
-
-    @Parameters(index = "0", paramLabel = "NAME", description = "The collection.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-    private String name;
-
+  static final class Rename extends NamedCollectionCommand {
     @Parameters(
         index = "1",
         paramLabel = "NEW_NAME",
@@ -316,17 +283,8 @@ public final class CollectionsCommand extends CommandGroup {
       description =
           "Drops a collection. The drop is permanent unless data.drop-retention is set on the"
               + " node.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal collections drop books --yes")
-  static final class Drop implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
-
-    @Parameters(paramLabel = "NAME", description = "The collection.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-    private String name;
-
+  static final class Drop extends NamedCollectionCommand {
     @Option(names = "--yes", description = "Confirm the drop.")
     private boolean confirmed;
 

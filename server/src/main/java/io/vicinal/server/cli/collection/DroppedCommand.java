@@ -4,12 +4,11 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.collection.DroppedDocument;
+import io.vicinal.server.cli.connection.NodeCommand;
 import io.vicinal.server.cli.connection.NodeTarget;
 import io.vicinal.server.cli.convention.CommandGroup;
-import io.vicinal.server.cli.convention.VersionProvider;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -17,9 +16,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "dropped",
     description = "Lists and deletes the dropped collections that data.drop-retention keeps.",
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
-    synopsisSubcommandLabel = "COMMAND",
     footerHeading = "%nExample:%n",
     footer = "  vicinal collections dropped list",
     subcommands = {DroppedCommand.ListAll.class, DroppedCommand.Delete.class})
@@ -35,13 +31,8 @@ final class DroppedCommand extends CommandGroup {
       name = "list",
       description =
           "Lists the dropped and replaced collections, in the order in which they were dropped.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal collections dropped list")
-  static final class ListAll implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
-
+  static final class ListAll extends NodeCommand {
     @Override
     public void run() {
       DroppedDocument.Listing all = target.client().get(DROPPED, DroppedDocument.Listing.class);
@@ -62,13 +53,8 @@ final class DroppedCommand extends CommandGroup {
   @Command(
       name = "delete",
       description = "Permanently deletes a dropped collection now.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal collections dropped delete books --id 17 --yes")
-  static final class Delete implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
-
+  static final class Delete extends NodeCommand {
     @Parameters(
         paramLabel = "NAME",
         description = "The name that the collection had when it was dropped.")

@@ -5,13 +5,11 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.collection.CollectionDefinition;
 import io.vicinal.protocol.collection.FederationDocument;
 import io.vicinal.protocol.collection.FederationMemberDocument;
-import io.vicinal.server.cli.connection.NodeTarget;
-import io.vicinal.server.cli.convention.VersionProvider;
+import io.vicinal.server.cli.connection.NodeCommand;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -19,17 +17,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "federate",
     description = "Creates a read-only view over collections of other clusters.",
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
-    footerHeading = "%nExample:%n",
     footer = {
       "  vicinal collections federate books --member east/books \\",
       "      --member west/books:PT0.5S"
     })
-final class FederateCommand implements Runnable {
+final class FederateCommand extends NodeCommand {
   private static final Pattern MEMBER = Pattern.compile("([^/:]+)/([^/:]+)(?::(.+))?");
-
-  @Mixin private final NodeTarget target = new NodeTarget();
 
   @Parameters(paramLabel = "NAME", description = "The new collection.")
   @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.

@@ -3,12 +3,10 @@ package io.vicinal.server.cli.collection;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.collection.PromotionDocument;
-import io.vicinal.server.cli.connection.NodeTarget;
-import io.vicinal.server.cli.convention.VersionProvider;
+import io.vicinal.server.cli.connection.NodeCommand;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -18,13 +16,8 @@ import picocli.CommandLine.Parameters;
     description =
         "Makes a writable collection of the latest version that a lost cluster has left at"
             + " shared.location. This cluster becomes the owner of that whole location.",
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
-    footerHeading = "%nExample:%n",
     footer = "  vicinal collections promote books --yes")
-final class PromoteCommand implements Runnable {
-  @Mixin private final NodeTarget target = new NodeTarget();
-
+final class PromoteCommand extends NodeCommand {
   @Parameters(paramLabel = "NAME", description = "The collection's name in the lost cluster.")
   @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private String name;

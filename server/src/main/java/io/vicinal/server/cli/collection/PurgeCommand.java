@@ -6,14 +6,12 @@ import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.server.cli.connection.NodeClient;
 import io.vicinal.server.cli.connection.NodeTarget;
-import io.vicinal.server.cli.convention.VersionProvider;
 import io.vicinal.server.cli.job.DetachOption;
 import io.vicinal.server.cli.job.JobWatch;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
 
 /** Purges a collection, and says what may still hold its deleted values. */
 @Command(
@@ -21,17 +19,9 @@ import picocli.CommandLine.Parameters;
     description =
         "Erases deleted values, replaced values and dropped columns from the files of every"
             + " replica. Also lists the places that may still hold this data.",
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
-    footerHeading = "%nExample:%n",
     footer = "  vicinal collections purge books")
-final class PurgeCommand implements Runnable {
-  @Mixin private final NodeTarget target = new NodeTarget();
+final class PurgeCommand extends NamedCollectionCommand {
   @Mixin private final DetachOption detach = new DetachOption();
-
-  @Parameters(paramLabel = "NAME", description = "The collection.")
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-  private String name;
 
   @Override
   public void run() {

@@ -2,12 +2,10 @@ package io.vicinal.server.cli.collection;
 
 import io.vicinal.protocol.collection.CollectionDescription;
 import io.vicinal.protocol.collection.DroppedDocument;
-import io.vicinal.server.cli.connection.NodeTarget;
-import io.vicinal.server.cli.convention.VersionProvider;
+import io.vicinal.server.cli.connection.NodeCommand;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -17,16 +15,12 @@ import picocli.CommandLine.Parameters;
     description =
         "Restores a dropped or replaced collection with its snapshots, if data.drop-retention has"
             + " not yet passed.",
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
     footerHeading = "%nExamples:%n",
     footer = {
       "  vicinal collections undrop books",
       "  vicinal collections undrop books --id 17 --as books-before"
     })
-final class UndropCommand implements Runnable {
-  @Mixin private final NodeTarget target = new NodeTarget();
-
+final class UndropCommand extends NodeCommand {
   @Parameters(
       paramLabel = "NAME",
       description = "The name that the collection had when it was dropped.")

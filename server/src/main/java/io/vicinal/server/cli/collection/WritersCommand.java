@@ -7,23 +7,17 @@ import io.vicinal.protocol.transaction.WriterSelection;
 import io.vicinal.protocol.transaction.WritersDocument;
 import io.vicinal.server.cli.connection.NodeTarget;
 import io.vicinal.server.cli.convention.CommandGroup;
-import io.vicinal.server.cli.convention.VersionProvider;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** Lists and deletes the writers of a collection's transactions. */
 @Command(
     name = "writers",
     description = "Lists and deletes the writers whose positions a collection keeps.",
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
-    synopsisSubcommandLabel = "COMMAND",
     footerHeading = "%nExample:%n",
     footer = "  vicinal collections writers list books",
     subcommands = {WritersCommand.ListAll.class, WritersCommand.Delete.class})
@@ -52,17 +46,8 @@ final class WritersCommand extends CommandGroup {
   @Command(
       name = "list",
       description = "Lists the writers, each with its last transaction number and its epoch.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal collections writers list books")
-  static final class ListAll implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
-
-    @Parameters(paramLabel = "NAME", description = "The collection.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-    private String name;
-
+  static final class ListAll extends NamedCollectionCommand {
     @Override
     public void run() {
       target.print(fetch(target, name).stream().map(WritersCommand::line).toList());
@@ -75,17 +60,8 @@ final class WritersCommand extends CommandGroup {
       description =
           "Deletes writers, but not their records. A running writer fails, and a deleted id can"
               + " never be used again in the collection.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal collections writers delete books --prefix kafka:replay-1/ --yes")
-  static final class Delete implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
-
-    @Parameters(paramLabel = "NAME", description = "The collection.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-    private String name;
-
+  static final class Delete extends NamedCollectionCommand {
     @Option(
         names = "--writer",
         paramLabel = "ID",

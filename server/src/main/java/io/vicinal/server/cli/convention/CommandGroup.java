@@ -1,15 +1,11 @@
 package io.vicinal.server.cli.convention;
 
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** A command that has subcommands, and by itself only says which. */
-public abstract class CommandGroup implements Runnable {
-  @Spec
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-  private CommandSpec spec;
-
+@Command(synopsisSubcommandLabel = "COMMAND", footerHeading = "%nExamples:%n")
+public abstract class CommandGroup extends StandardCommand implements Runnable {
   @Override
   public final void run() {
     throw new ParameterException(

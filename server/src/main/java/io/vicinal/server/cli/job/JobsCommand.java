@@ -3,25 +3,20 @@ package io.vicinal.server.cli.job;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vicinal.protocol.cluster.JobDocument;
 import io.vicinal.server.cli.connection.NodeClient;
+import io.vicinal.server.cli.connection.NodeCommand;
 import io.vicinal.server.cli.connection.NodeTarget;
 import io.vicinal.server.cli.convention.CommandGroup;
 import io.vicinal.server.cli.convention.SizeFormat;
-import io.vicinal.server.cli.convention.VersionProvider;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Watches and cancels long work, at any node of its cluster. */
 @Command(
     name = "jobs",
     description = "Watches and cancels backups, restores and other long-running jobs.",
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
-    synopsisSubcommandLabel = "COMMAND",
-    footerHeading = "%nExamples:%n",
     footer = {"  vicinal jobs list", "  vicinal jobs cancel a-5f0c9e21d7b4"},
     subcommands = {
       JobsCommand.ListAll.class,
@@ -62,17 +57,19 @@ public final class JobsCommand extends CommandGroup {
     return String.join("  ", words).strip();
   }
 
+  /** A command about one job. */
+  abstract static class OfJob extends NodeCommand {
+    @Parameters(paramLabel = "ID", description = "The job.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    String id;
+  }
+
   /** Shows all. */
   @Command(
       name = "list",
       description = "Lists the running and recent jobs of all nodes, oldest first.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal jobs list")
-  static final class ListAll implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
-
+  static final class ListAll extends NodeCommand {
     @Override
     public void run() {
       JobDocument.Listing all = target.client().get(JOBS, JobDocument.Listing.class);
@@ -87,17 +84,8 @@ public final class JobsCommand extends CommandGroup {
   @Command(
       name = "show",
       description = "Prints a job as JSON, with its result or error.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal jobs show a-5f0c9e21d7b4")
-  static final class Show implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
-
-    @Parameters(paramLabel = "ID", description = "The job.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-    private String id;
-
+  static final class Show extends OfJob {
     @Override
     public void run() {
       target.print(List.of(target.client().get(path(id), JsonNode.class).toPrettyString()));
@@ -108,17 +96,8 @@ public final class JobsCommand extends CommandGroup {
   @Command(
       name = "watch",
       description = "Shows the progress of a job until it ends; fails unless the job succeeds.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal jobs watch a-5f0c9e21d7b4")
-  static final class Watch implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
-
-    @Parameters(paramLabel = "ID", description = "The job.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-    private String id;
-
+  static final class Watch extends OfJob {
     @Override
     public void run() {
       NodeClient client = target.client();
@@ -134,17 +113,8 @@ public final class JobsCommand extends CommandGroup {
       name = "cancel",
       description =
           "Cancels a job and waits until it ends. A job that is nearly done still succeeds.",
-      mixinStandardHelpOptions = true,
-      versionProvider = VersionProvider.class,
-      footerHeading = "%nExample:%n",
       footer = "  vicinal jobs cancel a-5f0c9e21d7b4")
-  static final class Cancel implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
-
-    @Parameters(paramLabel = "ID", description = "The job.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-    private String id;
-
+  static final class Cancel extends OfJob {
     @Override
     public void run() {
       NodeClient client = target.client();

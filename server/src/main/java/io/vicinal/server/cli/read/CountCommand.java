@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.vicinal.api.FacetRequest;
 import io.vicinal.protocol.CountDocument;
 import io.vicinal.protocol.FacetsDocument;
-import io.vicinal.server.cli.convention.VersionProvider;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -14,9 +13,6 @@ import picocli.CommandLine.Option;
 @Command(
     name = "count",
     description = "Counts records, in total or for each value of an attribute.",
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
-    footerHeading = "%nExample:%n",
     footer = "  vicinal count books --filter 'year > 1900' --by genre")
 public final class CountCommand extends ReadCommand {
   @Option(names = "--filter", paramLabel = "SQL", description = FILTER_HELP)
@@ -48,7 +44,7 @@ public final class CountCommand extends ReadCommand {
                 answer -> TextTable.ofFacet(answer.at("/facets/0")))
             .at("/facets/0");
     if (facet.path("distinct").asLong() > limit) {
-      target().warn("there are " + facet.path("distinct") + " values; raise --limit for more");
+      target.warn("there are " + facet.path("distinct") + " values; raise --limit for more");
     }
   }
 }

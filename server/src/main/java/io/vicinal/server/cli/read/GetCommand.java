@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.vicinal.protocol.ScanOptions;
 import io.vicinal.protocol.SortKey;
 import io.vicinal.protocol.records.IdsDocument;
-import io.vicinal.server.cli.convention.VersionProvider;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -21,9 +20,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "get",
     description = "Shows records by their ids, or a page of the records that match a filter.",
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
-    footerHeading = "%nExample:%n",
     footer = "  vicinal get books --filter 'year > 1900' --order-by year:desc")
 public final class GetCommand extends ReadCommand {
   private static final long DEFAULT_LIMIT = 20;
@@ -67,7 +63,7 @@ public final class GetCommand extends ReadCommand {
       showPage();
     } else if (filter != null || limit != null || cursor != null || !orderBy.isEmpty()) {
       throw new ParameterException(
-          target().commandLine(),
+          target.commandLine(),
           "ids beside --filter, --order-by, --limit or --cursor; expected either ids or those");
     } else {
       showRecords();
@@ -84,7 +80,7 @@ public final class GetCommand extends ReadCommand {
             cursor);
     JsonNode page = show("/scan", scan, this::records);
     if (page.has("next")) {
-      target().warn("for the next page, add --cursor " + page.path("next").asText());
+      target.warn("for the next page, add --cursor " + page.path("next").asText());
     }
   }
 
@@ -94,7 +90,7 @@ public final class GetCommand extends ReadCommand {
             ids.stream().<JsonNode>map(TextNode::valueOf).toList(), fields.projection());
     int found = show("/records/get", wanted, this::records).path("records").size();
     if (found < ids.size()) {
-      target().warn("found " + found + " of " + ids.size() + " ids");
+      target.warn("found " + found + " of " + ids.size() + " ids");
     }
   }
 
@@ -102,7 +98,7 @@ public final class GetCommand extends ReadCommand {
     String field = FieldsOption.unquote(text.replaceFirst("(?i):(asc|desc)$", ""));
     if (field.contains(":") && !schema().fieldNames().contains(field)) {
       throw new ParameterException(
-          target().commandLine(),
+          target.commandLine(),
           "--order-by is '%s'; expected FIELD, FIELD:asc or FIELD:desc, and found no field '%s'"
               .formatted(text, field));
     }

@@ -5,17 +5,16 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Projection;
 import io.vicinal.protocol.collection.CollectionDescription;
 import io.vicinal.server.cli.connection.AnswerFormat;
-import io.vicinal.server.cli.connection.NodeTarget;
+import io.vicinal.server.cli.connection.NodeCommand;
 import java.util.List;
 import java.util.function.Function;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** A command that posts one read of a collection, and prints the answer. */
-public abstract class ReadCommand implements Runnable {
+public abstract class ReadCommand extends NodeCommand {
   static final String FILTER_HELP = "A condition in SQL, as in \"year > 1900\".";
 
-  @Mixin private final NodeTarget target = new NodeTarget();
   @Mixin private final AnswerFormat format = new AnswerFormat();
 
   @Parameters(
@@ -42,9 +41,5 @@ public abstract class ReadCommand implements Runnable {
     CollectionDescription described =
         target.client().get(target.path(collection), CollectionDescription.class);
     return described.collection().toSpec().schema();
-  }
-
-  NodeTarget target() {
-    return target;
   }
 }

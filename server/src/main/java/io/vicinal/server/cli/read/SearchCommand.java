@@ -8,7 +8,6 @@ import io.vicinal.api.OffsetUnit;
 import io.vicinal.api.Rerank;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.json.Json;
-import io.vicinal.server.cli.convention.VersionProvider;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -19,9 +18,6 @@ import picocli.CommandLine.Option;
 @Command(
     name = "search",
     description = "Finds the records nearest to a text, a vector or a record.",
-    mixinStandardHelpOptions = true,
-    versionProvider = VersionProvider.class,
-    footerHeading = "%nExample:%n",
     footer = "  vicinal search books --text 'a desert planet' -k 5")
 public final class SearchCommand extends ReadCommand {
   @Mixin private final FieldsOption fields = new FieldsOption();
@@ -168,7 +164,7 @@ public final class SearchCommand extends ReadCommand {
   @Override
   public void run() {
     ObjectNode search =
-        target()
+        target
             .usage(this::queryKeys)
             .put("k", neighbors)
             .put("filter", filter)
