@@ -1,11 +1,15 @@
 package io.vicinal.cluster.replica;
 
 import io.vicinal.api.Snapshot;
+import io.vicinal.cluster.peer.SnapshotStep;
+import io.vicinal.cluster.peer.VersionStep;
+import io.vicinal.cluster.raft.Applied;
 import io.vicinal.cluster.shard.SnapshotAccess;
 import io.vicinal.core.engine.collection.CollectionEngine;
 import io.vicinal.core.io.StorageDirectory;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,8 +24,10 @@ public abstract sealed class LocalSnapshots implements SnapshotAccess
   private final String name;
   private final CollectionEngine engine;
   private final LocalShard shard;
+  final SnapshotRequests requests;
 
-  LocalSnapshots(LocalShard shard) {
+  LocalSnapshots(LocalShard shard, SnapshotRequests requests) {
+    this.requests = requests;
     this.shard = shard;
     this.name = shard.name();
     this.engine = shard.engine();
@@ -55,6 +61,26 @@ public abstract sealed class LocalSnapshots implements SnapshotAccess
       shard.catchUp();
     }
     engine.snapshots().copy(snapshot, target, inherited);
+  }
+
+  @Override
+  public boolean supportsSteps() {
+    return requests.supportsSteps();
+  }
+
+  @Override
+  public boolean keepsProperties() {
+    return requests.keepsProperties();
+  }
+
+  @Override
+  public CompletableFuture<Applied> step(SnapshotStep step) {
+    return requests.step(step);
+  }
+
+  @Override
+  public CompletableFuture<Applied> stepVersion(VersionStep step) {
+    return requests.stepVersion(step);
   }
 
   private boolean has(Snapshot wanted) {

@@ -13,7 +13,6 @@ import io.vicinal.cluster.leader.ReadBarrier;
 import io.vicinal.cluster.node.Futures;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.SnapshotStep;
-import io.vicinal.cluster.peer.VersionStep;
 import io.vicinal.cluster.raft.Applied;
 import io.vicinal.cluster.snapshot.SnapshotParticipant;
 import io.vicinal.core.engine.FutureValue;
@@ -123,11 +122,8 @@ final class ReplicatedShard extends LocalShard {
 
   /** They change through the log, so that all replicas have the same ones. */
   final class Snapshots extends LocalSnapshots {
-    private final SnapshotRequests requests;
-
     private Snapshots(SnapshotRequests requests) {
-      super(ReplicatedShard.this);
-      this.requests = requests;
+      super(ReplicatedShard.this, requests);
     }
 
     @Override
@@ -136,27 +132,12 @@ final class ReplicatedShard extends LocalShard {
     }
 
     @Override
-    public boolean supportsSteps() {
-      return requests.supportsSteps();
-    }
-
-    @Override
-    public boolean keepsProperties() {
-      return requests.keepsProperties();
-    }
-
-    @Override
-    public CompletableFuture<Applied> stepVersion(VersionStep step) {
-      return requests.stepVersion(step);
-    }
-
-    @Override
     public CompletableFuture<Applied> step(SnapshotStep step) {
       if (step.action() == SnapshotStep.Action.SEAL && !isLeader()) {
         // The caller waits for this replica, too.
         engine().checkpoint();
       }
-      return requests.step(step);
+      return super.step(step);
     }
 
     @Override

@@ -6,9 +6,6 @@ import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.leader.LeaderChannel;
 import io.vicinal.cluster.leader.StandaloneLeader;
-import io.vicinal.cluster.peer.SnapshotStep;
-import io.vicinal.cluster.peer.VersionStep;
-import io.vicinal.cluster.raft.Applied;
 import io.vicinal.cluster.snapshot.SnapshotParticipant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -78,36 +75,13 @@ final class StandaloneShard extends LocalShard {
 
   /** They change beside writes, which an entry in the log would keep waiting. */
   final class Snapshots extends LocalSnapshots {
-    private final SnapshotRequests requests;
-
     private Snapshots(SnapshotRequests requests) {
-      super(StandaloneShard.this);
-      this.requests = requests;
+      super(StandaloneShard.this, requests);
     }
 
     @Override
     public Snapshot create(Snapshot wanted) {
       return frozen().whileThawed(() -> engine().snapshots().create(wanted));
-    }
-
-    @Override
-    public boolean supportsSteps() {
-      return requests.supportsSteps();
-    }
-
-    @Override
-    public boolean keepsProperties() {
-      return requests.keepsProperties();
-    }
-
-    @Override
-    public CompletableFuture<Applied> stepVersion(VersionStep step) {
-      return requests.stepVersion(step);
-    }
-
-    @Override
-    public CompletableFuture<Applied> step(SnapshotStep step) {
-      return requests.step(step);
     }
 
     @Override
