@@ -1,5 +1,6 @@
 package io.vicinal.core;
 
+import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.memory.DecryptedRows;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
@@ -23,13 +24,28 @@ final class ScarceMemory {
     MemoryBudget budget = MemoryBudget.ofHeap(1L << 30);
     DecryptedRows rows = budget.blockCache().decryptedRows();
     rows.add(rows.room());
-    return options.withStorage(options.storage().withBudget(budget));
+    return withBudget(options, budget);
   }
 
   private static DatabaseOptions withoutRoomForIndexes(
       DatabaseOptions options, MemoryBudget budget) {
     // As if other collections had it, for as long as there is this budget.
     budget.charge(MemoryPart.SEALED, budget.limit(MemoryPart.SEALED));
-    return options.withStorage(options.storage().withBudget(budget));
+    return withBudget(options, budget);
+  }
+
+  /** The options with another budget, and the limits that they have. */
+  private static DatabaseOptions withBudget(DatabaseOptions options, MemoryBudget budget) {
+    StorageOptions storage = options.storage();
+    return options.withStorage(
+        new StorageOptions(
+            storage.maxGrowingRows(),
+            storage.maxGrowingBytes(),
+            storage.keptManifests(),
+            storage.mergeBytesPerSecond(),
+            storage.snapshotBytes(),
+            storage.filterBytes(),
+            storage.clock(),
+            budget));
   }
 }

@@ -44,26 +44,6 @@ public record StorageOptions(
     require(filterBytes >= 0, "filterBytes", filterBytes, "0 or more");
   }
 
-  /** Options within the budget that the databases of this process share. */
-  public StorageOptions(
-      long maxGrowingRows,
-      long maxGrowingBytes,
-      int keptManifests,
-      long mergeBytesPerSecond,
-      long snapshotBytes,
-      long filterBytes,
-      TimeSource clock) {
-    this(
-        maxGrowingRows,
-        maxGrowingBytes,
-        keptManifests,
-        mergeBytesPerSecond,
-        snapshotBytes,
-        filterBytes,
-        clock,
-        MemoryBudget.shared());
-  }
-
   /**
    * 250,000 rows or 1 GiB in a growing segment, two manifests, merges written at 64 MiB a second.
    * Of the budget's share for caches, snapshots get half and at most 512 MiB, filters a quarter and
@@ -84,19 +64,6 @@ public record StorageOptions(
         Math.min(64L << 20, caches / 4),
         TimeSource.SYSTEM,
         budget);
-  }
-
-  /** These options with another budget, and the limits that they have. */
-  public StorageOptions withBudget(MemoryBudget other) {
-    return new StorageOptions(
-        maxGrowingRows,
-        maxGrowingBytes,
-        keptManifests,
-        mergeBytesPerSecond,
-        snapshotBytes,
-        filterBytes,
-        clock,
-        other);
   }
 
   /** These options with other limits of what is in memory. */

@@ -4,7 +4,6 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.FieldStatistics;
 import io.vicinal.api.HnswParameters;
 import io.vicinal.api.IndexMemory;
-import io.vicinal.api.Metric;
 import io.vicinal.api.Quantization;
 import io.vicinal.api.SearchEffort;
 import io.vicinal.api.VectorField;
@@ -165,11 +164,6 @@ public final class HnswIndex implements VectorIndex, IndexView {
     complete.codes = coded == null ? null : coded.trimmed(size());
     complete.calibrator.learn(calibrator.calibration());
     return complete;
-  }
-
-  /** The metric. */
-  public Metric metric() {
-    return vectors.metric().metric();
   }
 
   /** Components of a vector. */

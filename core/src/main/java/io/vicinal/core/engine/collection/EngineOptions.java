@@ -4,7 +4,6 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.engine.ExpiryClock;
 import io.vicinal.core.engine.StorageOptions;
-import io.vicinal.core.engine.TimeSource;
 import io.vicinal.core.engine.search.FilterCache;
 import io.vicinal.core.engine.snapshot.SnapshotCache;
 import io.vicinal.core.io.WritePace;
@@ -88,35 +87,6 @@ public record EngineOptions(
     return of(StorageOptions.DEFAULT.withMergePace(Long.MAX_VALUE), 1, caller, caller, caller);
   }
 
-  /** These options with other thresholds for the growing segment. */
-  public EngineOptions withGrowingLimits(long rows, long bytes) {
-    return with(storage.withGrowingLimits(rows, bytes), mergePace, snapshotCache);
-  }
-
-  /** These options with another pace of merges. */
-  public EngineOptions withMergePace(WritePace other) {
-    return with(storage, other, snapshotCache);
-  }
-
-  /** These options with other memory for snapshots. */
-  public EngineOptions withSnapshotMemory(SnapshotCache other) {
-    return with(storage, mergePace, other);
-  }
-
-  /** These options with another clock. */
-  public EngineOptions withClock(TimeSource other) {
-    return new EngineOptions(
-        storage.withClock(other),
-        buildThreads,
-        executors,
-        mergePace,
-        snapshotCache,
-        filterCache,
-        new ExpiryClock(other),
-        keepsExpired,
-        segmentVersions);
-  }
-
   /**
    * These options for replicas of one log: snapshots are deleted by its entries alone, since the
    * replicas have clocks of their own.
@@ -156,18 +126,5 @@ public record EngineOptions(
   /** By which snapshots are deleted whose time is over. */
   InstantSource deletionClock() {
     return keepsExpired ? InstantSource.fixed(Instant.MIN) : expiryClock;
-  }
-
-  private EngineOptions with(StorageOptions limits, WritePace pace, SnapshotCache snapshots) {
-    return new EngineOptions(
-        limits,
-        buildThreads,
-        executors,
-        pace,
-        snapshots,
-        filterCache,
-        expiryClock,
-        keepsExpired,
-        segmentVersions);
   }
 }

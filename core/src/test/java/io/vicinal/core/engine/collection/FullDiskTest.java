@@ -34,8 +34,7 @@ class FullDiskTest {
   @Test
   void entriesAreRefusedBeforeMemoryIsExhaustedAndTakenAgainWhenThereIsRoom() {
     FaultyDirectory directory = FaultyDirectory.create();
-    EngineOptions options =
-        EngineOptions.singleThreaded().withGrowingLimits(SEALED_AT, Long.MAX_VALUE);
+    EngineOptions options = TestEngineOptions.growingTo(SEALED_AT, Long.MAX_VALUE);
     try (BufferAllocator allocator = new RootAllocator();
         CollectionEngine engine =
             CollectionEngine.open(directory, SchemaHistory.of(SCHEMA), options, allocator)) {

@@ -16,6 +16,7 @@ import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.engine.collection.CollectionEngine;
 import io.vicinal.core.engine.collection.EngineFixture;
 import io.vicinal.core.engine.collection.EngineOptions;
+import io.vicinal.core.engine.collection.TestEngineOptions;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.FaultyDirectory.Operation;
 import io.vicinal.core.io.FaultyDirectory.Unsynced;
@@ -160,8 +161,7 @@ class EngineSeamsTest {
   @Test
   void sealsNothingByItselfWhenItsLimitsAreTheLargest() {
     FaultyDirectory disk = FaultyDirectory.create();
-    EngineOptions unlimited =
-        EngineOptions.singleThreaded().withGrowingLimits(Long.MAX_VALUE, Long.MAX_VALUE);
+    EngineOptions unlimited = TestEngineOptions.growingTo(Long.MAX_VALUE, Long.MAX_VALUE);
     try (CollectionEngine engine =
         CollectionEngine.open(disk, SchemaHistory.of(SCHEMA), unlimited, allocator)) {
       SplittableRandom random = new SplittableRandom(1);
@@ -181,8 +181,12 @@ class EngineSeamsTest {
     List<Runnable> seals = new ArrayList<>();
     List<Runnable> merges = new ArrayList<>();
     EngineOptions options =
-        EngineOptions.of(StorageOptions.DEFAULT, 1, Runnable::run, seals::add, merges::add)
-            .withGrowingLimits(1, 1L << 20);
+        EngineOptions.of(
+            StorageOptions.DEFAULT.withGrowingLimits(1, 1L << 20),
+            1,
+            Runnable::run,
+            seals::add,
+            merges::add);
     try (CollectionEngine engine =
         CollectionEngine.open(disk, SchemaHistory.of(SCHEMA), options, allocator)) {
       SplittableRandom random = new SplittableRandom(1);

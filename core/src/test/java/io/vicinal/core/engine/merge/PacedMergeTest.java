@@ -13,6 +13,7 @@ import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.engine.collection.CollectionEngine;
 import io.vicinal.core.engine.collection.EngineFixture;
 import io.vicinal.core.engine.collection.EngineOptions;
+import io.vicinal.core.engine.collection.TestEngineOptions;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.SteppedTime;
 import io.vicinal.core.io.WritePace;
@@ -81,8 +82,9 @@ class PacedMergeTest {
 
   private CollectionEngine open(WritePace pace) {
     EngineOptions options =
-        EngineOptions.of(StorageOptions.DEFAULT, 1, Runnable::run, Runnable::run, task -> {})
-            .withMergePace(pace);
+        TestEngineOptions.with(
+            EngineOptions.of(StorageOptions.DEFAULT, 1, Runnable::run, Runnable::run, task -> {}),
+            pace);
     return CollectionEngine.open(directory, SchemaHistory.of(SCHEMA), options, allocator);
   }
 

@@ -15,6 +15,7 @@ import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.engine.collection.CollectionEngine;
 import io.vicinal.core.engine.collection.EngineFixture;
 import io.vicinal.core.engine.collection.EngineOptions;
+import io.vicinal.core.engine.collection.TestEngineOptions;
 import io.vicinal.core.io.FaultyDirectory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -150,9 +151,14 @@ class SnapshotCacheTest {
 
   private CollectionEngine open(SnapshotCache memory) {
     EngineOptions options =
-        EngineOptions.of(StorageOptions.DEFAULT, 1, Runnable::run, Runnable::run, task -> {})
-            .withSnapshotMemory(memory)
-            .withClock(clock);
+        TestEngineOptions.with(
+            EngineOptions.of(
+                StorageOptions.DEFAULT.withClock(clock),
+                1,
+                Runnable::run,
+                Runnable::run,
+                task -> {}),
+            memory);
     CollectionEngine engine =
         CollectionEngine.open(
             FaultyDirectory.create(), SchemaHistory.of(SCHEMA), options, allocator);

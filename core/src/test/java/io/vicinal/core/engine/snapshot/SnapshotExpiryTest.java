@@ -10,7 +10,7 @@ import io.vicinal.core.engine.ExpiryClock;
 import io.vicinal.core.engine.SettableClock;
 import io.vicinal.core.engine.collection.CollectionEngine;
 import io.vicinal.core.engine.collection.EngineFixture;
-import io.vicinal.core.engine.collection.EngineOptions;
+import io.vicinal.core.engine.collection.TestEngineOptions;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.FaultyDirectory.Operation;
 import java.time.Duration;
@@ -31,10 +31,7 @@ class SnapshotExpiryTest {
   private final BufferAllocator allocator = new RootAllocator();
   private final CollectionEngine engine =
       CollectionEngine.open(
-          directory,
-          SchemaHistory.of(SCHEMA),
-          EngineOptions.singleThreaded().withClock(clock),
-          allocator);
+          directory, SchemaHistory.of(SCHEMA), TestEngineOptions.by(clock), allocator);
 
   /** Fails when memory was left behind. */
   @AfterEach
