@@ -16,6 +16,7 @@ import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.node.ShardedOptions;
+import io.vicinal.cluster.node.TestShardedOptions;
 import io.vicinal.cluster.raft.ratis.RatisOptions;
 import io.vicinal.core.engine.write.EntryBatch;
 import io.vicinal.testkit.Sample;
@@ -40,7 +41,9 @@ class ClusterIT {
   ClusterIT(@TempDir Path folder) {
     // Logs that are soon too long to be kept for a node that is away.
     RatisOptions log = new RatisOptions(64 << 10, 64 << 10, 200_000);
-    cluster = new TestCluster(folder, ShardedOptions.DEFAULT.withThreads(1, 1).withLog(log));
+    cluster =
+        new TestCluster(
+            folder, TestShardedOptions.withLog(ShardedOptions.DEFAULT.withThreads(1, 1), log));
   }
 
   @AfterEach

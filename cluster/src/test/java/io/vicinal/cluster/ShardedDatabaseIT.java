@@ -16,6 +16,7 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.cluster.node.ShardedOptions;
+import io.vicinal.cluster.node.TestShardedOptions;
 import io.vicinal.cluster.raft.ratis.RatisOptions;
 import io.vicinal.cluster.replica.HighWaterMark;
 import io.vicinal.core.io.FileSystemDirectory;
@@ -182,7 +183,8 @@ class ShardedDatabaseIT {
   @Test
   @Tag("slow") // ShardedDatabaseTest also cuts a large write into entries, and opens it again.
   void writesMoreThanAnEntryHoldsInOneStep(@TempDir Path path) {
-    ShardedOptions options = OPTIONS.withLog(new RatisOptions(64 << 10, 64 << 10));
+    ShardedOptions options =
+        TestShardedOptions.withLog(OPTIONS, new RatisOptions(64 << 10, 64 << 10));
     try (ShardedDatabase database = ShardedDatabase.open(path, options)) {
       ShardedCollection points = database.createCollection(Points.spec(1));
       assertThat(points.upsert(Points.points(0, 20_000)).upserted()).isEqualTo(20_000);
@@ -200,7 +202,8 @@ class ShardedDatabaseIT {
   @Test
   @Tag("slow") // recoversWhatWasAcknowledgedWhenItIsOpenedAgain also opens its shards again.
   void opensManyShards(@TempDir Path path) {
-    ShardedOptions options = OPTIONS.withLog(new RatisOptions(256 << 10, 1 << 20));
+    ShardedOptions options =
+        TestShardedOptions.withLog(OPTIONS, new RatisOptions(256 << 10, 1 << 20));
     try (ShardedDatabase database = ShardedDatabase.open(path, options)) {
       database.createCollection(Points.spec(64)).upsert(Points.points(0, 1000));
       assertThat(database.status().logs()).hasSize(65);

@@ -21,6 +21,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.internal.rules.ChunkDigest;
 import io.vicinal.cluster.node.ShardedOptions;
+import io.vicinal.cluster.node.TestShardedOptions;
 import io.vicinal.cluster.raft.SimulatedReplicatedLogs;
 import io.vicinal.cluster.raft.ratis.RatisOptions;
 import io.vicinal.core.backup.Backup;
@@ -164,7 +165,8 @@ class ShardedDatabaseTest {
   @Test
   void cutsLargeWritesIntoEncryptedEntries(@TempDir Path path) {
     ShardedOptions encrypted =
-        OPTIONS.withLog(new RatisOptions(64 << 10, 1 << 20)).withEncryption(TestKeys.under(1));
+        TestShardedOptions.withLog(OPTIONS, new RatisOptions(64 << 10, 1 << 20))
+            .withEncryption(TestKeys.under(1));
     for (int opening = 0; opening < 2; opening++) {
       try (ShardedDatabase database = ShardedDatabase.open(path, encrypted)) {
         if (opening == 0) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.cluster.node.ShardedOptions;
+import io.vicinal.cluster.node.TestShardedOptions;
 import io.vicinal.testkit.KilledProcess;
 import io.vicinal.testkit.Sample;
 import java.io.PrintStream;
@@ -28,9 +29,10 @@ class ShardedKillIT {
   private static final int IDS = 50;
 
   private static final ShardedOptions OPTIONS =
-      ShardedOptions.DEFAULT
-          .withGrowingLimits(100, 1L << 20)
-          .withReplayLimits(20_000, Duration.ofSeconds(5))
+      TestShardedOptions.withReplayLimits(
+              ShardedOptions.DEFAULT.withGrowingLimits(100, 1L << 20),
+              20_000,
+              Duration.ofSeconds(5))
           .withThreads(1, 1);
 
   @Test

@@ -33,25 +33,6 @@ public record Membership(
   /** A node without others. */
   public static final Membership ALONE = new Membership("", "", List.of(), 0, "", Optional.empty());
 
-  /** Nodes of which each has every shard. */
-  public Membership(
-      String cluster,
-      String node,
-      List<LogMember> members,
-      Optional<ReloadingCredentials> credentials) {
-    this(cluster, node, members, 0, "", credentials);
-  }
-
-  /** A node without a zone. */
-  public Membership(
-      String cluster,
-      String node,
-      List<LogMember> members,
-      int replicas,
-      Optional<ReloadingCredentials> credentials) {
-    this(cluster, node, members, replicas, "", credentials);
-  }
-
   /** A node that listens where the others call it. */
   public Membership(
       String cluster,

@@ -80,19 +80,6 @@ public record ShardedOptions(
     return storage.budget();
   }
 
-  /** These options with other logs. */
-  public ShardedOptions withLog(RatisOptions other) {
-    return new ShardedOptions(
-        other,
-        storage,
-        replay,
-        maxWriteBytes,
-        buildThreads,
-        searchThreads,
-        encryption,
-        searchCacheBytes);
-  }
-
   /** These options with other limits of shards. */
   public ShardedOptions withStorage(StorageOptions other) {
     return new ShardedOptions(
@@ -129,19 +116,6 @@ public record ShardedOptions(
   /** These options with another clock. */
   public ShardedOptions withClock(TimeSource other) {
     return withStorage(storage.withClock(other));
-  }
-
-  /** These options with other limits of what a restart has to replay. */
-  public ShardedOptions withReplayLimits(long bytes, Duration age) {
-    return new ShardedOptions(
-        log,
-        storage,
-        new ReplayLimits(bytes, age),
-        maxWriteBytes,
-        buildThreads,
-        searchThreads,
-        encryption,
-        searchCacheBytes);
   }
 
   /** These options with other numbers of threads. */

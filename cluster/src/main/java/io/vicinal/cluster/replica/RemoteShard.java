@@ -100,11 +100,6 @@ public final class RemoteShard implements ShardAccess {
             place, reads, new SnapshotRequests(home.group(), leader), peers, this::requireOpen);
   }
 
-  /** The nodes that are asked for it. */
-  public List<String> nodes() {
-    return nodes;
-  }
-
   /** Whether these nodes are asked for it. */
   public boolean isOn(List<String> others) {
     return nodes.equals(others);

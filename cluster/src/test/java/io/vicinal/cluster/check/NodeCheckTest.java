@@ -374,7 +374,7 @@ class NodeCheckTest {
     Files.writeString(path.resolve("node.json"), "{");
     List<LogMember> members =
         List.of(new LogMember("a", "127.0.0.1", 1), new LogMember("b", "127.0.0.1", 2));
-    Membership membership = new Membership("shop", "a", members, Optional.empty());
+    Membership membership = new Membership("shop", "a", members, 0, "", Optional.empty());
 
     // The node reads the file before it listens or connects.
     assertThatThrownBy(

@@ -14,6 +14,7 @@ import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.TestCluster;
 import io.vicinal.cluster.node.ShardedOptions;
+import io.vicinal.cluster.node.TestShardedOptions;
 import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.raft.ratis.RatisOptions;
 import io.vicinal.cluster.replica.LocalShard;
@@ -44,7 +45,11 @@ class ShardMoveIT {
     // Logs that are soon too long to be kept as a whole.
     RatisOptions log = new RatisOptions(64 << 10, 64 << 10, 200_000);
     cluster =
-        new TestCluster(folder, ShardedOptions.DEFAULT.withThreads(1, 1).withLog(log), 3, NODES);
+        new TestCluster(
+            folder,
+            TestShardedOptions.withLog(ShardedOptions.DEFAULT.withThreads(1, 1), log),
+            3,
+            NODES);
   }
 
   @AfterEach

@@ -9,6 +9,7 @@ import io.vicinal.arrow.BatchMessages;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.Points;
 import io.vicinal.cluster.node.ShardedOptions;
+import io.vicinal.cluster.node.TestShardedOptions;
 import io.vicinal.cluster.raft.SimulatedReplicatedLog;
 import io.vicinal.cluster.raft.SimulatedReplicatedLogs;
 import io.vicinal.cluster.raft.entry.EntryType;
@@ -52,7 +53,7 @@ class LogMaintenanceTest {
           engine,
           log,
           machine::appliedBytes,
-          ShardedOptions.DEFAULT.withReplayLimits(MAX_BYTES, MAX_AGE),
+          TestShardedOptions.withReplayLimits(ShardedOptions.DEFAULT, MAX_BYTES, MAX_AGE),
           0);
 
   @AfterEach
@@ -99,7 +100,8 @@ class LogMaintenanceTest {
   /** They were taken for sealed, and a large write stayed in the log until it was old. */
   @Test
   void countsTheBytesOfAnEntryThatWasBeingAppliedDuringARun() {
-    ShardedOptions options = ShardedOptions.DEFAULT.withReplayLimits(MAX_BYTES, MAX_AGE);
+    ShardedOptions options =
+        TestShardedOptions.withReplayLimits(ShardedOptions.DEFAULT, MAX_BYTES, MAX_AGE);
     LogMaintenance early =
         new LogMaintenance("points", engine, log, () -> MAX_BYTES + 1, options, 0);
     early.run(1);

@@ -10,6 +10,7 @@ import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.TestCluster;
 import io.vicinal.cluster.node.ShardedOptions;
+import io.vicinal.cluster.node.TestShardedOptions;
 import io.vicinal.cluster.raft.ForwardingLog;
 import io.vicinal.cluster.raft.ForwardingLogs;
 import io.vicinal.cluster.raft.LogGroup;
@@ -41,7 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real logs in small files, of which none is kept for a member that lags. */
 class LogTrimmingIT {
   private static final ShardedOptions SMALL =
-      ShardedOptions.DEFAULT.withThreads(1, 1).withLog(new RatisOptions(64 << 10, 64 << 10, 0));
+      TestShardedOptions.withLog(
+          ShardedOptions.DEFAULT.withThreads(1, 1), new RatisOptions(64 << 10, 64 << 10, 0));
   private static final Duration NEVER = Duration.ofDays(1);
 
   private final Path folder;
@@ -53,12 +55,13 @@ class LogTrimmingIT {
 
   @Test
   void aShardDeletesFilesOfItsLogForTheirBytes() {
-    assertTrimsAShard(SMALL.withReplayLimits(1000, NEVER));
+    assertTrimsAShard(TestShardedOptions.withReplayLimits(SMALL, 1000, NEVER));
   }
 
   @Test
   void aShardDeletesFilesOfItsLogForTheirAge() {
-    assertTrimsAShard(SMALL.withReplayLimits(Long.MAX_VALUE, Duration.ofMillis(1)));
+    assertTrimsAShard(
+        TestShardedOptions.withReplayLimits(SMALL, Long.MAX_VALUE, Duration.ofMillis(1)));
   }
 
   private void assertTrimsAShard(ShardedOptions options) {
@@ -74,7 +77,8 @@ class LogTrimmingIT {
   @Tag("slow") // MetadataTrimmingTest trims that log, and CatalogTransferTest copies the catalog.
   void nodesThatLackTrimmedMetadataCopyTheCatalogAndFollowIt() {
     ShardedOptions options =
-        SMALL.withReplayLimits(64 << 10, NEVER).withEncryption(TestKeys.under(1));
+        TestShardedOptions.withReplayLimits(SMALL, 64 << 10, NEVER)
+            .withEncryption(TestKeys.under(1));
     try (TestCluster cluster =
         new TestCluster(folder, options, 0, List.of("a", "b", "c"), this::detachable)) {
       lagsWhileItRuns(cluster);

@@ -58,7 +58,7 @@ class ShardReadinessTest {
             ShardMode.REPLICATED,
             new ShardContext.NodeDisk(disk, new DiskGuard(disk, "a", () -> 0, () -> 0)),
             ShardedOptions.DEFAULT,
-            new Membership("test", "a", members, Optional.empty()),
+            new Membership("test", "a", members, 0, "", Optional.empty()),
             memory,
             DatabaseThreads.none(),
             () -> Feature.NEWEST_VERSION);

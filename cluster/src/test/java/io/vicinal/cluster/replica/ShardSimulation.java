@@ -165,7 +165,7 @@ final class ShardSimulation implements AutoCloseable {
     List<LogMember> members = NODES.stream().map(name -> new LogMember(name, "host", 1)).toList();
     for (SimulatedMember log : group.members()) {
       String name = NODES.get(nodes.size());
-      Membership membership = new Membership("simulation", name, members, Optional.empty());
+      Membership membership = new Membership("simulation", name, members, 0, "", Optional.empty());
       nodes.add(new SimulatedNode(schema, store, log, membership, storage, memory));
     }
   }

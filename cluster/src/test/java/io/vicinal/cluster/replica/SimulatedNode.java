@@ -9,6 +9,7 @@ import io.vicinal.cluster.disk.DiskGuard;
 import io.vicinal.cluster.membership.ClusterNodes;
 import io.vicinal.cluster.membership.Membership;
 import io.vicinal.cluster.node.ShardedOptions;
+import io.vicinal.cluster.node.TestShardedOptions;
 import io.vicinal.cluster.peer.OfferedState.Part;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.placement.Placement;
@@ -50,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedNode {
   private static final ShardedOptions OPTIONS =
-      ShardedOptions.DEFAULT.withReplayLimits(20_000, Duration.ofMinutes(10));
+      TestShardedOptions.withReplayLimits(ShardedOptions.DEFAULT, 20_000, Duration.ofMinutes(10));
   private static final String DISK_FAILURE = "Input/output error";
 
   private final CatalogEntry collection;

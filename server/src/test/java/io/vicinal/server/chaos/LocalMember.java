@@ -67,7 +67,7 @@ final class LocalMember implements Member {
                         network.ports(node).log()))
             .toList();
     Membership membership =
-        new Membership("chaos", toString(), members, REPLICAS, Optional.empty());
+        new Membership("chaos", toString(), members, REPLICAS, "", Optional.empty());
     return ShardedDatabase.open(data(), ShardedOptions.DEFAULT, membership, new RootAllocator());
   }
 
