@@ -148,7 +148,13 @@ final class SilentNode implements AutoCloseable {
           action.getType().equals(Actions.LIST_COLLECTIONS)
               ? new CollectionList(List.of(spec.name()))
               : new CollectionDescription(
-                  CollectionDocument.of(spec), new CollectionStatistics(0, 0, 0, 0, 0, Map.of()));
+                  CollectionDocument.of(spec),
+                  new CollectionStatistics(0, 0, 0, 0, 0, Map.of()),
+                  null,
+                  null,
+                  null,
+                  null,
+                  null);
       answer.onNext(new Result(Json.write(document)));
       answer.onCompleted();
     }

@@ -52,12 +52,6 @@ public record KeywordOptions(
     MatchQuery unused = new MatchKeys(operator, prefix, fuzzy, null).query("");
   }
 
-  /** Options that match whole words, as they are spelled. */
-  public KeywordOptions(
-      @Nullable String field, @Nullable Operator operator, @Nullable FusionOptions hybrid) {
-    this(field, operator, null, null, hybrid);
-  }
-
   /** These options for the text field of that name. */
   public KeywordOptions in(String textField) {
     return new KeywordOptions(textField, operator, prefix, fuzzy, hybrid);

@@ -35,11 +35,6 @@ public record NewKey(
     }
   }
 
-  /** A key without limits. */
-  public NewKey(String name, String role, @Nullable List<String> collections) {
-    this(name, role, collections, null, null);
-  }
-
   /** The collections, all where the document names none. */
   public List<String> patterns() {
     List<String> named = collections;

@@ -30,12 +30,6 @@ public record ClusterBackupDocument(
     keys = Required.elements(keys, "keys");
   }
 
-  /** One that lacks nothing. */
-  public ClusterBackupDocument(
-      String name, String createdAt, List<String> collections, List<String> keys) {
-    this(name, createdAt, collections, keys, null);
-  }
-
   /** Names one: {@code {"name": "monday"}}. */
   public record Reference(String name) {
     /** Refuses a document without the name. */

@@ -84,17 +84,6 @@ public record ClusterDocument(
       @Nullable String zone,
       @Nullable Boolean maintenance) {
 
-    /** A node that is not under maintenance. */
-    public MemberDocument(
-        String name,
-        String address,
-        boolean self,
-        @Nullable Long heardSecondsAgo,
-        @Nullable Boolean drained,
-        @Nullable String zone) {
-      this(name, address, self, heardSecondsAgo, drained, zone, null);
-    }
-
     /** Refuses a document that lacks something. */
     public MemberDocument {
       name = Required.present(name, "name");

@@ -33,11 +33,6 @@ public record CollectionDescription(
     statistics = Required.present(statistics, "statistics");
   }
 
-  /** Of a collection that is no federation. */
-  public CollectionDescription(CollectionDocument collection, CollectionStatistics statistics) {
-    this(collection, statistics, null, null, null, null, null);
-  }
-
   /** The description of a collection, which is asked for its counts. */
   public static CollectionDescription of(VectorCollection collection) {
     return new CollectionDescription(

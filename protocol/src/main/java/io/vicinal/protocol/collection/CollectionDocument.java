@@ -105,33 +105,6 @@ public record CollectionDocument(
     text = text == null ? null : Required.values(text, "text");
   }
 
-  /** A document that declares no table of its own. */
-  public CollectionDocument(
-      String name,
-      @Nullable Integer shards,
-      @Nullable IdType id,
-      Map<String, VectorDocument> vectors,
-      @Nullable Map<String, SparseFieldDocument> sparse,
-      @Nullable Map<String, AttributeType> attributes,
-      @Nullable String versionField) {
-    this(
-        name,
-        shards,
-        id,
-        vectors,
-        sparse,
-        attributes,
-        versionField,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null);
-  }
-
   /** The document of a collection, with every default spelled out that the first release knew. */
   public static CollectionDocument of(CollectionSpec spec) {
     return of(spec.name(), spec.shards(), spec.schema());
@@ -355,13 +328,6 @@ public record CollectionDocument(
       if (model != null || splitter != null) {
         source = Required.present(source, "source");
       }
-    }
-
-    /** A field with the defaults. */
-    public static VectorDocument of(int dimension, Metric metric) {
-      return new VectorDocument(
-          dimension, metric, null, null, null, null, null, null, null, null, null, null, null,
-          null);
     }
 
     /** The document of a field. */

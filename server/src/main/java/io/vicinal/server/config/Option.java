@@ -19,11 +19,6 @@ public record Option<T>(String key, ValueType<T> type, String defaultText, Strin
     return ENVIRONMENT_PREFIX + key.replace(".", "__").replace('-', '_').toUpperCase(Locale.ROOT);
   }
 
-  /** What a legal value looks like. */
-  public String expected() {
-    return type.expected();
-  }
-
   /** The same option in another section. */
   Option<T> named(String otherKey) {
     return new Option<>(otherKey, type, defaultText, meaning);

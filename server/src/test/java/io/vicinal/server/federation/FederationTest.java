@@ -380,7 +380,8 @@ class FederationTest {
     try (TestNode other =
         TestNode.start(
             folder.resolve("other"), setting, "access.admin-key-file=" + folder.resolve("key"))) {
-      String wanted = Json.writeString(new NewKey("some", "admin", List.of("k*", "d*")));
+      String wanted =
+          Json.writeString(new NewKey("some", "admin", List.of("k*", "d*"), null, null));
       String key =
           other
               .send(

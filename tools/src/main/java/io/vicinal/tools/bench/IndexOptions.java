@@ -53,8 +53,4 @@ final class IndexOptions {
   VectorField field(VectorSet base) {
     return base.field(parameters(), quantization);
   }
-
-  Scheme quantization() {
-    return quantization;
-  }
 }

@@ -151,9 +151,9 @@ class ClusterCommandTest {
         new ClusterDocument(
             "test",
             List.of(
-                new MemberDocument("a", "127.0.0.1:1", true, null, null, null),
-                new MemberDocument("b", "127.0.0.1:2", false, 12L, null, "west"),
-                new MemberDocument("c", "127.0.0.1:3", false, null, true, null)),
+                new MemberDocument("a", "127.0.0.1:1", true, null, null, null, null),
+                new MemberDocument("b", "127.0.0.1:2", false, 12L, null, "west", null),
+                new MemberDocument("c", "127.0.0.1:3", false, null, true, null, null)),
             List.of(new LogDocument("x", "a", 7, 6, null), new LogDocument("y", null, 7, 5, "no")),
             List.of(new ShardDocument("books", 1, List.of("b", "c"), List.of("a"), null)),
             List.of(new SplitDocument("films", 4)),
