@@ -111,8 +111,7 @@ final class ExportRun {
     String size = size(sink.finish());
     anonymizer.warnings().forEach(target::warn);
     sink.notes().forEach(target::warn);
-    target.print(
-        List.of("exported " + records + " records to " + flags.file() + " (" + size + ")"));
+    target.print("exported " + records + " records to " + flags.file() + " (" + size + ")");
   }
 
   /**

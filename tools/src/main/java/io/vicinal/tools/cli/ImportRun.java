@@ -15,7 +15,6 @@ import io.vicinal.tools.load.ImportEmbedding;
 import io.vicinal.tools.load.TableImport;
 import io.vicinal.tools.load.TableOptions;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 
 /** What {@code import} and {@code snapshot import} do, and what they print. */
@@ -57,8 +56,7 @@ final class ImportRun {
               .orElseGet(
                   () -> TableImport.creating(database, name, data, table, text, target::warn));
       if (existing.isEmpty() && data.collection().isEmpty()) {
-        target.print(
-            List.of(Printable.of("creating " + name + ", as inferred from " + path + ":")));
+        target.print(Printable.of("creating " + name + ", as inferred from " + path + ":"));
         target.print(TableDescription.lines(job.collection().schema()));
       }
       long records;
@@ -72,7 +70,7 @@ final class ImportRun {
                 });
       }
       String unit = job.hasDocuments() ? "documents" : "records";
-      target.print(List.of("imported " + records + " " + unit + " to " + name));
+      target.print("imported " + records + " " + unit + " to " + name);
     }
   }
 

@@ -114,7 +114,7 @@ final class VerifyCommand extends StandardCommand implements Callable<Integer> {
             found.repair(
                 guard,
                 (field, batch) -> embedding.embed(collection.schema(), field, batch, target::warn));
-        target.print(List.of("repaired " + repaired + " records"));
+        target.print("repaired " + repaired + " records");
       }
       return repaired < found.differences().size() ? DIFFERENT : 0;
     }
@@ -146,13 +146,10 @@ final class VerifyCommand extends StandardCommand implements Callable<Integer> {
   private void print(FileVerification found) {
     found
         .differences()
-        .forEach(
-            (id, kind) -> target.print(List.of(kind.label() + " " + Printable.of(id.toString()))));
+        .forEach((id, kind) -> target.print(kind.label() + " " + Printable.of(id.toString())));
     StringJoiner counts = new StringJoiner(", ").setEmptyValue("no differences");
     found.counts().forEach((kind, count) -> counts.add(count + " " + kind.label()));
     target.print(
-        List.of(
-            "compared %s rows with %s records: %s"
-                .formatted(found.rows(), found.records(), counts)));
+        "compared %s rows with %s records: %s".formatted(found.rows(), found.records(), counts));
   }
 }

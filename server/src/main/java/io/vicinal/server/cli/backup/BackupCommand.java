@@ -114,7 +114,7 @@ public final class BackupCommand extends CommandGroup {
       BackupReference document = new BackupReference(address(target, address).toString());
       store
           .post(target, detach, BACKUPS, document, BackupDocument.class)
-          .ifPresent(backup -> target.print(List.of(line(backup))));
+          .ifPresent(backup -> target.print(line(backup)));
     }
   }
 
@@ -153,7 +153,7 @@ public final class BackupCommand extends CommandGroup {
       String path = path(target, address) + "/verify";
       store
           .post(target, detach, path, new BackupReference(address), BackupReference.class)
-          .ifPresent(done -> target.print(List.of(address + " is sound")));
+          .ifPresent(done -> target.print(address + " is sound"));
     }
   }
 
@@ -197,7 +197,7 @@ public final class BackupCommand extends CommandGroup {
               new RestoreTarget(name, replace, expiry.key()),
               CollectionDescription.class)
           .map(answer -> "restored " + name + " with " + answer.statistics().records() + " records")
-          .ifPresent(line -> target.print(List.of(line)));
+          .ifPresent(line -> target.print(line));
     }
   }
 
@@ -287,7 +287,7 @@ public final class BackupCommand extends CommandGroup {
     public void run() {
       String path = "/v1/backup-stores/" + NodeTarget.encode(store) + "/claim";
       target.client().patient().post(path, Map.of(), StoreReference.class);
-      target.print(List.of("store " + store + " belongs to this cluster"));
+      target.print("store " + store + " belongs to this cluster");
     }
   }
 }

@@ -121,10 +121,10 @@ final class ClusterBackupCommand extends CommandGroup {
       String chosen = name != null ? name : retention.prefix() + TIME.format(Instant.now());
       store
           .post(target, detach, BACKUPS, new Reference(chosen), ClusterBackupDocument.class)
-          .ifPresent(backup -> target.print(List.of(line(backup))));
+          .ifPresent(backup -> target.print(line(backup)));
       if (verify) {
         store.post(target, path(chosen) + "/verify", Map.of(), Reference.class);
-        target.print(List.of(chosen + " is sound"));
+        target.print(chosen + " is sound");
       }
       if (prunes) {
         prune(target, store, pruning, verify ? Set.of(chosen) : Set.of());
@@ -166,7 +166,7 @@ final class ClusterBackupCommand extends CommandGroup {
     public void run() {
       store
           .post(target, detach, path(name) + "/verify", Map.of(), Reference.class)
-          .ifPresent(done -> target.print(List.of(name + " is sound")));
+          .ifPresent(done -> target.print(name + " is sound"));
     }
   }
 
@@ -223,15 +223,14 @@ final class ClusterBackupCommand extends CommandGroup {
     private void report(Restored done) {
       done.skippedKeys()
           .forEach(key -> target.warn("key '" + key + "' was left out: another one has its name"));
-      target.print(List.of("restored the collections " + done.collections()));
+      target.print("restored the collections " + done.collections());
       report("API keys", done.keys());
       report("aliases", done.aliases());
     }
 
     private void report(String what, @Nullable List<String> names) {
       if (names != null) {
-        target.print(
-            List.of("restored " + (names.isEmpty() ? "no " + what : "the " + what + " " + names)));
+        target.print("restored " + (names.isEmpty() ? "no " + what : "the " + what + " " + names));
       }
     }
   }

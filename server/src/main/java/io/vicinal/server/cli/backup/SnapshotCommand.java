@@ -57,7 +57,7 @@ public final class SnapshotCommand extends CommandGroup {
   private static void delete(NodeTarget target, SnapshotAddress snapshot) {
     // It waits for a segment that is being sealed.
     target.client().patient().delete(path(target, snapshot), SnapshotReference.class);
-    target.print(List.of("deleted " + snapshot));
+    target.print("deleted " + snapshot);
   }
 
   private static String line(Snapshot snapshot) {
@@ -98,7 +98,7 @@ public final class SnapshotCommand extends CommandGroup {
               .client()
               .patient()
               .post(path(target, wanted.collection()), document, SnapshotDocument.class);
-      target.print(List.of(line(created.toSnapshot())));
+      target.print(line(created.toSnapshot()));
     }
   }
 
@@ -153,7 +153,7 @@ public final class SnapshotCommand extends CommandGroup {
           .client()
           .patient()
           .post(path(target, wanted) + "/verify", document, SnapshotReference.class);
-      target.print(List.of(wanted + " is sound"));
+      target.print(wanted + " is sound");
     }
   }
 
@@ -226,8 +226,7 @@ public final class SnapshotCommand extends CommandGroup {
           new RestoreDocument(wanted.toString(), name, replace, expiry.key());
       CollectionDescription answer =
           target.client().patient().post("/v1/restore", document, CollectionDescription.class);
-      target.print(
-          List.of("restored " + name + " with " + answer.statistics().records() + " records"));
+      target.print("restored " + name + " with " + answer.statistics().records() + " records");
     }
   }
 }

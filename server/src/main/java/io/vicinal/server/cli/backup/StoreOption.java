@@ -8,7 +8,6 @@ import io.vicinal.server.cli.connection.NodeClient;
 import io.vicinal.server.cli.connection.NodeTarget;
 import io.vicinal.server.cli.job.DetachOption;
 import io.vicinal.server.cli.job.JobWatch;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -64,14 +63,14 @@ final class StoreOption {
     if (!detach.isWanted()) {
       return Optional.of(post(target, path, body, answer));
     }
-    target.print(List.of(target.client().post(detached(path), body, JobDocument.class).id()));
+    target.print(target.client().post(detached(path), body, JobDocument.class).id());
     return Optional.empty();
   }
 
   /** Deletes a backup, and says so. */
   void delete(NodeTarget target, String path, String name) {
     run(target, path, (client, uri) -> client.delete(uri, JsonNode.class));
-    target.print(List.of("deleted " + name));
+    target.print("deleted " + name);
   }
 
   private JsonNode run(

@@ -120,8 +120,7 @@ public final class ClusterCommand extends CommandGroup {
     public void run() {
       MoveDocument wanted = new MoveDocument(collection, shard, from, to);
       MoveDocument begun = target.client().post(CLUSTER + "/moves", wanted, MoveDocument.class);
-      format.print(
-          target, begun, List.of("shard " + shard + " of '" + collection + "' is on its way"));
+      format.print(target, begun, "shard " + shard + " of '" + collection + "' is on its way");
       wait.run(target);
     }
   }
@@ -153,8 +152,7 @@ public final class ClusterCommand extends CommandGroup {
       SplitDocument wanted = new SplitDocument(collection, shards);
       SplitDocument done =
           target.client().patient().post(CLUSTER + "/splits", wanted, SplitDocument.class);
-      format.print(
-          target, done, List.of("collection '" + collection + "' has " + shards + " shards"));
+      format.print(target, done, "collection '" + collection + "' has " + shards + " shards");
     }
   }
 
@@ -182,7 +180,7 @@ public final class ClusterCommand extends CommandGroup {
       ReplicasDocument wanted = new ReplicasDocument(collection, count);
       MovesDocument moves =
           target.client().patient().post(CLUSTER + "/replicas", wanted, MovesDocument.class);
-      format.print(target, moves, List.of("replicas that are added or removed: " + moves.shards()));
+      format.print(target, moves, "replicas that are added or removed: " + moves.shards());
       wait.run(target);
     }
   }
@@ -240,7 +238,7 @@ public final class ClusterCommand extends CommandGroup {
     public void run() {
       NodeReference answer =
           target.client().post(path(node) + "/undrain", Map.of(), NodeReference.class);
-      format.print(target, answer, List.of("node " + node + " may have shards again"));
+      format.print(target, answer, "node " + node + " may have shards again");
     }
   }
 
@@ -268,7 +266,7 @@ public final class ClusterCommand extends CommandGroup {
               ? target.client().delete(route, NodeReference.class)
               : target.client().post(route, Map.of(), NodeReference.class);
       String state = end ? " is no longer under maintenance" : " is under maintenance";
-      format.print(target, answer, List.of("node " + node + state));
+      format.print(target, answer, "node " + node + state);
     }
   }
 
@@ -298,7 +296,7 @@ public final class ClusterCommand extends CommandGroup {
       }
       NodeReference answer =
           target.client().post(NODES, new NewNode(parts[0], parts[1]), NodeReference.class);
-      format.print(target, answer, List.of("node " + parts[0] + " may join: start it"));
+      format.print(target, answer, "node " + parts[0] + " may join: start it");
     }
   }
 
@@ -316,7 +314,7 @@ public final class ClusterCommand extends CommandGroup {
     @Override
     public void run() {
       NodeReference answer = target.client().delete(path(node), NodeReference.class);
-      format.print(target, answer, List.of("node " + node + " is removed: stop it"));
+      format.print(target, answer, "node " + node + " is removed: stop it");
     }
   }
 
@@ -336,7 +334,7 @@ public final class ClusterCommand extends CommandGroup {
     public void run() {
       VersionsDocument versions =
           target.client().post(CLUSTER + "/finalize-upgrade", Map.of(), VersionsDocument.class);
-      format.print(target, versions, List.of(line(versions)));
+      format.print(target, versions, line(versions));
     }
   }
 
@@ -346,7 +344,7 @@ public final class ClusterCommand extends CommandGroup {
 
   private static void begin(NodeTarget target, AnswerFormat format, String path) {
     MovesDocument moves = target.client().patient().post(path, Map.of(), MovesDocument.class);
-    format.print(target, moves, List.of("shard moves started: " + moves.shards()));
+    format.print(target, moves, "shard moves started: " + moves.shards());
   }
 
   static List<String> lines(ClusterDocument cluster) {

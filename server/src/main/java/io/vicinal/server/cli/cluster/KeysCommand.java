@@ -149,7 +149,7 @@ public final class KeysCommand extends CommandGroup {
       NewKey wanted =
           target.usage(
               () -> new NewKey(name, role, collections, lifetime.checked(), rate.perSecond));
-      target.print(List.of(target.client().post(KEYS, wanted, CreatedKey.class).key()));
+      target.print(target.client().post(KEYS, wanted, CreatedKey.class).key());
     }
   }
 
@@ -179,8 +179,7 @@ public final class KeysCommand extends CommandGroup {
     public void run() {
       Duration unused = target.usage(() -> Durations.parse("--overlap", overlap));
       KeyRotation wanted = target.usage(() -> new KeyRotation(overlap, lifetime.checked()));
-      target.print(
-          List.of(target.client().post(path() + "/rotate", wanted, CreatedKey.class).key()));
+      target.print(target.client().post(path() + "/rotate", wanted, CreatedKey.class).key());
     }
   }
 
@@ -201,7 +200,7 @@ public final class KeysCommand extends CommandGroup {
     public void run() {
       KeyUpdate wanted = target.usage(() -> new KeyUpdate(lifetime.checked(), rate.perSecond));
       KeyDocument key = target.client().post(path() + "/limits", wanted, KeyDocument.class);
-      target.print(List.of(ListAll.line(key)));
+      target.print(ListAll.line(key));
     }
   }
 

@@ -4,7 +4,6 @@ import io.vicinal.protocol.collection.AliasDocument;
 import io.vicinal.server.cli.connection.NodeCommand;
 import io.vicinal.server.cli.connection.NodeTarget;
 import io.vicinal.server.cli.convention.CommandGroup;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -54,11 +53,10 @@ public final class AliasCommand extends CommandGroup {
     @Override
     public void run() {
       target.print(
-          List.of(
-              line(
-                  target
-                      .client()
-                      .post(ALIASES, new AliasDocument(alias, collection), AliasDocument.class))));
+          line(
+              target
+                  .client()
+                  .post(ALIASES, new AliasDocument(alias, collection), AliasDocument.class)));
     }
   }
 
@@ -75,7 +73,7 @@ public final class AliasCommand extends CommandGroup {
     @Override
     public void run() {
       target.client().delete(ALIASES + "/" + NodeTarget.encode(alias), AliasDocument.Listing.class);
-      target.print(List.of("dropped " + alias));
+      target.print("dropped " + alias);
     }
   }
 }

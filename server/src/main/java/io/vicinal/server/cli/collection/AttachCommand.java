@@ -3,7 +3,6 @@ package io.vicinal.server.cli.collection;
 import io.vicinal.protocol.collection.AttachDocument;
 import io.vicinal.protocol.collection.CollectionDescription;
 import io.vicinal.server.cli.connection.NodeCommand;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -35,7 +34,6 @@ final class AttachCommand extends NodeCommand {
             .client()
             .post(
                 "/v1/attachments", new AttachDocument(name, location), CollectionDescription.class);
-    target.print(
-        List.of("attached " + name + " with " + attached.statistics().records() + " records"));
+    target.print("attached " + name + " with " + attached.statistics().records() + " records");
   }
 }

@@ -11,7 +11,6 @@ import io.vicinal.server.cli.connection.NodeClient;
 import io.vicinal.server.cli.connection.NodeTarget;
 import io.vicinal.server.cli.job.DetachOption;
 import io.vicinal.server.cli.job.JobWatch;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,20 +48,18 @@ final class BackfillCommand extends NamedCollectionCommand {
     BackfillRequest request = new BackfillRequest(field, rate, estimate);
     if (estimate) {
       BackfillEstimate left = client.post(path, request, BackfillEstimate.class);
-      target.print(
-          List.of("%d records to embed, about %d tokens".formatted(left.rows(), left.tokens())));
+      target.print("%d records to embed, about %d tokens".formatted(left.rows(), left.tokens()));
       return;
     }
     JobDocument job = client.post(path, request, JobDocument.class);
     if (detach.isWanted()) {
-      target.print(List.of(job.id()));
+      target.print(job.id());
       return;
     }
     JobDocument ended =
         JobWatch.awaitEnd(client, job, NodeTarget.isTerminal() ? target::warn : line -> {});
     BackfillResult result = Json.readResponse(ended.resultOrThrow(), BackfillResult.class);
-    target.print(
-        List.of("filled %d records from %d texts".formatted(result.filled(), result.embedded())));
+    target.print("filled %d records from %d texts".formatted(result.filled(), result.embedded()));
     result.refusals().forEach(target::warn);
     if (result.refused() > 0) {
       throw new VicinalException(

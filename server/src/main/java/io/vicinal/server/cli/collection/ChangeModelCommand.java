@@ -92,7 +92,7 @@ final class ChangeModelCommand extends NamedCollectionCommand {
     JobDocument job =
         client.post(target.path(name) + "/change-model?wait=false", request, JobDocument.class);
     if (detach.isWanted()) {
-      target.print(List.of(job.id()));
+      target.print(job.id());
       return;
     }
     JobDocument ended =

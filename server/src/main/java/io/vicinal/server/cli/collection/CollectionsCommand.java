@@ -192,7 +192,7 @@ public final class CollectionsCommand extends CommandGroup {
     public void run() {
       CollectionDocument document = target.usage(this::document);
       target.client().post(COLLECTIONS, document, CollectionDescription.class);
-      target.print(List.of("created " + name));
+      target.print("created " + name);
     }
 
     private CollectionDocument document() {
@@ -273,7 +273,7 @@ public final class CollectionsCommand extends CommandGroup {
       target
           .client()
           .post(target.path(name) + "/rename", new NewName(newName), CollectionDescription.class);
-      target.print(List.of("renamed " + name + " to " + newName));
+      target.print("renamed " + name + " to " + newName);
     }
   }
 
@@ -301,7 +301,7 @@ public final class CollectionsCommand extends CommandGroup {
             ErrorCode.INVALID_ARGUMENT, "dropping '" + name + "' " + effect(client));
       }
       client.delete(target.path(name) + (purge ? "?purge=true" : ""), CollectionReference.class);
-      target.print(List.of("dropped " + name));
+      target.print("dropped " + name);
     }
 
     /** A collection that is damaged cannot be described; it can be dropped all the same. */

@@ -1,7 +1,6 @@
 package io.vicinal.server.cli.collection;
 
 import io.vicinal.protocol.collection.CompactionDocument;
-import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
@@ -20,6 +19,6 @@ final class CompactCommand extends NamedCollectionCommand {
             .client()
             .patient()
             .post(target.path(name) + "/compact", Map.of(), CompactionDocument.class);
-    target.print(List.of("compacted " + name + "; merges: " + done.merges()));
+    target.print("compacted " + name + "; merges: " + done.merges());
   }
 }

@@ -7,7 +7,6 @@ import io.vicinal.protocol.collection.DroppedDocument;
 import io.vicinal.server.cli.connection.NodeCommand;
 import io.vicinal.server.cli.connection.NodeTarget;
 import io.vicinal.server.cli.convention.CommandGroup;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -80,7 +79,7 @@ final class DroppedCommand extends CommandGroup {
                 .formatted(Printable.of(name)));
       }
       target.client().delete(path(name) + "/" + id, DroppedDocument.Reference.class);
-      target.print(List.of("deleted " + name + " with id " + id));
+      target.print("deleted " + name + " with id " + id);
     }
   }
 }

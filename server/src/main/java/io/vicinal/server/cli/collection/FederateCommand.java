@@ -46,7 +46,7 @@ final class FederateCommand extends NodeCommand {
                 new FederationDocument(
                     name, members.stream().map(FederateCommand::member).toList()));
     target.client().post("/v1/federations", document, CollectionDefinition.class);
-    target.print(List.of("created " + name));
+    target.print("created " + name);
   }
 
   private static FederationMemberDocument member(String text) {

@@ -4,7 +4,6 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.collection.PromotionDocument;
 import io.vicinal.server.cli.connection.NodeCommand;
-import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -41,8 +40,7 @@ final class PromoteCommand extends NodeCommand {
             .patient()
             .post(target.path(name) + "/promote", Map.of(), PromotionDocument.class);
     target.print(
-        List.of(
-            "promoted %s with %d records, from version %d of %s"
-                .formatted(name, promoted.records(), promoted.version(), promoted.createdAt())));
+        "promoted %s with %d records, from version %d of %s"
+            .formatted(name, promoted.records(), promoted.version(), promoted.createdAt()));
   }
 }

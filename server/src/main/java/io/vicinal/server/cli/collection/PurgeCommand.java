@@ -8,7 +8,6 @@ import io.vicinal.server.cli.connection.NodeClient;
 import io.vicinal.server.cli.connection.NodeTarget;
 import io.vicinal.server.cli.job.DetachOption;
 import io.vicinal.server.cli.job.JobWatch;
-import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,13 +28,13 @@ final class PurgeCommand extends NamedCollectionCommand {
     JobDocument job =
         client.post(target.path(name) + "/purge?wait=false", Map.of(), JobDocument.class);
     if (detach.isWanted()) {
-      target.print(List.of(job.id()));
+      target.print(job.id());
       return;
     }
     JobDocument ended =
         JobWatch.awaitEnd(client, job, NodeTarget.isTerminal() ? target::warn : line -> {});
     PurgeDocument result = Json.readResponse(ended.resultOrThrow(), PurgeDocument.class);
-    target.print(List.of("purged " + result.collection()));
+    target.print("purged " + result.collection());
     target.print(
         result.holders().stream()
             .map(

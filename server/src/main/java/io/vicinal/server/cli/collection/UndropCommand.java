@@ -3,7 +3,6 @@ package io.vicinal.server.cli.collection;
 import io.vicinal.protocol.collection.CollectionDescription;
 import io.vicinal.protocol.collection.DroppedDocument;
 import io.vicinal.server.cli.connection.NodeCommand;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -51,10 +50,6 @@ final class UndropCommand extends NodeCommand {
                 new DroppedDocument.Undrop(id, newName),
                 CollectionDescription.class);
     target.print(
-        List.of(
-            back.collection().name()
-                + " is back with "
-                + back.statistics().records()
-                + " records"));
+        back.collection().name() + " is back with " + back.statistics().records() + " records");
   }
 }

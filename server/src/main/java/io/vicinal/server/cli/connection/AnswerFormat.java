@@ -16,6 +16,11 @@ public final class AnswerFormat {
     return json;
   }
 
+  /** Prints the document or the line, whichever is wanted. */
+  public void print(NodeTarget target, Object document, String line) {
+    print(target, document, List.of(line));
+  }
+
   /** Prints the document or the lines, whichever is wanted. */
   public void print(NodeTarget target, Object document, List<String> lines) {
     target.print(json ? List.of(encodable(Json.writeTree(document).toPrettyString())) : lines);

@@ -111,6 +111,11 @@ public final class NodeTarget {
     spec.commandLine().getErr().println("vicinal: " + Printable.of(message));
   }
 
+  /** Writes a line to the standard output. */
+  public void print(String line) {
+    print(List.of(line));
+  }
+
   /** Writes lines to the standard output. */
   public void print(List<String> lines) {
     PrintWriter out = spec.commandLine().getOut();

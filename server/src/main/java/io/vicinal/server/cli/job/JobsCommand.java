@@ -88,7 +88,7 @@ public final class JobsCommand extends CommandGroup {
   static final class Show extends OfJob {
     @Override
     public void run() {
-      target.print(List.of(target.client().get(path(id), JsonNode.class).toPrettyString()));
+      target.print(target.client().get(path(id), JsonNode.class).toPrettyString());
     }
   }
 
@@ -104,7 +104,7 @@ public final class JobsCommand extends CommandGroup {
       JobDocument job =
           JobWatch.awaitEnd(client, client.get(path(id), JobDocument.class), target::warn);
       job.resultOrThrow();
-      target.print(List.of(line(job)));
+      target.print(line(job));
     }
   }
 
@@ -119,7 +119,7 @@ public final class JobsCommand extends CommandGroup {
     public void run() {
       NodeClient client = target.client();
       JobDocument job = client.post(path(id) + "/cancel", Map.of(), JobDocument.class);
-      target.print(List.of(line(JobWatch.awaitEnd(client, job, target::warn))));
+      target.print(line(JobWatch.awaitEnd(client, job, target::warn)));
     }
   }
 }
