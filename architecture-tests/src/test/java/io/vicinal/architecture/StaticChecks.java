@@ -36,7 +36,10 @@ public final class StaticChecks {
           "-XDcompilePolicy=simple",
           "--should-stop=ifError=FLOW",
           "-Xplugin:ErrorProne -Xep:MissingSummary:OFF -Xep:NullAway:ERROR"
-              + " -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false",
+              + " -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false"
+              // Picocli sets these fields before a command runs. An @Option may stay unset.
+              + " -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec"
+              + ",picocli.CommandLine.Parameters,picocli.CommandLine.ParentCommand",
           "-proc:none",
           "--processor-path",
           System.getProperty("java.class.path"));

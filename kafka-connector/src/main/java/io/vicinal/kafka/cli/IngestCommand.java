@@ -66,9 +66,7 @@ public final class IngestCommand implements Callable<Integer> {
   private static final int ADDRESS_IN_USE = 5;
   private static final int UNAVAILABLE = 7;
 
-  @Spec
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-  private CommandSpec spec;
+  @Spec private CommandSpec spec;
 
   @Mixin private final IngestFlags flags = new IngestFlags();
 

@@ -29,11 +29,9 @@ final class ExportFlags {
       index = "0",
       paramLabel = "COLLECTION[@SNAPSHOT]",
       description = "The collection or snapshot to export.")
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private String name;
 
   @Parameters(index = "1", paramLabel = "FILE", description = "The file to write.")
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private Path file;
 
   @Option(names = "--overwrite", description = "Overwrite the file if it exists.")

@@ -33,7 +33,6 @@ final class ImportCommand extends NodeCommand {
   @Mixin private final ImportFlags flags = new ImportFlags();
 
   @Parameters(paramLabel = "PATH", description = "A file, or a directory of files or partitions.")
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private Path path;
 
   @Option(

@@ -26,7 +26,6 @@ final class SnapshotImport extends NodeCommand {
   @Mixin private final ImportFlags flags = new ImportFlags();
 
   @Parameters(paramLabel = "FILE", description = "A file, or a directory of files or partitions.")
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private Path file;
 
   @Option(

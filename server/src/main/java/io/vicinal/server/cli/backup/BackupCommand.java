@@ -106,7 +106,6 @@ public final class BackupCommand extends CommandGroup {
     @Mixin private final DetachOption detach = new DetachOption();
 
     @Parameters(paramLabel = ADDRESS, description = "The snapshot.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String address;
 
     @Override
@@ -145,7 +144,6 @@ public final class BackupCommand extends CommandGroup {
     @Mixin private final DetachOption detach = new DetachOption();
 
     @Parameters(paramLabel = ADDRESS, description = "The backup.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String address;
 
     @Override
@@ -170,7 +168,6 @@ public final class BackupCommand extends CommandGroup {
     @Parameters(
         paramLabel = ADDRESS,
         description = "The backup. COLLECTION@TIMESTAMP selects the newest backup as of that time.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String address;
 
     @Option(
@@ -210,7 +207,6 @@ public final class BackupCommand extends CommandGroup {
     @Mixin private final StoreOption store = new StoreOption();
 
     @Parameters(paramLabel = ADDRESS, description = "The backup.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String address;
 
     @Override
@@ -228,7 +224,6 @@ public final class BackupCommand extends CommandGroup {
     @Mixin private final StoreOption store = new StoreOption();
 
     @Parameters(paramLabel = "COLLECTION", description = "The collection.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String collection;
 
     @Mixin private final BackupPruning pruning = new BackupPruning();
@@ -280,7 +275,6 @@ public final class BackupCommand extends CommandGroup {
     @Parameters(
         paramLabel = "STORE",
         description = "The backup store: directory, s3, azure or gcs.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String store;
 
     @Override

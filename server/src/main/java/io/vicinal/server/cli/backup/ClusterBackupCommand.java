@@ -159,7 +159,6 @@ final class ClusterBackupCommand extends CommandGroup {
     @Mixin private final DetachOption detach = new DetachOption();
 
     @Parameters(paramLabel = "NAME", description = "The name of the backup.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String name;
 
     @Override
@@ -182,7 +181,6 @@ final class ClusterBackupCommand extends CommandGroup {
     @Mixin private final DetachOption detach = new DetachOption();
 
     @Parameters(paramLabel = "NAME", description = "The name of the backup.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String name;
 
     @Option(
@@ -244,7 +242,6 @@ final class ClusterBackupCommand extends CommandGroup {
     @Mixin private final StoreOption store = new StoreOption();
 
     @Parameters(paramLabel = "NAME", description = "The name of the backup.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String name;
 
     @Override

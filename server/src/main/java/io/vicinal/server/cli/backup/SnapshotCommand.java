@@ -77,7 +77,6 @@ public final class SnapshotCommand extends CommandGroup {
       footer = "  vicinal snapshot create books@monday --keep-for P7D")
   static final class Create extends NodeCommand {
     @Parameters(paramLabel = ADDRESS, description = "The collection and the snapshot's name.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String address;
 
     @Option(
@@ -109,7 +108,6 @@ public final class SnapshotCommand extends CommandGroup {
       footer = "  vicinal snapshot list books")
   static final class ListAll extends NodeCommand {
     @Parameters(paramLabel = "COLLECTION", description = "The collection.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String collection;
 
     @Override
@@ -126,7 +124,6 @@ public final class SnapshotCommand extends CommandGroup {
       footer = "  vicinal snapshot delete books@monday")
   static final class Delete extends NodeCommand {
     @Parameters(paramLabel = ADDRESS, description = "The snapshot.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String address;
 
     @Override
@@ -142,7 +139,6 @@ public final class SnapshotCommand extends CommandGroup {
       footer = "  vicinal snapshot verify books@monday")
   static final class Verify extends NodeCommand {
     @Parameters(paramLabel = ADDRESS, description = "The snapshot.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String address;
 
     @Override
@@ -166,7 +162,6 @@ public final class SnapshotCommand extends CommandGroup {
     @Mixin private final Retention retention = new Retention();
 
     @Parameters(paramLabel = "COLLECTION", description = "The collection.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String collection;
 
     @Override
@@ -200,7 +195,6 @@ public final class SnapshotCommand extends CommandGroup {
         paramLabel = ADDRESS,
         description =
             "The snapshot. COLLECTION@TIMESTAMP selects the newest snapshot as of that time.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String address;
 
     @Option(

@@ -65,7 +65,6 @@ public final class CheckCommand extends StandardCommand implements Callable<Inte
   private static final String REMEDY = "put the directory back from a copy";
 
   @Parameters(paramLabel = "DIR", description = "The data directory.")
-  @SuppressWarnings("NullAway.Init") // picocli refuses a command line without it
   private Path path;
 
   @Option(names = "--json", description = "Print one JSON document instead of lines.")

@@ -56,7 +56,6 @@ public final class ClusterCommand extends CommandGroup {
   /** A command about one node. */
   abstract static class OfNode extends NodeCommand {
     @Parameters(paramLabel = "NODE", description = "The name of the node.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     String node;
   }
 
@@ -104,7 +103,6 @@ public final class ClusterCommand extends CommandGroup {
     @Mixin private final MoveWait wait = new MoveWait();
 
     @Parameters(index = "0", paramLabel = "COLLECTION", description = "The collection.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String collection;
 
     @Parameters(index = "1", paramLabel = "SHARD", description = "The shard's number, from 0.")
@@ -138,7 +136,6 @@ public final class ClusterCommand extends CommandGroup {
     @Mixin private final AnswerFormat format = new AnswerFormat();
 
     @Parameters(index = "0", paramLabel = "COLLECTION", description = "The collection.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String collection;
 
     @Parameters(
@@ -166,7 +163,6 @@ public final class ClusterCommand extends CommandGroup {
     @Mixin private final MoveWait wait = new MoveWait();
 
     @Parameters(index = "0", paramLabel = "COLLECTION", description = "The collection.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String collection;
 
     @Parameters(
@@ -284,7 +280,6 @@ public final class ClusterCommand extends CommandGroup {
     @Mixin private final AnswerFormat format = new AnswerFormat();
 
     @Parameters(paramLabel = "NAME=HOST:PORT", description = "The node's name, host and Raft port.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String member;
 
     @Override

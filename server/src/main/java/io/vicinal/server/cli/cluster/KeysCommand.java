@@ -47,7 +47,6 @@ public final class KeysCommand extends CommandGroup {
   /** A command about one key. */
   abstract static class OfKey extends NodeCommand {
     @Parameters(paramLabel = "NAME", description = "The name of the key.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     String name;
 
     String path() {

@@ -40,14 +40,12 @@ public final class AliasCommand extends CommandGroup {
       footer = "  vicinal alias set books books-v2")
   static final class Assign extends NodeCommand {
     @Parameters(index = "0", paramLabel = "ALIAS", description = "The alias.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String alias;
 
     @Parameters(
         index = "1",
         paramLabel = "COLLECTION",
         description = "The collection that it points to.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String collection;
 
     @Override
@@ -67,7 +65,6 @@ public final class AliasCommand extends CommandGroup {
       footer = "  vicinal alias drop books")
   static final class Drop extends NodeCommand {
     @Parameters(index = "0", paramLabel = "ALIAS", description = "The alias.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String alias;
 
     @Override

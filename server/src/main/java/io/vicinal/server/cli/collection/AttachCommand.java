@@ -13,7 +13,6 @@ import picocli.CommandLine.Parameters;
     footer = "  vicinal collections attach books s3://lake/indexes/books")
 final class AttachCommand extends NodeCommand {
   @Parameters(index = "0", paramLabel = "NAME", description = "The new collection.")
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private String name;
 
   @Parameters(
@@ -24,7 +23,6 @@ final class AttachCommand extends NodeCommand {
               + " abfss://CONTAINER@ACCOUNT.dfs.core.windows.net/PATH or file:/PATH. It must be"
               + " under one of the prefixes in the node's option lake.locations. The location"
               + " shared:COLLECTION makes a standby of another cluster's shared collection.")
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private String location;
 
   @Override

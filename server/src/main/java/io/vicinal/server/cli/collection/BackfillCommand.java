@@ -28,7 +28,6 @@ final class BackfillCommand extends NamedCollectionCommand {
   @Mixin private final DetachOption detach = new DetachOption();
 
   @Parameters(index = "1", paramLabel = "FIELD", description = "A vector field with a source.")
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private String field;
 
   @Option(names = "--estimate", description = "Only prints the numbers of records and tokens.")

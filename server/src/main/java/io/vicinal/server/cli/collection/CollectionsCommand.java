@@ -103,7 +103,6 @@ public final class CollectionsCommand extends CommandGroup {
       })
   static final class Create extends NodeCommand {
     @Parameters(paramLabel = "NAME", description = "The new collection.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String name;
 
     @Option(
@@ -265,7 +264,6 @@ public final class CollectionsCommand extends CommandGroup {
         index = "1",
         paramLabel = "NEW_NAME",
         description = "The new name of the collection.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String newName;
 
     @Override

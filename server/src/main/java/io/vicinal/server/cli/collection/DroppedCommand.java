@@ -57,7 +57,6 @@ final class DroppedCommand extends CommandGroup {
     @Parameters(
         paramLabel = "NAME",
         description = "The name that the collection had when it was dropped.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private String name;
 
     @Option(

@@ -25,7 +25,6 @@ final class FederateCommand extends NodeCommand {
   private static final Pattern MEMBER = Pattern.compile("([^/:]+)/([^/:]+)(?::(.+))?");
 
   @Parameters(paramLabel = "NAME", description = "The new collection.")
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private String name;
 
   @Option(

@@ -6,6 +6,5 @@ import picocli.CommandLine.Parameters;
 /** A command whose first parameter is the name of a collection. */
 abstract class NamedCollectionCommand extends NodeCommand {
   @Parameters(index = "0", paramLabel = "NAME", description = "The collection.")
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   String name;
 }

@@ -18,7 +18,6 @@ import picocli.CommandLine.Parameters;
     footer = "  vicinal collections promote books --yes")
 final class PromoteCommand extends NodeCommand {
   @Parameters(paramLabel = "NAME", description = "The collection's name in the lost cluster.")
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private String name;
 
   @Option(names = "--yes", description = "Confirm that the other cluster is stopped for good.")

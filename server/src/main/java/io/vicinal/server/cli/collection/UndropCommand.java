@@ -23,7 +23,6 @@ final class UndropCommand extends NodeCommand {
   @Parameters(
       paramLabel = "NAME",
       description = "The name that the collection had when it was dropped.")
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private String name;
 
   @Option(

@@ -28,7 +28,6 @@ public final class NodeTarget {
   private static final String TERMINAL = "vicinal.terminal";
 
   @Spec(Spec.Target.MIXEE)
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private CommandSpec spec;
 
   @Option(

@@ -14,7 +14,5 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExample:%n")
 public abstract class StandardCommand {
   /** This command as picocli has read it. */
-  @Spec
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-  protected CommandSpec spec;
+  @Spec protected CommandSpec spec;
 }

@@ -60,7 +60,6 @@ public final class JobsCommand extends CommandGroup {
   /** A command about one job. */
   abstract static class OfJob extends NodeCommand {
     @Parameters(paramLabel = "ID", description = "The job.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     String id;
   }
 

@@ -21,7 +21,6 @@ public abstract class ReadCommand extends NodeCommand {
       index = "0",
       paramLabel = "COLLECTION",
       description = "A collection, an alias, or COLLECTION@SNAPSHOT.")
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private String collection;
 
   /** Prints the answer of a route of the collection, or its lines, and returns the answer. */
