@@ -3,6 +3,7 @@ package io.vicinal.arrow;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +33,7 @@ final class BatchColumns {
     for (FieldVector column : batch.getFieldVectors()) {
       Optional<String> name = ColumnNames.match(column.getName(), known);
       if (name.isPresent() && columns.put(name.get(), column) != null) {
-        faults.add(invalid("column '" + name.get() + "' occurs twice in a batch"));
+        faults.add(Invalid.record("column '" + name.get() + "' occurs twice in a batch"));
       } else if (name.isEmpty() && !ColumnNames.isLeftoverIndex(column.getName())) {
         unknown.add("'" + column.getName() + "'");
       }
@@ -49,7 +50,7 @@ final class BatchColumns {
     }
     for (String key : collection.key().names()) {
       if (!columns.containsKey(key) && !columns.containsKey(collection.idColumn())) {
-        faults.add(invalid("a batch without column '" + key + "'; every row needs an id"));
+        faults.add(Invalid.record("a batch without column '" + key + "'; every row needs an id"));
       }
     }
     this.layout = layouts.get(names(layouts.get(0)).containsAll(columns.keySet()) ? 0 : 1);
@@ -66,9 +67,5 @@ final class BatchColumns {
 
   private static List<String> names(Schema schema) {
     return schema.getFields().stream().map(Field::getName).toList();
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_RECORD, message);
   }
 }

@@ -9,6 +9,7 @@ import io.vicinal.api.ScalarType;
 import io.vicinal.api.TypeText;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +68,7 @@ public final class TableInference {
       case Struct -> ArrowTypes.isVariant(field) ? LogicalType.VARIANT : struct(field);
       case RunEndEncoded -> type(field.getChildren().get(1));
       default ->
-          throw invalid(
+          throw Invalid.argument(
               "the Arrow type "
                   + type
                   + ", which no attribute has; cast it to a number or a string");
@@ -87,7 +88,7 @@ public final class TableInference {
             ? OptionalInt.of(lists.getListSize())
             : dimensions.apply(field.getName());
     if (dimension.isEmpty()) {
-      throw invalid("no row has a vector; expected one that tells the dimension");
+      throw Invalid.argument("no row has a vector; expected one that tells the dimension");
     }
     Metric metric =
         Arrays.stream(Metric.values())
@@ -147,9 +148,5 @@ public final class TableInference {
                         field.isNullable(),
                         Optional.ofNullable(field.getMetadata().get(TableView.COMMENT))))
             .toList());
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 }

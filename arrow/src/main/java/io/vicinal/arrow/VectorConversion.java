@@ -1,7 +1,6 @@
 package io.vicinal.arrow;
 
-import io.vicinal.api.ErrorCode;
-import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -61,7 +60,7 @@ final class VectorConversion implements ColumnConversion.RowCopier {
     checkDimension(range.length());
     for (int i = 0; nullElements && i < components.length; i++) {
       if (elements.isNull((int) range.start() + i)) {
-        throw invalid("component " + i + " is null; expected a number");
+        throw Invalid.vector("component " + i + " is null; expected a number");
       }
     }
     if (elements instanceof Float4Vector) {
@@ -91,7 +90,7 @@ final class VectorConversion implements ColumnConversion.RowCopier {
     checkDimension(list.size());
     for (int i = 0; i < components.length; i++) {
       if (!(list.get(i) instanceof Number number)) {
-        throw invalid(
+        throw Invalid.vector(
             "component " + i + " is " + ValueConversion.show(list.get(i)) + "; expected a number");
       }
       round(i, number.doubleValue());
@@ -102,7 +101,7 @@ final class VectorConversion implements ColumnConversion.RowCopier {
   private void round(int component, double number) {
     components[component] = (float) number;
     if (Float.isInfinite(components[component]) && Double.isFinite(number)) {
-      throw invalid(
+      throw Invalid.vector(
           ("component %s is %s, which is outside of float32; expected"
                   + " a number from -3.4e38 to 3.4e38")
               .formatted(component, number));
@@ -111,7 +110,7 @@ final class VectorConversion implements ColumnConversion.RowCopier {
 
   private void checkDimension(int found) {
     if (found != components.length) {
-      throw invalid("dimension " + found + "; expected " + components.length);
+      throw Invalid.vector("dimension " + found + "; expected " + components.length);
     }
   }
 
@@ -134,9 +133,5 @@ final class VectorConversion implements ColumnConversion.RowCopier {
         BitVectorHelper.setBit(copies.getValidityBuffer(), bit++);
       }
     }
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_VECTOR, message);
   }
 }

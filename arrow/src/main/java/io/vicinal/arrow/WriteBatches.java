@@ -12,6 +12,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.api.internal.rules.ReplaceRules;
 import java.util.ArrayList;
@@ -346,7 +347,7 @@ public final class WriteBatches {
     return version(collection, batch, row)
         .orElseThrow(
             () ->
-                invalid(
+                Invalid.record(
                     ("row %d of a batch is a delete with a version, and has none;"
                             + " expected a value in %s, or operation %d")
                         .formatted(
@@ -442,7 +443,7 @@ public final class WriteBatches {
     List<Mutation> mutations = new ArrayList<>(batch.getRowCount());
     for (int row = 0; row < batch.getRowCount(); row += rows(mutations.get(mutations.size() - 1))) {
       if (ids(batch).isNull(row)) {
-        throw invalid("row " + row + " of a batch has no id; every row needs one");
+        throw Invalid.record("row " + row + " of a batch has no id; every row needs one");
       }
       mutations.add(
           switch (checkedOperation(batch, row)) {
@@ -473,7 +474,7 @@ public final class WriteBatches {
         || ((code == PATCH || (code >= MERGE && code <= REMOVE)) && isConditional(batch))) {
       return code;
     }
-    throw invalid(
+    throw Invalid.record(
         ("row %s of a batch has operation %s; expected %s (upsert), %s (delete) or, with a column"
                 + " %s, %s (patch), %s (merge), %s (delete with a version), %s (replace) or"
                 + " %s (remove)")
@@ -541,7 +542,7 @@ public final class WriteBatches {
   public static void checkReplace(CollectionSchema collection, VectorSchemaRoot batch, int row) {
     DocumentKey.of(collection);
     if (condition(batch, row).kind() != Kind.NONE) {
-      throw invalid(
+      throw Invalid.record(
           "row " + row + " of a batch replaces a document under a condition; expected none");
     }
     ReplaceRules.checkInherited(collection, document(batch, row), inherited(batch, row));
@@ -567,7 +568,7 @@ public final class WriteBatches {
   public static Set<String> fields(VectorSchemaRoot batch, int row) {
     FieldVector names = control(batch, FIELDS);
     if (names.isNull(row)) {
-      throw invalid(
+      throw Invalid.record(
           "row "
               + row
               + " of a batch is a "
@@ -593,14 +594,10 @@ public final class WriteBatches {
       return ifAbsent ? Condition.ABSENT : Condition.NONE;
     }
     if (ifAbsent) {
-      throw invalid(
+      throw Invalid.record(
           "row " + row + " of a batch has " + IF_ABSENT + " and " + IF_VERSION + "; expected one");
     }
     return Condition.version(versions.get(row));
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_RECORD, message);
   }
 
   /** Whether any row of a batch has a condition. */

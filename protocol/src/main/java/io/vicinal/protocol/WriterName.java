@@ -1,7 +1,6 @@
 package io.vicinal.protocol;
 
-import io.vicinal.api.ErrorCode;
-import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -21,13 +20,13 @@ public record WriterName(String group, int member, int members) {
   /** Refuses numbers out of range, and groups whose name would be read as a member's. */
   public WriterName {
     if (group.isEmpty() || MEMBER.matcher(group).matches()) {
-      throw invalid(
+      throw Invalid.argument(
           "the group of a writer is named '"
               + group
               + "'; expected a name that is not empty and does not end like '#0/2'");
     }
     if (members < 1 || member < 0 || member >= members) {
-      throw invalid(
+      throw Invalid.argument(
           "writer '%s' is number %d of %d; expected a number from 0, below that of the members"
               .formatted(group, member, members));
     }
@@ -59,9 +58,5 @@ public record WriterName(String group, int member, int members) {
   @Override
   public String toString() {
     return members == 1 ? group : group + "#" + member + "/" + members;
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 }

@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Metric;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.spark.columns.StoredTypes;
 import io.vicinal.spark.functions.VectorType;
 import io.vicinal.spark.interop.Aliases;
@@ -75,7 +76,7 @@ public final class KnnJoin {
     Expression textIn(LogicalPlan plan, String name, String role) {
       Expression column = columnIn(plan, name);
       if (!StoredTypes.isText(column.dataType())) {
-        throw invalid(
+        throw Invalid.argument(
             "column '%s' of the %s has type %s; expected a STRING"
                 .formatted(name, role, column.dataType().sql()));
       }
@@ -85,7 +86,7 @@ public final class KnnJoin {
     /** The vectors in a plan of these rows. */
     Expression vectorIn(LogicalPlan plan, String role) {
       if (vector == null) {
-        throw invalid(
+        throw Invalid.argument(
             "the "
                 + role
                 + " of a k-NN join have no column of vectors; expected one on both"
@@ -93,7 +94,7 @@ public final class KnnJoin {
       }
       Expression column = columnIn(plan, vector);
       if (VectorType.of(column.dataType()).isEmpty()) {
-        throw invalid(
+        throw Invalid.argument(
             "column '"
                 + vector
                 + "' of the "
@@ -159,7 +160,8 @@ public final class KnnJoin {
 
   private KnnJoin with(Side side) {
     if (side.rows().isStreaming()) {
-      throw invalid("the targets of a k-NN join are a stream; expected a table or a batch");
+      throw Invalid.argument(
+          "the targets of a k-NN join are a stream; expected a table or a batch");
     }
     return new KnnJoin(queries, side, spec, clauses);
   }
@@ -253,7 +255,7 @@ public final class KnnJoin {
    */
   public Dataset<Row> join() {
     if (targets == null) {
-      throw invalid("a k-NN join without targets; expected a call of with(…)");
+      throw Invalid.argument("a k-NN join without targets; expected a call of with(…)");
     }
     SparkSetup.requireExtensions(queries.rows().sparkSession());
     // Spark tells the columns of both sides apart, and resolves the condition, as for any join.
@@ -307,7 +309,7 @@ public final class KnnJoin {
         .or(() -> StoredTables.metric(plan, target))
         .orElseThrow(
             () ->
-                invalid(
+                Invalid.argument(
                     "column '"
                         + among.vector()
                         + "' of the targets is no vector field, which would have a metric;"
@@ -320,9 +322,5 @@ public final class KnnJoin {
 
   private KnnJoin having(Clauses changed) {
     return new KnnJoin(queries, targets, spec, changed);
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 }

@@ -5,7 +5,6 @@ import io.vicinal.api.AttributeType;
 import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingSource;
-import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Printable;
 import io.vicinal.api.ScalarType;
@@ -13,6 +12,7 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.api.internal.rules.ChunkDigest;
 import io.vicinal.api.internal.rules.PlaceholderProperty;
 import io.vicinal.api.internal.rules.SourceProperties;
@@ -50,7 +50,7 @@ public record ComparedColumns(List<String> fields, SortedMap<String, String> tex
       CollectionSchema schema, Set<String> given, Map<String, String> embedded) {
     List<String> key = schema.key().names();
     if (!given.containsAll(key)) {
-      throw invalid(
+      throw Invalid.argument(
           "Cannot verify: the source lacks a column of the primary key %s; give it these columns"
               .formatted(key));
     }
@@ -73,7 +73,7 @@ public record ComparedColumns(List<String> fields, SortedMap<String, String> tex
   private static void checkEmbedded(CollectionSchema schema, String field, String text) {
     VectorField target = schema.vectorField(field);
     if (!stringColumns(schema).contains(text)) {
-      throw invalid(
+      throw Invalid.argument(
           "Cannot embed '%s' into '%s'; expected one of the string columns %s"
               .formatted(Printable.of(text), target.name(), stringColumns(schema)));
     }
@@ -162,9 +162,5 @@ public record ComparedColumns(List<String> fields, SortedMap<String, String> tex
   /** What is hashed of the stored records. */
   public DigestDocument ofStored() {
     return new DigestDocument(fields, texts, null);
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 }

@@ -1,7 +1,6 @@
 package io.vicinal.cluster.membership;
 
-import io.vicinal.api.ErrorCode;
-import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.cluster.raft.LogMember;
 import io.vicinal.cluster.tls.ReloadingCredentials;
 import java.nio.charset.StandardCharsets;
@@ -49,10 +48,11 @@ public record Membership(
     members = List.copyOf(members);
     List<String> names = names(members);
     if (!members.isEmpty() && !names.contains(node)) {
-      throw invalid("node '" + node + "' is none of the members " + names);
+      throw Invalid.configuration("node '" + node + "' is none of the members " + names);
     }
     if (new HashSet<>(names).size() < names.size()) {
-      throw invalid("the members " + names + " have a name twice; expected each once");
+      throw Invalid.configuration(
+          "the members " + names + " have a name twice; expected each once");
     }
   }
 
@@ -107,9 +107,5 @@ public record Membership(
 
   private static List<String> names(List<LogMember> members) {
     return members.stream().map(LogMember::node).sorted().toList();
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_CONFIGURATION, message);
   }
 }

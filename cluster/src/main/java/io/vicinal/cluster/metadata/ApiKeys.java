@@ -2,6 +2,7 @@ package io.vicinal.cluster.metadata;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.cluster.raft.entry.KeyReplacement;
 import io.vicinal.cluster.raft.entry.MetadataResult;
 import io.vicinal.core.access.ApiKey;
@@ -80,14 +81,14 @@ public final class ApiKeys {
     ApiKey made = new ApiKey(name, role, collections, ApiKey.hashOf(key), now).with(limits);
     synchronized (metadata) {
       if (list().isEmpty() && !isManaged(List.of(made))) {
-        throw invalid(
+        throw Invalid.argument(
             "key '"
                 + name
                 + "' would be the first, and could not manage others; expected one with role admin"
                 + " for all collections that does not expire, or access.admin-key-file");
       }
       if (metadata.create(made) != MetadataResult.DONE) {
-        throw invalid("key '" + name + "' exists already; expected another name");
+        throw Invalid.argument("key '" + name + "' exists already; expected another name");
       }
     }
     logger.info("API key '{}' was made: role {} for {}", name, role, collections);
@@ -138,7 +139,7 @@ public final class ApiKeys {
       MetadataResult result =
           metadata.replace(new KeyReplacement(from, to, alone && from.isPermanentAdmin()));
       if (result == MetadataResult.LAST_ADMIN) {
-        throw invalid(
+        throw Invalid.argument(
             "nobody could manage keys once key '"
                 + name
                 + "' has expired; expected another with role admin for all collections that does"
@@ -165,7 +166,7 @@ public final class ApiKeys {
       // Another node may be about to take away the other one.
       MetadataResult result = isLast ? MetadataResult.LAST_ADMIN : metadata.revokeKey(name, alone);
       if (result == MetadataResult.LAST_ADMIN) {
-        throw invalid(
+        throw Invalid.argument(
             "key '"
                 + name
                 + "' is the last that can manage keys; expected another with role admin for all"
@@ -187,7 +188,7 @@ public final class ApiKeys {
   public List<String> restore(List<ApiKey> keys) {
     synchronized (metadata) {
       if (list().isEmpty() && !keys.isEmpty() && !isManaged(keys)) {
-        throw invalid(
+        throw Invalid.argument(
             "no API key of the backup could manage the others; expected one with role admin for all"
                 + " collections that does not expire here before");
       }
@@ -210,11 +211,7 @@ public final class ApiKeys {
   }
 
   private VicinalException noKey(String name) {
-    return invalid(
+    return Invalid.argument(
         "no key '" + name + "'; the keys are " + list().stream().map(ApiKey::name).toList());
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 }

@@ -2,6 +2,7 @@ package io.vicinal.cluster.rebalance;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.membership.ClusterNodes;
 import io.vicinal.cluster.membership.JoinHandshake;
@@ -63,7 +64,7 @@ public final class NodeAdmin {
     for (ClusterNode other : nodes.all()) {
       if (other.name().equals(node.node())
           || (other.host().equals(node.host()) && other.port() == node.port())) {
-        throw invalid(
+        throw Invalid.argument(
             "node '"
                 + other.name()
                 + "' is at "
@@ -75,7 +76,7 @@ public final class NodeAdmin {
     }
     if (handshake.hasMet(node.node())) {
       // Configurations and logs may have its former address.
-      throw invalid("there was a node '" + node.node() + "' before; expected a new name");
+      throw Invalid.argument("there was a node '" + node.node() + "' before; expected a new name");
     }
     requireStarted(before);
     List<ClusterNode> after = new ArrayList<>(before);
@@ -89,7 +90,7 @@ public final class NodeAdmin {
     require(name, before);
     if (name.equals(membership.node())) {
       // It would not hear that it is done.
-      throw invalid("node '" + name + "' cannot remove itself; ask another one (--node)");
+      throw Invalid.argument("node '" + name + "' cannot remove itself; ask another one (--node)");
     }
     List<ClusterNode> after = before.stream().filter(node -> !node.name().equals(name)).toList();
     requireEnough(before, after);
@@ -157,7 +158,7 @@ public final class NodeAdmin {
 
   private static void require(String name, List<ClusterNode> present) {
     if (!ClusterNode.names(present).contains(name)) {
-      throw invalid("no node '" + name + "'; the nodes are " + ClusterNode.names(present));
+      throw Invalid.argument("no node '" + name + "'; the nodes are " + ClusterNode.names(present));
     }
   }
 
@@ -165,7 +166,7 @@ public final class NodeAdmin {
     List<String> left = ClusterNodes.available(after);
     if (left.size()
         < Math.min(ReplicaPlacement.MIN_REPLICAS, ClusterNodes.available(before).size())) {
-      throw invalid(
+      throw Invalid.argument(
           "only the nodes "
               + left
               + " would be left for shards; expected "
@@ -178,7 +179,7 @@ public final class NodeAdmin {
   private void requireStarted(List<ClusterNode> some) {
     for (String node : ClusterNode.names(some)) {
       if (!metadata.members().contains(node)) {
-        throw invalid(
+        throw Invalid.argument(
             "node '" + node + "' was added and has not started; start or remove it before");
       }
     }
@@ -187,7 +188,7 @@ public final class NodeAdmin {
   private void change(String name, List<ClusterNode> before, List<ClusterNode> after) {
     MetadataResult result = metadata.change(new NodesChange(before, after));
     if (result == MetadataResult.NODE_IN_USE) {
-      throw invalid(
+      throw Invalid.argument(
           "node '" + name + "' has shards; drain it before, and wait until they have gone");
     }
     if (result != MetadataResult.DONE) {
@@ -195,10 +196,6 @@ public final class NodeAdmin {
           ErrorCode.UNAVAILABLE, "the nodes were changed by somebody else meanwhile; try again");
     }
     lifecycle.followLatest();
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 
   /**

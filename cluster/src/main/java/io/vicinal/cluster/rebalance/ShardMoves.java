@@ -2,6 +2,7 @@ package io.vicinal.cluster.rebalance;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.collection.OpenCollection;
 import io.vicinal.cluster.collection.OpenCollections;
@@ -91,7 +92,7 @@ public final class ShardMoves {
    */
   void begin(String collection, int shard, Optional<String> from, Optional<String> to) {
     if (from.isEmpty() && to.isEmpty()) {
-      throw invalid("a move from no node and to none; expected 'from', 'to', or both");
+      throw Invalid.argument("a move from no node and to none; expected 'from', 'to', or both");
     }
     // A former move of the shard may take a step between the look at the catalog and the entry.
     MetadataResult result;
@@ -104,7 +105,7 @@ public final class ShardMoves {
       CatalogEntry entry, int shard, Optional<String> from, Optional<String> to) {
     String name = "shard " + shard + " of collection '" + entry.spec().name() + "'";
     if (shard < 0 || shard >= entry.spec().shards()) {
-      throw invalid(name + "; expected 0.." + (entry.spec().shards() - 1));
+      throw Invalid.argument(name + "; expected 0.." + (entry.spec().shards() - 1));
     }
     if (entry.splits().pending().isPresent()) {
       throw new VicinalException(
@@ -115,17 +116,17 @@ public final class ShardMoves {
     List<String> now = present.switched().replicas();
     List<String> wanted = new ArrayList<>(now);
     if (from.isPresent() && !wanted.remove(from.get())) {
-      throw invalid(name + " is not on node '" + from.get() + "'; it is on " + now);
+      throw Invalid.argument(name + " is not on node '" + from.get() + "'; it is on " + now);
     }
     if (to.isPresent()) {
       if (now.contains(to.get())) {
-        throw invalid(name + " is on node '" + to.get() + "' already; it is on " + now);
+        throw Invalid.argument(name + " is on node '" + to.get() + "' already; it is on " + now);
       }
       requireAvailable(to.get());
       wanted.add(to.get());
     }
     if (wanted.size() < Math.min(ReplicaPlacement.MIN_REPLICAS, now.size())) {
-      throw invalid(
+      throw Invalid.argument(
           name
               + " would be on "
               + wanted
@@ -136,7 +137,7 @@ public final class ShardMoves {
     ShardNodes next = present.movingTo(wanted);
     if (next.joining().size() >= next.replicas().size()) {
       // Ratis refuses that: those that are members could elect no leader without the new ones.
-      throw invalid(
+      throw Invalid.argument(
           name
               + " would go to "
               + next.joining()
@@ -152,7 +153,7 @@ public final class ShardMoves {
     String wanted = replicas + " replicas of collection '" + collection + "'";
     List<String> available = context.nodes().available();
     if (replicas < ReplicaPlacement.MIN_REPLICAS || replicas > available.size()) {
-      throw invalid(
+      throw Invalid.argument(
           wanted
               + "; expected "
               + ReplicaPlacement.MIN_REPLICAS
@@ -160,7 +161,7 @@ public final class ShardMoves {
               + available);
     }
     if (replicas >= 2 * fewest) {
-      throw invalid(
+      throw Invalid.argument(
           wanted
               + ", which has "
               + fewest
@@ -172,14 +173,10 @@ public final class ShardMoves {
 
   private void requireAvailable(String node) {
     if (!context.nodes().names().contains(node)) {
-      throw invalid("no node '" + node + "'; the nodes are " + context.nodes().names());
+      throw Invalid.argument("no node '" + node + "'; the nodes are " + context.nodes().names());
     }
     if (!context.nodes().available().contains(node)) {
-      throw invalid("node '" + node + "' is drained; undrain it before");
+      throw Invalid.argument("node '" + node + "' is drained; undrain it before");
     }
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 }

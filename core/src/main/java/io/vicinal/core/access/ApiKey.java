@@ -1,7 +1,6 @@
 package io.vicinal.core.access;
 
-import io.vicinal.api.ErrorCode;
-import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.api.internal.text.Sha256;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,14 +54,16 @@ public record ApiKey(
     collections = List.copyOf(collections);
     formerSecrets = List.copyOf(formerSecrets);
     if (!NAME.matcher(name).matches()) {
-      throw invalid("key name '" + name + "'; expected letters, digits, '_' or '-', at most 128");
+      throw Invalid.argument(
+          "key name '" + name + "'; expected letters, digits, '_' or '-', at most 128");
     }
     if (collections.isEmpty()) {
-      throw invalid("key '" + name + "' for no collection; expected one or more, or '*' for all");
+      throw Invalid.argument(
+          "key '" + name + "' for no collection; expected one or more, or '*' for all");
     }
     for (String pattern : collections) {
       if (!COLLECTIONS.matcher(pattern).matches()) {
-        throw invalid(
+        throw Invalid.argument(
             "collections '"
                 + pattern
                 + "' of key '"
@@ -119,7 +120,7 @@ public record ApiKey(
    */
   public ApiKey rotated(String hash, Duration overlap, Instant now) {
     if (overlap.isNegative() || overlap.compareTo(KeyLimits.LONGEST) > 0) {
-      throw invalid("an overlap of " + overlap + "; expected 0 to 100 years");
+      throw Invalid.argument("an overlap of " + overlap + "; expected 0 to 100 years");
     }
     // Not now: a node whose clock is behind would go on taking a secret that has leaked.
     Instant wanted =
@@ -149,9 +150,5 @@ public record ApiKey(
     return star == pattern.length() - 1
         ? name.regionMatches(0, pattern, 0, star)
         : name.matches(pattern.replace("*", ".*"));
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 }

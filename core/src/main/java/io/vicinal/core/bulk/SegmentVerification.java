@@ -7,6 +7,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IndexType;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.index.IndexFault;
@@ -136,7 +137,7 @@ final class SegmentVerification {
     files.requireBoundedRows(MOST_BATCHES);
     Optional<VectorField> unrounded = SegmentSchema.unrounded(files.directory(), schema);
     if (unrounded.isPresent()) {
-      throw fault(
+      throw Invalid.argument(
           ("'%s' has float32 vectors, and the field's precision is float16; build the segment"
                   + " for this collection with release 0.3 or later, or have Spark send rows with"
                   + " write-mode 'direct'")
@@ -216,18 +217,14 @@ final class SegmentVerification {
     for (StoredIndex<?, ?> index : files.indexes(rows)) {
       List<IndexFault> faults = index.verify(row -> true, CODED_SAMPLE);
       if (!faults.isEmpty()) {
-        throw fault(faults.get(0).file() + ": " + faults.get(0).description());
+        throw Invalid.argument(faults.get(0).file() + ": " + faults.get(0).description());
       }
     }
   }
 
   static void require(boolean legal, String fault) {
     if (!legal) {
-      throw fault(fault);
+      throw Invalid.argument(fault);
     }
-  }
-
-  static VicinalException fault(String what) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, what);
   }
 }

@@ -1,10 +1,10 @@
 package io.vicinal.core.bulk;
 
-import static io.vicinal.core.bulk.SegmentVerification.fault;
 import static io.vicinal.core.bulk.SegmentVerification.require;
 
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.StorageDirectory;
@@ -94,12 +94,12 @@ record StoredSegmentVerification(
           RecordId id = Keys.id(column, row);
           int shard = KeyShards.of(shardKeys.key(id), spec.shards());
           if (shard != stored.shard()) {
-            throw fault(
+            throw Invalid.argument(
                 "record %s belongs to shard %d of %d; expected shard %d"
                     .formatted(id, shard, spec.shards(), stored.shard()));
           }
           if (!ids.add(id)) {
-            throw fault("record " + id + " comes twice; expected each id once");
+            throw Invalid.argument("record " + id + " comes twice; expected each id once");
           }
           keys[next++] = Keys.of(id);
         }
@@ -114,7 +114,7 @@ record StoredSegmentVerification(
         .firstFault(keys.length, row -> keys[row], row -> true)
         .ifPresent(
             fault -> {
-              throw fault(KeyIndex.FILE + ": " + fault);
+              throw Invalid.argument(KeyIndex.FILE + ": " + fault);
             });
   }
 }

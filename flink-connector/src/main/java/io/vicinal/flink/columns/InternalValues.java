@@ -5,6 +5,7 @@ import io.vicinal.api.ElementType;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Variant;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.flink.compat.TimeDigits;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
@@ -48,7 +49,8 @@ final class InternalValues {
   static @Nullable Object of(@Nullable Object value, LogicalType type) {
     if (value == null) {
       if (!type.isNullable()) {
-        throw refused("null; expected " + type.copy(true).asSummaryString() + " without NOT NULL");
+        throw Invalid.record(
+            "null; expected " + type.copy(true).asSummaryString() + " without NOT NULL");
       }
       return null;
     }
@@ -85,7 +87,7 @@ final class InternalValues {
           default -> Long.valueOf(value.longValue());
         };
     if (held.longValue() != value.longValue()) {
-      throw refused(value + "; expected a wider type, such as BIGINT");
+      throw Invalid.record(value + "; expected a wider type, such as BIGINT");
     }
     return held;
   }
@@ -101,7 +103,7 @@ final class InternalValues {
     if (digits >= ColumnTypes.TIME_PRECISION
         && excessNanos(time, ColumnTypes.TIME_PRECISION) != 0) {
       String remedy = TimeDigits.KNOWN ? "declare TIME(0) to cut them off" : "leave the column out";
-      throw refused(time + ", but Flink keeps milliseconds; " + remedy);
+      throw Invalid.record(time + ", but Flink keeps milliseconds; " + remedy);
     }
     return time.minusNanos(excessNanos(time, digits)).get(ChronoField.MILLI_OF_DAY);
   }
@@ -151,9 +153,5 @@ final class InternalValues {
     byte[] bytes = new byte[buffer.remaining()];
     buffer.get(buffer.position(), bytes);
     return bytes;
-  }
-
-  private static VicinalException refused(String message) {
-    return new VicinalException(ErrorCode.INVALID_RECORD, message);
   }
 }

@@ -1,10 +1,9 @@
 package io.vicinal.formats.convert;
 
 import io.vicinal.api.DenseVector;
-import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SparseVector;
-import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.convert.Numbers;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.formats.options.Ambiguities;
 import io.vicinal.formats.options.FormatOptions;
 import io.vicinal.formats.value.JsonArray;
@@ -74,7 +73,7 @@ public final class VectorValues {
             .allMatch(key -> key != null && Numbers.ifText(key) instanceof Number)) {
       return sparseOfMap(map);
     }
-    throw invalid(
+    throw Invalid.vector(
         Refusal.show(value)
             + "; expected an object of 'indices' and 'values', or of components by index");
   }
@@ -120,7 +119,7 @@ public final class VectorValues {
       return floatsOfText(PlainValues.copy(bytes));
     }
     if (bytes == null || bytes.remaining() % Float.BYTES != 0) {
-      throw invalid(
+      throw Invalid.vector(
           Refusal.show(value) + "; expected an array of numbers, or little-endian float32 bytes");
     }
     return components.floats(bytes);
@@ -166,7 +165,8 @@ public final class VectorValues {
   private static int index(@Nullable Object value) {
     Integer index = value == null ? null : PlainValues.int32(Numbers.ifText(value));
     if (index == null) {
-      throw invalid("index " + Refusal.show(value) + "; expected 0.." + SparseVector.MAX_INDEX);
+      throw Invalid.vector(
+          "index " + Refusal.show(value) + "; expected 0.." + SparseVector.MAX_INDEX);
     }
     return index;
   }
@@ -174,14 +174,10 @@ public final class VectorValues {
   private static SparseVector sparseOfMap(@Nullable Object map) {
     List<PlainValues.Entry> entries = PlainValues.entries(map);
     if (entries == null) {
-      throw invalid(Refusal.show(map) + "; expected the components by index");
+      throw Invalid.vector(Refusal.show(map) + "; expected the components by index");
     }
     return SparseVector.of(
         indices(entries.stream().map(PlainValues.Entry::key).toList()),
         unboxed(entries.stream().map(PlainValues.Entry::value).toList()));
-  }
-
-  private static VicinalException invalid(String problem) {
-    return new VicinalException(ErrorCode.INVALID_VECTOR, problem);
   }
 }

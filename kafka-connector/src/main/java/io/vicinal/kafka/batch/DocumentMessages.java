@@ -7,6 +7,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.document.DocumentBatch.StoredChunks;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.formats.KeyEvidence;
 import io.vicinal.formats.mapping.ColumnRoles;
 import io.vicinal.kafka.consumer.Arrival;
@@ -18,7 +19,6 @@ import io.vicinal.kafka.documents.ListedChunks;
 import io.vicinal.kafka.embed.Embedding;
 import io.vicinal.kafka.embed.TextFields;
 import io.vicinal.kafka.embed.Unembedded;
-import io.vicinal.kafka.options.EmbedOptions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -49,7 +49,7 @@ public final class DocumentMessages {
     this.embedding = embedding;
     Map<String, String> others = embedding.textsBesideChunks(chunks);
     if (list.isPresent() && !others.isEmpty()) {
-      throw EmbedOptions.refused(
+      throw Invalid.configuration(
           ("Cannot embed %s beside the list '%s'; expected no such option: the collection's"
                   + " properties chunking.text and chunking.vector say what is embedded")
               .formatted(others.values(), list.get().field()));

@@ -9,6 +9,7 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.TokenCounter;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.api.internal.model.TextVectors;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.embedding.FieldEmbedder;
@@ -178,7 +179,7 @@ public final class Embedding implements ChunkModel, AutoCloseable {
                       .filter(source -> source.column().equals(chunking.get().text()))
                       .isPresent());
       if (text != null && !text.equalsIgnoreCase(chunking.get().text())) {
-        throw EmbedOptions.refused(
+        throw Invalid.configuration(
             ("Cannot embed '%s' into '%s', which gets the chunks of '%s'; expected no such option,"
                     + " and the format option rename.%s=%s if that field has the text")
                 .formatted(
@@ -210,7 +211,7 @@ public final class Embedding implements ChunkModel, AutoCloseable {
     if (isConfigured()
         && computedFields(schema).isEmpty()
         && EmbeddingSource.allIn(schema).isEmpty()) {
-      throw EmbedOptions.refused(
+      throw Invalid.configuration(
           ("the model '%s' has no effect; expected it with --embed or vicinal.embed, or a"
                   + " collection with the property chunking.text")
               .formatted(options.model()));

@@ -12,9 +12,9 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.formats.mapping.ColumnRoles;
 import io.vicinal.kafka.consumer.Arrival;
-import io.vicinal.kafka.options.EmbedOptions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -85,7 +85,7 @@ public final class TextFields {
             || attribute.type() instanceof AttributeType.Text)) {
       return column.name();
     }
-    throw EmbedOptions.refused(
+    throw Invalid.configuration(
         "column '%s' holds no text to embed; expected a string, or a field that is not stored"
             .formatted(column.name()));
   }
@@ -235,6 +235,6 @@ public final class TextFields {
   }
 
   private static VicinalException invalid(Arrival<?> arrival, String problem) {
-    return new VicinalException(ErrorCode.INVALID_RECORD, arrival.place() + ": " + problem);
+    return Invalid.record(arrival.place() + ": " + problem);
   }
 }

@@ -2,6 +2,7 @@ package io.vicinal.kafka.options;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.embedding.SentenceEmbedder;
 import java.util.Collections;
 import java.util.HashMap;
@@ -31,7 +32,7 @@ public record EmbedOptions(
   public EmbedOptions {
     texts = Collections.unmodifiableMap(new TreeMap<>(texts));
     if (threads < 1 || threads > SentenceEmbedder.MAX_THREADS) {
-      throw refused(
+      throw Invalid.configuration(
           "%d threads to embed; expected 1 to %d".formatted(threads, SentenceEmbedder.MAX_THREADS));
     }
   }
@@ -55,14 +56,15 @@ public record EmbedOptions(
     for (String pair : pairs) {
       int sign = pair.lastIndexOf('=');
       if (sign < 1 || sign == pair.length() - 1) {
-        throw refused(
+        throw Invalid.configuration(
             "%s is '%s'; expected FIELD=VECTOR_FIELD, as in title=embedding"
                 .formatted(option, pair));
       }
       String field = pair.substring(0, sign);
       String vector = pair.substring(sign + 1);
       if (texts.put(vector, formatOptions.getOrDefault(RENAME + field, field)) != null) {
-        throw refused("%s names '%s' twice; expected one text for it".formatted(option, vector));
+        throw Invalid.configuration(
+            "%s names '%s' twice; expected one text for it".formatted(option, vector));
       }
     }
     return new EmbedOptions(
@@ -86,10 +88,5 @@ public record EmbedOptions(
       }
     }
     return all;
-  }
-
-  /** Returns a configuration error. */
-  public static VicinalException refused(String message) {
-    return new VicinalException(ErrorCode.INVALID_CONFIGURATION, message);
   }
 }

@@ -6,6 +6,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.api.internal.rules.TextProperties;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.json.Required;
@@ -23,7 +24,7 @@ public record AlterationDocument(@Nullable CollectionDocument from, CollectionDo
   public AlterationDocument {
     to = Required.present(to, "to");
     if (from != null && !from.name().equals(to.name())) {
-      throw invalid(
+      throw Invalid.argument(
           "name '%s' in a new schema; expected '%s', as in 'from'"
               .formatted(to.name(), from.name()));
     }
@@ -53,7 +54,7 @@ public record AlterationDocument(@Nullable CollectionDocument from, CollectionDo
     CollectionSchema next = to.toSpec(requireStore).schema();
     int shards = database.collection(to.name()).spec().shards();
     if (to.shards() != null && to.shards() != shards) {
-      throw invalid(
+      throw Invalid.argument(
           "%s shards in a new schema; expected %s or none, as only a split changes them"
               .formatted(to.shards(), shards));
     }
@@ -79,9 +80,5 @@ public record AlterationDocument(@Nullable CollectionDocument from, CollectionDo
   public VectorCollection revertIn(VectorDatabase database) {
     return database.revertAlteration(
         to.name(), to.toSpec().schema(), Required.present(from, "from").toSpec().schema());
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 }

@@ -7,7 +7,6 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ElementType;
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.EmbeddingSource;
-import io.vicinal.api.ErrorCode;
 import io.vicinal.api.HnswParameters;
 import io.vicinal.api.IdType;
 import io.vicinal.api.IndexType;
@@ -22,7 +21,7 @@ import io.vicinal.api.Storage;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.TableLayout;
 import io.vicinal.api.VectorField;
-import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.api.internal.rules.ChunkingProperties;
 import io.vicinal.api.internal.rules.SharingRules;
 import io.vicinal.protocol.json.Required;
@@ -223,7 +222,7 @@ public record CollectionDocument(
     List<String> key = primaryKey == null ? List.of(CollectionSchema.ID) : primaryKey;
     CollectionSchema schema = CollectionSchema.ofTable(tableColumns(key), key);
     if (id != null && id != schema.idType()) {
-      throw invalid(
+      throw Invalid.argument(
           "id %s with the primary key %s, whose ids are %s; leave it out"
               .formatted(TypeNames.ofConstant(id), key, TypeNames.ofConstant(schema.idType())));
     }
@@ -253,7 +252,7 @@ public record CollectionDocument(
     Map<String, String> all = new LinkedHashMap<>(properties == null ? Map.of() : properties);
     String given = all.get(SharingRules.PROPERTY);
     if (shared != null && given != null && !given.equalsIgnoreCase(shared.toString())) {
-      throw invalid(
+      throw Invalid.argument(
           "shared is %s, but the property '%s' is '%s'; leave one out"
               .formatted(shared, SharingRules.PROPERTY, given));
     }
@@ -267,7 +266,8 @@ public record CollectionDocument(
     Map<String, AttributeType> types = attributes == null ? Map.of() : attributes;
     List<String> required = notNull == null ? List.of() : notNull;
     if (!types.keySet().containsAll(required)) {
-      throw invalid("notNull " + required + "; expected some of the attributes " + types.keySet());
+      throw Invalid.argument(
+          "notNull " + required + "; expected some of the attributes " + types.keySet());
     }
     List<TableColumn> all = new ArrayList<>();
     if (primaryKey == null || (key.size() == 1 && !types.containsKey(key.get(0)))) {
@@ -279,10 +279,6 @@ public record CollectionDocument(
     }
     types.forEach((field, type) -> all.add(new Attribute(field, type, !required.contains(field))));
     return all;
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 
   /**
@@ -389,7 +385,7 @@ public record CollectionDocument(
         return next;
       }
       if (schema.layout().properties().keySet().stream().anyMatch(ChunkingProperties::isSetting)) {
-        throw invalid(
+        throw Invalid.argument(
             ("Cannot give '%s' a splitter: another field or the properties 'chunking.*' have"
                     + " one; leave one out, since all fields share the chunks")
                 .formatted(field));
@@ -432,8 +428,7 @@ public record CollectionDocument(
     /** Refuses another metric. */
     public SparseFieldDocument {
       if (metric != null && metric != Metric.DOT) {
-        throw new VicinalException(
-            ErrorCode.INVALID_ARGUMENT,
+        throw Invalid.argument(
             "metric " + TypeNames.ofConstant(metric) + " of a sparse vector field; expected dot");
       }
     }

@@ -19,6 +19,7 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.api.internal.search.ValuePath;
 import io.vicinal.arrow.Faults;
 import io.vicinal.protocol.json.Json;
@@ -142,7 +143,7 @@ public final class RecordCodec {
         .forEachRemaining(
             key -> {
               if (!known.contains(key)) {
-                throw invalid(place + ": " + UnknownKeys.explain(key, known));
+                throw Invalid.record(place + ": " + UnknownKeys.explain(key, known));
               }
             });
   }
@@ -202,7 +203,7 @@ public final class RecordCodec {
   RecordPatch decodePatch(JsonNode json) {
     requireKeys(json, "patch", FIELD_KEYS);
     if (json.path("attributes").has(schema.idColumn())) {
-      throw invalid(
+      throw Invalid.record(
           "a patch of '" + schema.idColumn() + "'; expected fields outside the primary key");
     }
     VectorRecord fields = decodeFields(json, RecordId.of(0), "patch");
@@ -241,8 +242,7 @@ public final class RecordCodec {
   private static SparseVector decodeSparse(String field, JsonNode json, String owner) {
     String place = owner + ", sparse vector field '" + field + "'";
     if (!json.isObject()) {
-      throw new VicinalException(
-          ErrorCode.INVALID_VECTOR,
+      throw Invalid.vector(
           place + ": " + Json.show(json) + "; expected an object with the keys indices and values");
     }
     return Json.read(json, SparseDocument.class, place).toVector(place);
@@ -284,23 +284,19 @@ public final class RecordCodec {
       return packed.vector();
     }
     if (!json.isArray()) {
-      throw new VicinalException(
-          ErrorCode.INVALID_VECTOR,
-          owner + ": " + Json.show(json) + "; expected an array of numbers");
+      throw Invalid.vector(owner + ": " + Json.show(json) + "; expected an array of numbers");
     }
     float[] components = new float[json.size()];
     for (int i = 0; i < components.length; i++) {
       JsonNode component = json.get(i);
       if (!component.isNumber()) {
-        throw new VicinalException(
-            ErrorCode.INVALID_VECTOR,
+        throw Invalid.vector(
             owner + ": component " + i + " is " + Json.show(component) + "; expected a number");
       }
       components[i] = component.floatValue();
       if (Float.isInfinite(components[i])) {
         // No number in JSON is infinite: rounding made it so.
-        throw new VicinalException(
-            ErrorCode.INVALID_VECTOR,
+        throw Invalid.vector(
             owner
                 + ": component "
                 + i
@@ -348,11 +344,7 @@ public final class RecordCodec {
 
   private static void requireObject(JsonNode json, String what, String detail) {
     if (!json.isObject()) {
-      throw invalid(what + " is " + Json.show(json) + "; expected an object " + detail);
+      throw Invalid.record(what + " is " + Json.show(json) + "; expected an object " + detail);
     }
-  }
-
-  static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_RECORD, message);
   }
 }

@@ -7,6 +7,7 @@ import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SparseVector;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.json.Required;
 
@@ -43,13 +44,14 @@ public record SparseDocument(JsonNode indices, JsonNode values) {
   public SparseVector toVector(String owner) {
     DenseVector components = RecordCodec.decodeVector(values, owner + ", values");
     if (!indices.isArray()) {
-      throw invalid(owner + ", indices: " + Json.show(indices) + "; expected an array of numbers");
+      throw Invalid.vector(
+          owner + ", indices: " + Json.show(indices) + "; expected an array of numbers");
     }
     int[] numbers = new int[indices.size()];
     for (int i = 0; i < numbers.length; i++) {
       JsonNode index = indices.get(i);
       if (!index.isIntegralNumber() || !index.canConvertToInt()) {
-        throw invalid(
+        throw Invalid.vector(
             owner
                 + ", indices: element "
                 + i
@@ -65,9 +67,5 @@ public record SparseDocument(JsonNode indices, JsonNode values) {
     } catch (VicinalException e) {
       throw new VicinalException(e.code(), owner + ": " + e.getMessage(), e);
     }
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_VECTOR, message);
   }
 }

@@ -9,6 +9,7 @@ import io.vicinal.api.AttributeType;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.Variant;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.arrow.JsonText;
 import io.vicinal.arrow.ValueConversion;
 import io.vicinal.protocol.json.Json;
@@ -65,7 +66,7 @@ public final class ValueJson {
       throw new VicinalException(e.code(), place + ": " + e.getMessage(), e);
     }
     if (value == null) {
-      throw RecordCodec.invalid(
+      throw Invalid.record(
           place + ": " + Json.show(json) + "; expected " + ValueConversion.expected(type));
     }
     return value;

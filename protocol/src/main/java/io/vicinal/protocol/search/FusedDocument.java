@@ -3,7 +3,6 @@ package io.vicinal.protocol.search;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
-import io.vicinal.api.ErrorCode;
 import io.vicinal.api.FusedBranch;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.Fusion;
@@ -19,6 +18,7 @@ import io.vicinal.api.TextQuery;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.api.filter.FilterText;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.api.internal.search.DefaultFields;
 import io.vicinal.protocol.json.NamedConstant;
 import io.vicinal.protocol.json.Required;
@@ -85,26 +85,26 @@ public record FusedDocument(
   /** Refuses a document without a query or k, and a constant of another fusion than rrf. */
   public FusedDocument {
     if ((branches == null) == (text == null)) {
-      throw refused("expected exactly one of the keys 'branches' and 'text'");
+      throw Invalid.argument("expected exactly one of the keys 'branches' and 'text'");
     }
     if (branches != null) {
       branches = Required.elements(branches, "branches");
       if (textField != null || vectorField != null) {
-        throw refused(
+        throw Invalid.argument(
             "key 'textField' or 'vectorField' beside 'branches'; expected 'field' in each branch");
       }
       Optional<String> misplaced = new MatchKeys(operator, prefix, fuzzy, null).firstChosen();
       if (misplaced.isPresent()) {
-        throw refused(
+        throw Invalid.argument(
             "key '%s' beside 'branches'; expected it in a branch".formatted(misplaced.get()));
       }
       if (textMaxDistance != null || vectorMaxDistance != null) {
-        throw refused(
+        throw Invalid.argument(
             "key 'textMaxDistance' or 'vectorMaxDistance' beside 'branches'; expected 'maxDistance'"
                 + " in each branch");
       }
       if (highlight != null && branches.stream().allMatch(branch -> branch.match() == null)) {
-        throw refused(
+        throw Invalid.argument(
             "key 'highlight' without a branch with the key 'match'; add one, or leave it out");
       }
     }
@@ -163,7 +163,7 @@ public record FusedDocument(
     for (BranchDocument branch : written) {
       String owner = "branch " + read.size();
       if (isLatePage && candidates == null && branch.candidates() == null) {
-        throw refused(
+        throw Invalid.argument(
             ("%s: no key 'candidates' in a search whose 'offset' and 'k' exceed %d together;"
                     + " expected one, the same for every page")
                 .formatted(owner, pagesEnd));
@@ -189,8 +189,7 @@ public record FusedDocument(
     }
     // Generated clients always send the default.
     if (constant != null && !Fusion.RRF.equals(new Fusion.ReciprocalRank(constant))) {
-      throw new VicinalException(
-          ErrorCode.INVALID_ARGUMENT,
+      throw Invalid.argument(
           "key 'constant' with the fusion 'weighted'; expected it with 'rrf' only");
     }
     return Fusion.WEIGHTED;
@@ -203,10 +202,6 @@ public record FusedDocument(
         BranchDocument.matching(
             matched, query, new MatchKeys(operator, prefix, fuzzy, null), textMaxDistance),
         BranchDocument.embedding(embedded, query, vectorMaxDistance));
-  }
-
-  private static VicinalException refused(String message) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 
   /** The fusions by name. */
@@ -257,7 +252,8 @@ public record FusedDocument(
               .filter(is -> is)
               .count()
           != 1) {
-        throw refused("expected exactly one of the keys 'match', 'text', 'vector' and 'sparse'");
+        throw Invalid.argument(
+            "expected exactly one of the keys 'match', 'text', 'vector' and 'sparse'");
       }
       new MatchKeys(operator, prefix, fuzzy, highlight).check(match);
       EffortKeys.check(ef, recallTarget);

@@ -11,6 +11,7 @@ import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.FilterBinding;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.RecordBatches;
@@ -230,7 +231,7 @@ final class VicinalFlightProducer implements FlightProducer {
           try (ClientBatches queries = clientBatches(reader, context, call, batches.permit())) {
             NearestDocument nearest = FlightCommand.parse(command(queries.descriptor())).nearest();
             if (nearest == null) {
-              throw invalid("DoExchange with a scan; expected the key 'nearest'");
+              throw Invalid.argument("DoExchange with a scan; expected the key 'nearest'");
             }
             VectorCollection collection =
                 reading(batches.records(nearest.collection()), nearest.read());
@@ -402,7 +403,7 @@ final class VicinalFlightProducer implements FlightProducer {
               + " on this node; plan it again");
     }
     if (shard != null && shard >= planned) {
-      throw invalid(
+      throw Invalid.argument(
           "shard "
               + shard
               + " of collection '"
@@ -470,14 +471,14 @@ final class VicinalFlightProducer implements FlightProducer {
     }
     ScanDocument scan = FlightCommand.parse(descriptor.getCommand()).scan();
     if (scan == null) {
-      throw invalid("a descriptor of searches; expected the key 'scan'");
+      throw Invalid.argument("a descriptor of searches; expected the key 'scan'");
     }
     return scan;
   }
 
   private static String path(FlightDescriptor descriptor) {
     if (descriptor.isCommand() || descriptor.getPath().size() != 1) {
-      throw invalid(
+      throw Invalid.argument(
           "descriptor " + descriptor + "; expected a path with the collection's name alone");
     }
     return descriptor.getPath().get(0);
@@ -485,13 +486,9 @@ final class VicinalFlightProducer implements FlightProducer {
 
   private static byte[] command(FlightDescriptor descriptor) {
     if (!descriptor.isCommand()) {
-      throw invalid("DoExchange with a path; expected a command with the key 'nearest'");
+      throw Invalid.argument("DoExchange with a path; expected a command with the key 'nearest'");
     }
     return descriptor.getCommand();
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 
   private ClientBatches clientBatches(

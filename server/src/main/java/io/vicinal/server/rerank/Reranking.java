@@ -3,7 +3,6 @@ package io.vicinal.server.rerank;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.api.ErrorCode;
 import io.vicinal.api.MatchQuery;
 import io.vicinal.api.Projection;
 import io.vicinal.api.Rerank;
@@ -11,7 +10,7 @@ import io.vicinal.api.ScalarType;
 import io.vicinal.api.SearchQuery;
 import io.vicinal.api.TextQuery;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.api.internal.model.TextScorer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -54,7 +53,7 @@ final class Reranking {
       Projection wanted) {
     Attribute field = schema.attribute(rerank.field());
     if (field.type() != ScalarType.STRING && !(field.type() instanceof AttributeType.Text)) {
-      throw refused(
+      throw Invalid.argument(
           "field '%s' of rerank has the type %s; expected a string column"
               .formatted(field.name(), field.type()));
     }
@@ -77,7 +76,7 @@ final class Reranking {
     }
     List<String> worded = texts.stream().filter(text -> !text.isBlank()).toList();
     if (texts.isEmpty() || worded.size() > 1) {
-      throw refused(
+      throw Invalid.argument(
           "rerank has no 'query', and the search has %s; add the text to score the hits against"
               .formatted(texts.isEmpty() ? "no text" : worded.size() + " different texts"));
     }
@@ -118,9 +117,5 @@ final class Reranking {
     }
     ranking.sort(Comparator.comparingDouble(group -> -group.score()));
     return ranking.stream().skip(offset).limit(k).toList();
-  }
-
-  private static VicinalException refused(String message) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 }

@@ -9,6 +9,7 @@ import io.vicinal.api.ScalarType;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.api.internal.model.VectorModels;
 import io.vicinal.api.internal.rules.ChunkingProperties;
 import io.vicinal.api.internal.rules.SourceProperties;
@@ -80,7 +81,7 @@ public record TextInput(
             unstored.stream().map(name -> new Attribute(name, ScalarType.STRING)).toList());
     embed.forEach((vector, text) -> check(rows, vector, text));
     if (documents && embed.containsKey(chunking(collection).vector())) {
-      throw invalid(
+      throw Invalid.argument(
           "Cannot embed a column into '%s', which each chunk gets from its own text; leave that out"
               .formatted(chunking(collection).vector()));
     }
@@ -103,7 +104,7 @@ public record TextInput(
             .map(TableColumn::name)
             .toList();
     if (!strings.contains(text)) {
-      throw invalid(
+      throw Invalid.argument(
           "Cannot embed '%s' into '%s'; expected a string column, which are %s"
               .formatted(Printable.of(text), vector, strings));
     }
@@ -113,13 +114,9 @@ public record TextInput(
     return Chunking.in(collection)
         .orElseThrow(
             () ->
-                invalid(
+                Invalid.argument(
                     "Cannot write documents to a collection without the property '%s'"
                             .formatted(ChunkingProperties.TEXT)
                         + "; set it to the column of their text, or write records"));
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 }

@@ -7,9 +7,8 @@ import static org.apache.spark.sql.functions.raise_error;
 import static org.apache.spark.sql.functions.struct;
 import static org.apache.spark.sql.functions.when;
 
-import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
-import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.spark.KnnJoin;
 import io.vicinal.spark.join.StoredTables;
 import java.util.List;
@@ -41,11 +40,11 @@ record Points(Dataset<?> rows, List<String> key, @Nullable String vector) {
         "; name as id ('%s' in Python) those of %s that identify a row"
             .formatted(keyword, Printable.of(List.of(rows.columns()).toString()));
     if (key.isEmpty()) {
-      throw invalid("the list of id columns is empty" + remedy);
+      throw Invalid.argument("the list of id columns is empty" + remedy);
     }
     for (String name : key) {
       if (plan.resolveQuoted(name, plan.conf().resolver()).isEmpty()) {
-        throw invalid("the rows have no id column '" + Printable.of(name) + "'" + remedy);
+        throw Invalid.argument("the rows have no id column '" + Printable.of(name) + "'" + remedy);
       }
     }
     return new Points(rows, List.copyOf(key), vector);
@@ -112,9 +111,9 @@ record Points(Dataset<?> rows, List<String> key, @Nullable String vector) {
     }
     Row fault = faults.get(0);
     if (fault.getBoolean(0)) {
-      throw invalid(nullId());
+      throw Invalid.argument(nullId());
     }
-    throw invalid(
+    throw Invalid.argument(
         ("column '%s' has the id %s in %d rows; expected unique ids: drop the repeated rows, or"
                 + " name the column or columns that identify a row")
             .formatted(String.join(", ", key), Printable.of(fault.getString(2)), fault.getLong(1)));
@@ -122,10 +121,6 @@ record Points(Dataset<?> rows, List<String> key, @Nullable String vector) {
 
   private String nullId() {
     return "column '" + String.join(", ", key) + "' has a null; expected an id in each row";
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 
   /** The one column {@code id}. */

@@ -13,6 +13,7 @@ import static org.apache.spark.sql.functions.xxhash64;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.spark.join.IndexHint;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +81,7 @@ public final class RecallAudit {
   /** With at most so many queries, chosen by a hash of their ids; 1000 unless set. */
   public RecallAudit sample(int rows) {
     if (rows < 1) {
-      throw invalid("a sample of " + rows + " queries; expected at least 1");
+      throw Invalid.argument("a sample of " + rows + " queries; expected at least 1");
     }
     return new RecallAudit(records, queries, neighborhood, rows);
   }
@@ -94,7 +95,7 @@ public final class RecallAudit {
    */
   public Dataset<Row> at(List<Integer> efValues) {
     if (efValues.isEmpty()) {
-      throw invalid("an audit without an ef; expected at least one ef");
+      throw Invalid.argument("an audit without an ef; expected at least one ef");
     }
     Points all = queries == null ? records : queries;
     Dataset<Row> chosen =
@@ -135,9 +136,5 @@ public final class RecallAudit {
             avg(col("hits").divide(col("wanted"))),
             min(col("hits").divide(col("wanted"))),
             count("wanted"));
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 }

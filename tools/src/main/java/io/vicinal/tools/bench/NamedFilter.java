@@ -3,8 +3,8 @@ package io.vicinal.tools.bench;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,13 +31,14 @@ record NamedFilter(String name, String sql) {
                   each -> new NamedFilter(each.getKey(), sql(file, each.getKey(), each.getValue())))
               .toList();
       if (filters.isEmpty()) {
-        throw invalid(file + " has no filter; expected {\"NAME\": {\"sql\": \"CONDITION\"}}");
+        throw Invalid.argument(
+            file + " has no filter; expected {\"NAME\": {\"sql\": \"CONDITION\"}}");
       }
       return filters;
     } catch (JsonProcessingException e) {
-      throw invalid(file + " is no JSON: " + e.getOriginalMessage());
+      throw Invalid.argument(file + " is no JSON: " + e.getOriginalMessage());
     } catch (IOException e) {
-      throw invalid("cannot read " + file + "; expected a JSON file of filters");
+      throw Invalid.argument("cannot read " + file + "; expected a JSON file of filters");
     }
   }
 
@@ -48,12 +49,8 @@ record NamedFilter(String name, String sql) {
 
   private static String sql(Path file, String name, JsonNode filter) {
     if (!filter.path("sql").isTextual()) {
-      throw invalid(file + ", '" + name + "' has no 'sql'; expected its condition");
+      throw Invalid.argument(file + ", '" + name + "' has no 'sql'; expected its condition");
     }
     return filter.path("sql").asText();
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 }

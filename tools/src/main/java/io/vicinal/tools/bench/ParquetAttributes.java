@@ -3,7 +3,6 @@ package io.vicinal.tools.bench;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IdType;
 import io.vicinal.api.LogicalType;
 import io.vicinal.api.Metric;
@@ -13,6 +12,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterBinding;
 import io.vicinal.api.filter.FilterParser;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.TableInference;
 import io.vicinal.core.filter.RowFilter;
@@ -67,7 +67,7 @@ final class ParquetAttributes {
     try (ParquetSource source = ParquetSource.open(path)) {
       long rows = source.rows();
       if (rows != base.fileRows() && rows != base.rows()) {
-        throw invalid(
+        throw Invalid.argument(
             path + " has " + rows + " rows; expected " + base.fileRows() + " as in " + base.path());
       }
       return new ParquetAttributes(
@@ -86,7 +86,7 @@ final class ParquetAttributes {
         Map<String, @Nullable Object> values =
             source.columns().isEmpty() ? new HashMap<>() : source.next();
         if (values == null) {
-          throw invalid("the file ends after " + row + " rows; expected " + rows);
+          throw Invalid.argument("the file ends after " + row + " rows; expected " + rows);
         }
         groups.append(values, row);
       }
@@ -129,9 +129,5 @@ final class ParquetAttributes {
 
   private static boolean isTaken(String name, List<Attribute> attributes) {
     return attributes.stream().anyMatch(attribute -> attribute.name().equals(name));
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 }

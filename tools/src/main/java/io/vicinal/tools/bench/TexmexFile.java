@@ -2,6 +2,7 @@ package io.vicinal.tools.bench;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -84,21 +85,22 @@ final class TexmexFile {
   private static TexmexFile open(Path path, Set<Component> allowed) {
     Component component = component(path, allowed);
     if (!Files.isRegularFile(path)) {
-      throw invalid("there is no file " + path);
+      throw Invalid.argument("there is no file " + path);
     }
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       ByteBuffer first = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
       if (channel.read(first, 0) < Integer.BYTES) {
-        throw invalid(path + " is empty; expected rows of " + component.suffix());
+        throw Invalid.argument(path + " is empty; expected rows of " + component.suffix());
       }
       int width = first.getInt(0);
       if (width < 1) {
-        throw invalid(path + " begins with a row of " + width + " components; expected 1 or more");
+        throw Invalid.argument(
+            path + " begins with a row of " + width + " components; expected 1 or more");
       }
       long rowBytes = Integer.BYTES + (long) width * component.bytes;
       long length = channel.size();
       if (rowBytes > WINDOW_BYTES || length % rowBytes != 0) {
-        throw invalid(
+        throw Invalid.argument(
             path
                 + " has "
                 + length
@@ -123,7 +125,7 @@ final class TexmexFile {
         return component;
       }
     }
-    throw invalid(
+    throw Invalid.argument(
         "the name '"
             + path
             + "' says nothing of the format; expected one that ends in "
@@ -174,7 +176,7 @@ final class TexmexFile {
     int start = row % windowRows * rowBytes();
     int found = window.getInt(start);
     if (found != width) {
-      throw invalid(
+      throw Invalid.argument(
           path + ", row " + row + ": " + found + " components; expected " + width + " as in row 0");
     }
     return window
@@ -184,9 +186,5 @@ final class TexmexFile {
 
   private int rowBytes() {
     return Integer.BYTES + width * component.bytes;
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 }

@@ -1,7 +1,7 @@
 package io.vicinal.tools.bench;
 
-import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.protocol.json.TypeNames;
 import java.nio.file.Path;
@@ -42,7 +42,7 @@ final class Truth {
     TexmexFile file = TexmexFile.ofRowNumbers(path);
     int wanted = data.wanted();
     if (file.rows() != data.queries().size()) {
-      throw invalid(
+      throw Invalid.argument(
           path
               + " has lists for "
               + file.rows()
@@ -51,7 +51,7 @@ final class Truth {
               + " as in the query file");
     }
     if (file.width() < wanted) {
-      throw invalid(
+      throw Invalid.argument(
           path
               + " lists "
               + file.width()
@@ -68,7 +68,7 @@ final class Truth {
       for (int row : neighbors) {
         checkRow(path, query, row, data);
         if (!seen.add(row)) {
-          throw invalid(path + ", query " + query + ": row " + row + " is listed twice");
+          throw Invalid.argument(path + ", query " + query + ": row " + row + " is listed twice");
         }
         double limit = data.limit(query, row);
         if (limit > limits[query]) {
@@ -87,7 +87,7 @@ final class Truth {
   private static void checkNearest(Path path, int query, int farthest, AnnData data) {
     long nearer = data.nearerThan(query, farthest);
     if (nearer >= data.wanted()) {
-      throw invalid(
+      throw Invalid.argument(
           "%s, query %d: row %d is listed among the %d nearest, but %d rows are nearer under %s; "
                   .formatted(
                       path,
@@ -104,7 +104,7 @@ final class Truth {
   private static void checkRow(Path path, int query, int row, AnnData data) {
     String place = path + ", query " + query + ": row " + row;
     if (row < 0 || row >= data.base().rows()) {
-      throw invalid(
+      throw Invalid.argument(
           place
               + " is not in the base; expected 0.."
               + (data.base().rows() - 1)
@@ -113,7 +113,8 @@ final class Truth {
                   : ""));
     }
     if (!data.accepts(row)) {
-      throw invalid(place + " does not pass the filter; expected truth for the filtered rows");
+      throw Invalid.argument(
+          place + " does not pass the filter; expected truth for the filtered rows");
     }
   }
 
@@ -140,9 +141,5 @@ final class Truth {
       }
     }
     return Math.min(hits, wanted) / (double) wanted;
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 }

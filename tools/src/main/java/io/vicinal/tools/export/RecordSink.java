@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.tools.parquet.ExportedTable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -42,10 +43,10 @@ public final class RecordSink implements AutoCloseable {
       Path target, ExportedTable table, ExportFormat format, Existing existing) {
     Path folder = target.toAbsolutePath().getParent();
     if (folder == null || Files.isDirectory(target)) {
-      throw refusal(target + " is a directory; expected the name of a file");
+      throw Invalid.argument(target + " is a directory; expected the name of a file");
     }
     if (!Files.isDirectory(folder)) {
-      throw refusal("there is no directory " + folder + " for " + target.getFileName());
+      throw Invalid.argument("there is no directory " + folder + " for " + target.getFileName());
     }
     if (existing == Existing.KEPT && Files.exists(target)) {
       throw exists(target);
@@ -128,11 +129,8 @@ public final class RecordSink implements AutoCloseable {
   }
 
   private static VicinalException exists(Path target) {
-    return refusal(target + " exists; expected another name, or --overwrite to replace it");
-  }
-
-  private static VicinalException refusal(String message) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
+    return Invalid.argument(
+        target + " exists; expected another name, or --overwrite to replace it");
   }
 
   private static VicinalException failure(String what, IOException cause) {

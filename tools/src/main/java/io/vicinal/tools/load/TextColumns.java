@@ -6,6 +6,7 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.TextAnalyzer;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.api.internal.rules.ChunkingProperties;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.api.internal.rules.TextProperties;
@@ -59,7 +60,8 @@ record TextColumns(TextInput input, Map<String, String> sources, Set<String> fie
       fields.add(chunking.get().vector());
     }
     if (fields.isEmpty() && text.model().isPresent() && !SourceProperties.hasAny(schema)) {
-      throw invalid("--embed-model has no effect; expected it with --embed, or for documents");
+      throw Invalid.argument(
+          "--embed-model has no effect; expected it with --embed, or for documents");
     }
     Set<String> unstored = new HashSet<>();
     for (Map.Entry<String, String> pair : embed.entrySet()) {
@@ -68,7 +70,7 @@ record TextColumns(TextInput input, Map<String, String> sources, Set<String> fie
       if (stored.isEmpty()) {
         unstored.add(source);
       } else if (!columns.contains(source)) {
-        throw invalid(
+        throw Invalid.argument(
             "--embed and --ignore both name '%s', which '%s' stores; leave out the latter"
                 .formatted(source, spec.name()));
       }
@@ -93,21 +95,21 @@ record TextColumns(TextInput input, Map<String, String> sources, Set<String> fie
   private static void requireAgreement(
       CollectionSpec spec, Optional<Chunking> chunking, TextOptions text) {
     if (text.chunk().isPresent() && chunking.isEmpty()) {
-      throw invalid(
+      throw Invalid.argument(
           ("--chunk, but '%s' exists without the property '%s', or the files have the numbers of"
                   + " its chunks; leave the flag out, or choose another name")
               .formatted(spec.name(), ChunkingProperties.TEXT));
     }
     if (text.chunkTokens().isPresent()
         && !text.chunkTokens().equals(chunking.map(Chunking::tokens))) {
-      throw invalid(
+      throw Invalid.argument(
           "--chunk-tokens, but '%s' exists with another size; leave the flag out"
                   .formatted(spec.name())
               + ", or set its property 'chunking.tokens'");
     }
     if (text.analyzer().isPresent()
         && !text.analyzer().equals(chunking.flatMap(each -> analyzer(spec, each)))) {
-      throw invalid(
+      throw Invalid.argument(
           "--chunk-analyzer, but '%s' exists without such an index; leave the flag out"
                   .formatted(spec.name())
               + ", or set its property 'text.%s.analyzer'"
@@ -131,7 +133,7 @@ record TextColumns(TextInput input, Map<String, String> sources, Set<String> fie
     Optional<String> chunked =
         text.chunk().map(name -> TableOptions.resolve("--chunk", name, data));
     if (chunked.isPresent() && embedded.isPresent() && !chunked.equals(embedded)) {
-      throw invalid(
+      throw Invalid.argument(
           "--embed names '%s', which gets the chunks of '%s'; expected another vector field"
               .formatted(chunking.vector(), chunked.get()));
     }
@@ -140,12 +142,8 @@ record TextColumns(TextInput input, Map<String, String> sources, Set<String> fie
         .or(() -> ColumnNames.match(chunking.text(), columns))
         .orElseThrow(
             () ->
-                invalid(
+                Invalid.argument(
                     "%s has no column '%s' with the text of documents; name one of %s with --chunk"
                         .formatted(data.path(), chunking.text(), columns)));
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 }

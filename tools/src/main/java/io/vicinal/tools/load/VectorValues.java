@@ -8,6 +8,7 @@ import io.vicinal.api.ScalarType;
 import io.vicinal.api.SparseVector;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.convert.ScalarConverter;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.FloatList;
 import io.vicinal.arrow.JsonText;
@@ -54,12 +55,13 @@ final class VectorValues {
     for (int i = 0; i < components.length; i++) {
       Object component = list.get(i);
       if (!(component instanceof Number number)) {
-        throw invalid("component " + i + " is " + JsonText.of(component) + "; expected a number");
+        throw Invalid.vector(
+            "component " + i + " is " + JsonText.of(component) + "; expected a number");
       }
       components[i] = number.floatValue();
     }
     if (components.length == 0) {
-      throw invalid("an empty list; expected a vector, or null if the row has none");
+      throw Invalid.vector("an empty list; expected a vector, or null if the row has none");
     }
     return DenseVector.of(components);
   }
@@ -74,7 +76,7 @@ final class VectorValues {
         return numbers;
       }
       if (NumberLists.isAbbreviated(text)) {
-        throw invalid(
+        throw Invalid.vector(
             text
                 + " lacks the components that NumPy left out; expected all of them: save the"
                 + " vectors as lists, with tolist(), or as Parquet");
@@ -101,9 +103,5 @@ final class VectorValues {
       weights[i] = ((Number) values.get(i)).floatValue();
     }
     return SparseVector.of(indices.stream().mapToInt(Integer.class::cast).toArray(), weights);
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_VECTOR, message);
   }
 }

@@ -9,6 +9,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.SparseField;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.arrow.ColumnConversion;
 import io.vicinal.arrow.Faults;
 import io.vicinal.arrow.KeyColumns;
@@ -115,7 +116,7 @@ public final class BatchValidator {
       }
     }
     if (!names(found).equals(expected)) {
-      throw invalid(
+      throw Invalid.record(
           "a batch with the columns "
               + names(found)
               + "; expected "
@@ -138,11 +139,11 @@ public final class BatchValidator {
     Utf8Validator text = ids instanceof VarCharVector texts ? new Utf8Validator(texts) : null;
     for (int row = 0; row < batch.getRowCount(); row++) {
       if (ids.isNull(row)) {
-        throw invalid("row " + row + " of a batch has no id; every record needs one");
+        throw Invalid.record("row " + row + " of a batch has no id; every record needs one");
       }
       // Ids that differ in bytes must differ as text, or one of them could not be addressed.
       if (text != null && !text.isWellFormed(row)) {
-        throw invalid("the id in row " + row + " of a batch is not UTF-8; expected text");
+        throw Invalid.record("the id in row " + row + " of a batch is not UTF-8; expected text");
       }
       // The id refuses what is too long or empty.
       Keys.id(ids, row);
@@ -193,9 +194,5 @@ public final class BatchValidator {
 
   private static List<String> names(Schema schema) {
     return schema.getFields().stream().map(Field::getName).toList();
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_RECORD, message);
   }
 }

@@ -3,10 +3,9 @@ package io.vicinal.server.cli.collection;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ElementType;
-import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorField;
-import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.protocol.collection.CollectionDefinition;
 import io.vicinal.protocol.collection.CollectionDescription;
 import io.vicinal.protocol.collection.SchemaUpdate;
@@ -91,17 +90,17 @@ final class AlterCommand extends NamedCollectionCommand {
 
   private List<SchemaChange> dropsAndRenames() {
     if (!precisions.isEmpty() && vectors.isEmpty()) {
-      throw invalid(
+      throw Invalid.argument(
           "flag --precision without --add-vector; a field keeps its precision,"
               + " so add one of the other");
     }
     if (Stream.of(drops, renames, widenings, nullable, attributes, vectors)
         .allMatch(List::isEmpty)) {
-      throw invalid(
+      throw Invalid.argument(
           "no change; expected --drop, --rename, --widen, --nullable, --add or --add-vector");
     }
     if (!drops.isEmpty() && !confirmed) {
-      throw invalid("dropping " + drops + " removes their values; confirm with --yes");
+      throw Invalid.argument("dropping " + drops + " removes their values; confirm with --yes");
     }
     List<SchemaChange> changes = new ArrayList<>();
     drops.forEach(text -> changes.add(new SchemaChange.Drop(ColumnFlags.path("--drop", text))));
@@ -145,9 +144,5 @@ final class AlterCommand extends NamedCollectionCommand {
     return new SchemaChange.Add(
         parts.path().subList(0, last),
         new Attribute(parts.path().get(last), TypeNames.attributeType(parts.value())));
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 }

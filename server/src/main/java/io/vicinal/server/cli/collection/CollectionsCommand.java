@@ -3,12 +3,12 @@ package io.vicinal.server.cli.collection;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
-import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IdType;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.protocol.collection.AttachmentDocument;
 import io.vicinal.protocol.collection.CollectionDescription;
 import io.vicinal.protocol.collection.CollectionDocument;
@@ -206,7 +206,7 @@ public final class CollectionsCommand extends CommandGroup {
                     () -> TypeNames.parse(IdType.class, Objects.requireNonNull(idType)));
         columns.put(CollectionSchema.ID, PrimaryKey.of(CollectionSchema.ID, type).columns().get(0));
       } else if (idType != null) {
-        throw invalid(
+        throw Invalid.argument(
             "flags --id and --key; expected one of them: an attribute gives a key its type");
       }
       for (VectorField given : ColumnFlags.vectors("--vector", vectors, precisions)) {
@@ -236,18 +236,13 @@ public final class CollectionsCommand extends CommandGroup {
       List<String> possible =
           columns.values().stream().filter(kind::isInstance).map(TableColumn::name).toList();
       if (!possible.containsAll(names)) {
-        throw invalid("flag " + flag + " " + names + "; expected some of " + possible);
+        throw Invalid.argument("flag " + flag + " " + names + "; expected some of " + possible);
       }
-    }
-
-    private static VicinalException invalid(String message) {
-      return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
     }
 
     private static void requireNew(String flag, String field, @Nullable Object former) {
       if (former != null) {
-        throw new VicinalException(
-            ErrorCode.INVALID_ARGUMENT,
+        throw Invalid.argument(
             "flag " + flag + " has field '" + field + "' twice; expected each field once");
       }
     }
@@ -295,8 +290,7 @@ public final class CollectionsCommand extends CommandGroup {
     public void run() {
       NodeClient client = target.client();
       if (!confirmed) {
-        throw new VicinalException(
-            ErrorCode.INVALID_ARGUMENT, "dropping '" + name + "' " + effect(client));
+        throw Invalid.argument("dropping '" + name + "' " + effect(client));
       }
       client.delete(target.path(name) + (purge ? "?purge=true" : ""), CollectionReference.class);
       target.print("dropped " + name);

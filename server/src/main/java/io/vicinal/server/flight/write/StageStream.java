@@ -1,10 +1,9 @@
 package io.vicinal.server.flight.write;
 
-import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.PartOwner;
 import io.vicinal.api.StagedPart;
-import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.cluster.transaction.ShardedStaging;
 import io.vicinal.core.bulk.SegmentUpload;
 import io.vicinal.core.engine.admission.OffsetValidator;
@@ -79,7 +78,7 @@ final class StageStream {
   /** A patch builds on the stored chunks, and would undo what was staged before it. */
   private static void requireWhole(Mutation document) {
     if (document instanceof Mutation.Partial) {
-      throw invalid(
+      throw Invalid.argument(
           "Cannot stage a patch or a merge of document %s; upsert it whole, or use no transaction"
               .formatted(document.id()));
     }
@@ -100,7 +99,8 @@ final class StageStream {
     }
     acknowledge(part.id());
     if (next()) {
-      throw invalid("a batch after the end of a segment; expected a stream for each segment");
+      throw Invalid.argument(
+          "a batch after the end of a segment; expected a stream for each segment");
     }
   }
 
@@ -113,14 +113,15 @@ final class StageStream {
       append(batches.root(), upload);
       acknowledge(null);
     }
-    throw invalid("a segment without an end; expected a batch without rows after its files");
+    throw Invalid.argument(
+        "a segment without an end; expected a batch without rows after its files");
   }
 
   private static void append(VectorSchemaRoot pieces, SegmentUpload upload) {
     if (!(pieces.getVector(StageCommand.FILE) instanceof VarCharVector files
         && pieces.getVector(StageCommand.CONTENT) instanceof VarBinaryVector contents
         && files.getNullCount() + contents.getNullCount() == 0)) {
-      throw invalid(
+      throw Invalid.argument(
           "a segment in "
               + pieces.getSchema()
               + "; expected "
@@ -173,9 +174,5 @@ final class StageStream {
     try (PutResult result = PutResult.metadata(Metadata.of(acknowledgement, limits.allocator()))) {
       acknowledgements.onNext(result);
     }
-  }
-
-  private static VicinalException invalid(String message) {
-    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 }
