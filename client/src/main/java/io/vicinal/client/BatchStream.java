@@ -1,5 +1,6 @@
 package io.vicinal.client;
 
+import io.vicinal.api.internal.error.AfterFailure;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.protocol.records.ResponseColumns;
@@ -35,7 +36,7 @@ public final class BatchStream implements AutoCloseable {
           try {
             return new BatchStream(call, call.await(call.stream()::getRoot));
           } catch (RuntimeException e) {
-            Closing.after(e, call);
+            AfterFailure.cleanUp(e, call);
             throw e;
           }
         });
@@ -48,7 +49,7 @@ public final class BatchStream implements AutoCloseable {
       ResponseColumns.require(layout.schema(), batches.schema());
       return batches;
     } catch (RuntimeException e) {
-      Closing.after(e, batches);
+      AfterFailure.cleanUp(e, batches);
       throw e;
     }
   }

@@ -1,5 +1,6 @@
 package io.vicinal.client;
 
+import io.vicinal.api.internal.error.AfterFailure;
 import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.protocol.FlightCommand;
 import io.vicinal.protocol.FlightCommand.NearestDocument;
@@ -89,7 +90,7 @@ public final class NeighborStream implements AutoCloseable {
     } catch (RuntimeException e) {
       queries.close();
       if (call != null) {
-        Closing.after(e, call);
+        AfterFailure.cleanUp(e, call);
       }
       throw connection.error(e, Effect.NONE);
     }

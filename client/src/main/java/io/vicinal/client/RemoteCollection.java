@@ -36,6 +36,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterText;
+import io.vicinal.api.internal.error.AfterFailure;
 import io.vicinal.api.internal.request.WriteAttempt;
 import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.api.internal.scan.Counting;
@@ -961,7 +962,7 @@ public final class RemoteCollection implements VectorCollection {
     try {
       written = writer.await(writer.send(mutations, transaction));
     } catch (RuntimeException e) {
-      Closing.after(e, writer);
+      AfterFailure.cleanUp(e, writer);
       throw e;
     }
     try {

@@ -14,6 +14,7 @@ import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.address.PresentAddress;
+import io.vicinal.api.internal.error.AfterFailure;
 import io.vicinal.api.internal.model.ModelChange;
 import io.vicinal.api.internal.schema.RestoredExpiry;
 import io.vicinal.arrow.ArrowMemory;
@@ -81,7 +82,7 @@ public final class RemoteDatabase implements VectorDatabase {
     try {
       return connect(options, root, root::close);
     } catch (RuntimeException | Error e) {
-      Closing.after(e, root);
+      AfterFailure.cleanUp(e, root);
       throw e;
     }
   }
@@ -104,7 +105,7 @@ public final class RemoteDatabase implements VectorDatabase {
       database.collectionNames();
       return database;
     } catch (RuntimeException | Error e) {
-      Closing.after(e, database.connection);
+      AfterFailure.cleanUp(e, database.connection);
       throw e;
     }
   }

@@ -15,6 +15,7 @@ import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.AfterFailure;
 import io.vicinal.api.internal.model.ModelChange;
 import io.vicinal.api.internal.rules.AnalyzerSupport;
 import io.vicinal.api.internal.rules.ChunkDigest;
@@ -227,11 +228,7 @@ public final class EmbeddedDatabase implements VectorDatabase {
   }
 
   private static void closeAfter(Throwable cause, EmbeddedCollection collection) {
-    try {
-      collection.close(CloseReason.CLOSED);
-    } catch (RuntimeException e) {
-      cause.addSuppressed(e);
-    }
+    AfterFailure.cleanUp(cause, () -> collection.close(CloseReason.CLOSED));
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.vicinal.api.RestoreOptions;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.AfterFailure;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.collection.CollectionLayout;
 import io.vicinal.cluster.collection.CollectionLifecycle;
@@ -458,11 +459,7 @@ public final class BackupRestore {
     Set<String> nodes = new LinkedHashSet<>(List.of(self));
     replicas.apply(collection).forEach(ofShard -> nodes.add(ofShard.get(0)));
     for (String node : nodes) {
-      try {
-        deletePreparedOn(node, collection);
-      } catch (RuntimeException e) {
-        cause.addSuppressed(e);
-      }
+      AfterFailure.cleanUp(cause, () -> deletePreparedOn(node, collection));
     }
   }
 

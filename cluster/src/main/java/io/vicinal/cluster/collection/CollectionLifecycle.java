@@ -7,6 +7,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.address.DroppedName;
+import io.vicinal.api.internal.error.AfterFailure;
 import io.vicinal.api.internal.rules.TextDefaults;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.leader.ReadBarrier;
@@ -527,11 +528,7 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
     try {
       result = submission.get();
     } catch (RuntimeException e) {
-      try {
-        follow();
-      } catch (RuntimeException second) {
-        e.addSuppressed(second);
-      }
+      AfterFailure.cleanUp(e, this::follow);
       throw e;
     }
     try {
@@ -589,11 +586,8 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
 
   /** Takes back a collection that is in the catalog and could not be opened. */
   private void undoCreation(String name, RuntimeException cause) {
-    try {
-      metadata.find(name).ifPresent(entry -> change(() -> metadata.drop(entry)));
-    } catch (RuntimeException e) {
-      cause.addSuppressed(e);
-    }
+    AfterFailure.cleanUp(
+        cause, () -> metadata.find(name).ifPresent(entry -> change(() -> metadata.drop(entry))));
   }
 
   private VicinalException unknown(String name) {

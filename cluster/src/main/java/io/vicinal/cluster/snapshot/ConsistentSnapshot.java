@@ -3,6 +3,7 @@ package io.vicinal.cluster.snapshot;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.AfterFailure;
 import io.vicinal.cluster.peer.SnapshotStep.Action;
 import io.vicinal.cluster.raft.Applied;
 import io.vicinal.cluster.raft.entry.SnapshotEntries;
@@ -123,11 +124,7 @@ final class ConsistentSnapshot {
         return true;
       }
     } catch (RuntimeException e) {
-      try {
-        deleteParts();
-      } catch (RuntimeException second) {
-        e.addSuppressed(second);
-      }
+      AfterFailure.cleanUp(e, this::deleteParts);
       throw e;
     }
     deleteParts();

@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.AfterFailure;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.shard.LayoutEpoch;
 import io.vicinal.cluster.shard.ShardAccess;
@@ -165,7 +166,7 @@ public final class ShardedSnapshots {
     try {
       return sum(shards.stream().map(shard -> shard.snapshots().create(wanted)).toList());
     } catch (RuntimeException e) {
-      deleteAfter(e, wanted);
+      AfterFailure.cleanUp(e, () -> shards.forEach(shard -> shard.snapshots().delete(wanted)));
       throw e;
     }
   }
@@ -291,14 +292,6 @@ public final class ShardedSnapshots {
     return shard.snapshots().unreadable().contains(name)
         ? List.of(new Snapshot(name, Instant.EPOCH, Optional.empty(), 0, 0))
         : shard.snapshots().list().stream().filter(each -> each.name().equals(name)).toList();
-  }
-
-  private void deleteAfter(RuntimeException cause, Snapshot wanted) {
-    try {
-      shards.forEach(shard -> shard.snapshots().delete(wanted));
-    } catch (RuntimeException e) {
-      cause.addSuppressed(e);
-    }
   }
 
   private static Optional<Snapshot> same(List<Snapshot> snapshots, Snapshot wanted) {

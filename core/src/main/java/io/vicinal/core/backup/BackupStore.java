@@ -5,6 +5,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.AfterFailure;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.catalog.DataDirectory;
 import io.vicinal.core.encryption.Encryption;
@@ -181,7 +182,8 @@ public final class BackupStore implements AutoCloseable {
             access.run(() -> writer.commit(backup));
             return backup;
           } catch (RuntimeException e) {
-            abortAfter(e, writer);
+            // What a failed abort leaves is treated as after a crash.
+            AfterFailure.cleanUp(e, () -> access.run(writer::abort));
             throw e;
           }
         });
@@ -207,15 +209,6 @@ public final class BackupStore implements AutoCloseable {
       files.addAll(filesIn(BackedDirectory.of(home.subdirectory(name)), deeper));
     }
     return files;
-  }
-
-  private void abortAfter(RuntimeException cause, BackupRepository.Writer writer) {
-    try {
-      access.run(writer::abort);
-    } catch (RuntimeException e) {
-      // What is left is treated as after a crash.
-      cause.addSuppressed(e);
-    }
   }
 
   /** What there is, by collection, the oldest first; those that cannot be read come last. */

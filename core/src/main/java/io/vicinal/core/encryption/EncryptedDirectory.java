@@ -1,5 +1,6 @@
 package io.vicinal.core.encryption;
 
+import io.vicinal.api.internal.error.AfterFailure;
 import io.vicinal.core.io.AppendableFile;
 import io.vicinal.core.io.ForwardingDirectory;
 import io.vicinal.core.io.ReadableFile;
@@ -42,7 +43,8 @@ final class EncryptedDirectory extends ForwardingDirectory {
       return encrypting(output, keys, () -> directory.open(file));
     } catch (RuntimeException e) {
       output.close();
-      undo(file, e);
+      // Whoever is told that there is no file may want to create it again.
+      AfterFailure.cleanUp(e, () -> directory.delete(file));
       throw e;
     }
   }
@@ -65,15 +67,6 @@ final class EncryptedDirectory extends ForwardingDirectory {
   /** Reads the header of a file, and returns the reader of its content. */
   static ReadableFile decrypting(ReadableFile input, DataKeys keys) {
     return new EncryptedReadableFile(input, EncryptedHeader.read(input, keys).cipher(PURPOSE));
-  }
-
-  /** Whoever is told that there is no file may want to create it again. */
-  private void undo(String file, RuntimeException cause) {
-    try {
-      directory.delete(file);
-    } catch (RuntimeException e) {
-      cause.addSuppressed(e);
-    }
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.vicinal.core.io;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.AfterFailure;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
@@ -179,7 +180,7 @@ public interface StorageDirectory {
       output.sync();
     } catch (RuntimeException e) {
       // The disk may be full because of it.
-      deleteAfter(e, temporary);
+      AfterFailure.attempt(e, () -> delete(temporary));
       throw e;
     }
     try {
@@ -194,14 +195,6 @@ public interface StorageDirectory {
           ErrorCode.UNKNOWN_OUTCOME,
           location() + "/" + file + " was written and may not be durable: " + e.getMessage(),
           e);
-    }
-  }
-
-  private void deleteAfter(RuntimeException cause, String temporary) {
-    try {
-      delete(temporary);
-    } catch (VicinalException e) {
-      cause.addSuppressed(e);
     }
   }
 

@@ -2,6 +2,7 @@ package io.vicinal.core.remote;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.AfterFailure;
 import io.vicinal.core.io.AppendableFile;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.StorageDirectory;
@@ -50,11 +51,7 @@ final class MountedStore implements SegmentStore {
       upload.write(content);
       upload.finish();
     } catch (VicinalException e) {
-      try {
-        upload.abort();
-      } catch (VicinalException stays) {
-        e.addSuppressed(stays);
-      }
+      AfterFailure.attempt(e, upload::abort);
       throw e;
     }
   }

@@ -5,6 +5,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.SparseField;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.internal.error.AfterFailure;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.DenseColumn;
@@ -131,11 +132,7 @@ public final class SegmentWriter {
 
   /** Frees the space at once, if the disk lets us: the next opening would do it. */
   private void deleteAfter(Throwable failure, String directory) {
-    try {
-      parent.deleteSubdirectory(directory);
-    } catch (RuntimeException e) {
-      failure.addSuppressed(e);
-    }
+    AfterFailure.cleanUp(failure, () -> parent.deleteSubdirectory(directory));
   }
 
   private SealedSegment writeFiles(

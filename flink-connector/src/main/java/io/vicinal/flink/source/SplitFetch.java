@@ -10,6 +10,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.AfterFailure;
 import io.vicinal.arrow.ChangeColumns;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.client.BatchStream;
@@ -83,7 +84,8 @@ final class SplitFetch implements AutoCloseable {
       }
       return changes;
     } catch (VicinalException e) {
-      closeAfter(e);
+      // The first error decides whether the split is tried again.
+      AfterFailure.attempt(e, this::close);
       throw e.code() == ErrorCode.UNKNOWN_SNAPSHOT ? Positions.gone(options.target(), e) : e;
     }
   }
@@ -97,15 +99,6 @@ final class SplitFetch implements AutoCloseable {
           "Cannot go on reading %s. Start the job again with its current columns. %s"
               .formatted(options.target(), e.getMessage()),
           e);
-    }
-  }
-
-  /** The first error decides whether the split is tried again. */
-  private void closeAfter(VicinalException error) {
-    try {
-      close();
-    } catch (VicinalException second) {
-      error.addSuppressed(second);
     }
   }
 

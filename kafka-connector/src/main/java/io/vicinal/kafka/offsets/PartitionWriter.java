@@ -6,6 +6,7 @@ import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriterClaim;
+import io.vicinal.api.internal.error.AfterFailure;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.Retries;
 import io.vicinal.client.internal.WriterSession;
@@ -120,11 +121,7 @@ public final class PartitionWriter {
 
   /** Discards the part of a reader that stops; it would take up room until it expires. */
   private static void abandon(Staging staging, StagedPart part, VicinalException reason) {
-    try {
-      staging.discard(List.of(part));
-    } catch (VicinalException e) {
-      reason.addSuppressed(e);
-    }
+    AfterFailure.attempt(reason, () -> staging.discard(List.of(part)));
   }
 
   private StagedPart stage(Staging staging, Batch<?> batch) {

@@ -8,6 +8,7 @@ import io.vicinal.api.Existing;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
+import io.vicinal.api.internal.error.AfterFailure;
 import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.client.RemoteDatabase;
@@ -323,11 +324,7 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
           staged, collection, replaced.isPresent() ? Existing.REPLACED : Existing.KEPT);
       return result;
     } catch (Exception e) {
-      try {
-        database.dropCollection(staged);
-      } catch (VicinalException second) {
-        e.addSuppressed(second);
-      }
+      AfterFailure.attempt(e, () -> database.dropCollection(staged));
       throw e;
     }
   }

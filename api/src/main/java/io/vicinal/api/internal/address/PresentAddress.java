@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.AfterFailure;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
@@ -103,19 +104,11 @@ public record PresentAddress(String collection, String bound) {
       return result;
     } catch (RuntimeException refusal) {
       for (Object each : result instanceof List<?> list ? list : List.of(result)) {
-        close(each, refusal);
+        if (each instanceof AutoCloseable open) {
+          AfterFailure.cleanUp(refusal, open);
+        }
       }
       throw refusal;
-    }
-  }
-
-  private static void close(Object result, RuntimeException refusal) {
-    if (result instanceof AutoCloseable open) {
-      try {
-        open.close();
-      } catch (Exception e) {
-        refusal.addSuppressed(e);
-      }
     }
   }
 

@@ -2,6 +2,7 @@ package io.vicinal.cluster.raft.ratis;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.AfterFailure;
 import io.vicinal.cluster.peer.PeerHandler;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.raft.LogEvidence;
@@ -248,7 +249,8 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
       server.start();
       progress.start();
     } catch (IOException | RuntimeException | Error e) {
-      closeAfter(e, server);
+      // It has threads and a port, whether it has started or not.
+      AfterFailure.cleanUp(e, server);
       throw e;
     }
     return new RatisReplicatedLogs(directory, lock, options, server, machines, port, hooks);
@@ -260,15 +262,6 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
 
   private static long synced(@Nullable RatisStateMachine machine) {
     return machine == null ? RaftLog.INVALID_LOG_INDEX : machine.synced();
-  }
-
-  /** It has threads and a port, whether it has started or not. */
-  private static void closeAfter(Throwable failure, RaftServer server) {
-    try {
-      server.close();
-    } catch (IOException | RuntimeException e) {
-      failure.addSuppressed(e);
-    }
   }
 
   @Override
@@ -335,11 +328,7 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
           ? elections.hurry(() -> open(id, group, adapter, machine))
           : open(id, group, adapter, machine);
     } catch (RuntimeException | Error e) {
-      try {
-        stop(id);
-      } catch (VicinalException second) {
-        e.addSuppressed(second);
-      }
+      AfterFailure.attempt(e, () -> stop(id));
       throw e;
     }
   }

@@ -2,6 +2,7 @@ package io.vicinal.cluster.shared.replica;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.AfterFailure;
 import io.vicinal.cluster.shared.census.Census;
 import io.vicinal.cluster.shared.census.Leftovers;
 import io.vicinal.cluster.shared.store.SharedStore;
@@ -159,11 +160,7 @@ final class Publisher {
       }
     } catch (VicinalException e) {
       // Objects may have arrived after the new leader's sweep, which this report repeats.
-      try {
-        ledger.reportUseless(job);
-      } catch (VicinalException unreported) {
-        e.addSuppressed(unreported);
-      }
+      AfterFailure.attempt(e, () -> ledger.reportUseless(job));
       throw e;
     }
   }

@@ -2,6 +2,7 @@ package io.vicinal.cluster.shared.replica;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.AfterFailure;
 import io.vicinal.api.internal.rules.SharingRules;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.replica.LogTrim;
@@ -208,11 +209,7 @@ public final class ShardSharing {
     try {
       work.run();
     } catch (VicinalException e) {
-      try {
-        refer();
-      } catch (VicinalException later) {
-        e.addSuppressed(later);
-      }
+      AfterFailure.attempt(e, this::refer);
       throw e;
     }
     refer();
@@ -276,11 +273,7 @@ public final class ShardSharing {
     } catch (VicinalException e) {
       // Neither a purge nor the room in the store may depend on an upload that keeps failing.
       if (isFailing()) {
-        try {
-          clean(offers, before);
-        } catch (VicinalException later) {
-          e.addSuppressed(later);
-        }
+        AfterFailure.attempt(e, () -> clean(offers, before));
       }
       throw e;
     }

@@ -2,6 +2,7 @@ package io.vicinal.cluster.shared.version;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.AfterFailure;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.shared.replica.LedgerLog;
 import io.vicinal.cluster.shared.replica.NodeSharing;
@@ -181,10 +182,6 @@ final class ShardExport {
 
   /** The objects may have arrived after the sweep of a purge, which this report repeats. */
   private void reportUseless(VicinalException cause) {
-    try {
-      ownJobs.forEach(ledger::reportUseless);
-    } catch (VicinalException unreported) {
-      cause.addSuppressed(unreported);
-    }
+    AfterFailure.attempt(cause, () -> ownJobs.forEach(ledger::reportUseless));
   }
 }

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toSet;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.AfterFailure;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.CloseReason;
@@ -407,11 +408,8 @@ public final class Checkpoints {
 
   /** The disk may be full because of it, and the next attempt writes another. */
   private void discard(SealedSegment merged, VicinalException cause) {
-    try {
-      directory.deleteSubdirectory(SegmentDescriptor.directory(merged.id()));
-    } catch (VicinalException e) {
-      cause.addSuppressed(e);
-    }
+    AfterFailure.attempt(
+        cause, () -> directory.deleteSubdirectory(SegmentDescriptor.directory(merged.id())));
   }
 
   /**
