@@ -4,6 +4,7 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RateLimitedException;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Causes;
 import io.vicinal.protocol.transport.ErrorHeader;
 import io.vicinal.protocol.transport.RateLimitHeaders;
 import java.io.IOException;
@@ -38,14 +39,14 @@ final class RemoteErrors {
 
   /** The error of a call: the server's own where there is one, otherwise that of the transport. */
   VicinalException of(Throwable thrown, Effect effect) {
-    VicinalException known = find(thrown, VicinalException.class);
-    if (known != null) {
-      return known;
+    Optional<VicinalException> known = Causes.find(thrown, VicinalException.class);
+    if (known.isPresent()) {
+      return known.get();
     }
-    if (find(thrown, InterruptedException.class) != null) {
+    if (Causes.include(thrown, InterruptedException.class)) {
       return interrupted(thrown, effect);
     }
-    FlightRuntimeException flight = find(thrown, FlightRuntimeException.class);
+    FlightRuntimeException flight = Causes.find(thrown, FlightRuntimeException.class).orElse(null);
     if (flight == null) {
       return new VicinalException(
           ErrorCode.INTERNAL, "a call of " + uri + " failed in the client: " + thrown, thrown);
@@ -89,14 +90,14 @@ final class RemoteErrors {
     String detail = flight.status().code() + ": " + flight.status().description();
     return switch (isBroken(flight) ? FlightStatusCode.UNAVAILABLE : flight.status().code()) {
       case UNAVAILABLE, CANCELLED, TIMED_OUT -> {
-        SSLHandshakeException distrust = find(flight, SSLHandshakeException.class);
-        if (distrust != null) {
+        Optional<SSLHandshakeException> distrust = Causes.find(flight, SSLHandshakeException.class);
+        if (distrust.isPresent()) {
           yield error(
               ErrorCode.UNAVAILABLE,
               "no connection over TLS to "
                   + uri
                   + " ("
-                  + distrust.getMessage()
+                  + distrust.get().getMessage()
                   + "); expected each side's certificate to be signed by a CA in the other's"
                   + " trust store",
               flight);
@@ -150,10 +151,10 @@ final class RemoteErrors {
     FlightStatusCode code = flight.status().code();
     if (code == FlightStatusCode.INTERNAL || code == FlightStatusCode.UNKNOWN) {
       return flight.getCause() == null
-          || find(flight, IOException.class) != null
-          || find(flight, Http2Exception.class) != null;
+          || Causes.include(flight, IOException.class)
+          || Causes.include(flight, Http2Exception.class);
     }
-    return find(flight, ClosedChannelException.class) != null
+    return Causes.include(flight, ClosedChannelException.class)
         || (code == FlightStatusCode.RESOURCE_EXHAUSTED
             && String.valueOf(flight.status().description()).contains("ENHANCE_YOUR_CALM"));
   }
@@ -188,14 +189,5 @@ final class RemoteErrors {
   private static VicinalException error(ErrorCode code, String message, Throwable cause) {
     return new VicinalException(
         code, message, cause instanceof FlightRuntimeException ? cause.getCause() : cause);
-  }
-
-  private static <T extends Throwable> @Nullable T find(Throwable thrown, Class<T> type) {
-    for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
-      if (type.isInstance(cause)) {
-        return type.cast(cause);
-      }
-    }
-    return null;
   }
 }

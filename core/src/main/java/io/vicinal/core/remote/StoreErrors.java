@@ -2,9 +2,9 @@ package io.vicinal.core.remote;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Causes;
 import java.io.IOException;
 import java.security.cert.CertificateException;
-import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -35,8 +35,8 @@ public record StoreErrors(String credentials, String trust, String address, Stri
       return new Answer(
           0,
           "",
-          find(failure, IOException.class).isPresent()
-              || find(failure, TimeoutException.class).isPresent());
+          Causes.include(failure, IOException.class)
+              || Causes.include(failure, TimeoutException.class));
     }
 
     /** Says what went wrong. */
@@ -51,7 +51,7 @@ public record StoreErrors(String credentials, String trust, String address, Stri
           return each.toString();
         }
       }
-      return find(failure, TimeoutException.class).isPresent()
+      return Causes.include(failure, TimeoutException.class)
           ? "the request has timed out"
           : failure.getClass().getSimpleName();
     }
@@ -63,12 +63,12 @@ public record StoreErrors(String credentials, String trust, String address, Stri
    * @param request as in {@code read s3://bucket/key}
    */
   public VicinalException of(String request, Throwable failure, Answer answer) {
-    if (find(failure, InterruptedException.class).isPresent()) {
+    if (Causes.include(failure, InterruptedException.class)) {
       // Not every library restores the flag.
       Thread.currentThread().interrupt();
       return new VicinalException(ErrorCode.UNAVAILABLE, "cannot " + request + ": interrupted");
     }
-    return find(failure, VicinalException.class)
+    return Causes.find(failure, VicinalException.class)
         .orElseGet(
             () ->
                 new VicinalException(
@@ -84,18 +84,8 @@ public record StoreErrors(String credentials, String trust, String address, Stri
         "no credentials for store '%s' (%s); expected %s".formatted(store, reason, expected));
   }
 
-  /** The first of a failure and its causes that has a type. */
-  public static <T> Optional<T> find(Throwable failure, Class<T> type) {
-    for (Throwable each = failure; each != null; each = each.getCause()) {
-      if (type.isInstance(each)) {
-        return Optional.of(type.cast(each));
-      }
-    }
-    return Optional.empty();
-  }
-
   private String remedy(Throwable failure, Answer answer) {
-    if (find(failure, CertificateException.class).isPresent()) {
+    if (Causes.include(failure, CertificateException.class)) {
       return "check " + trust;
     }
     if (answer.isTemporary()) {

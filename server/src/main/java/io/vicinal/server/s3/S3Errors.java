@@ -1,6 +1,7 @@
 package io.vicinal.server.s3;
 
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Causes;
 import io.vicinal.core.remote.StoreErrors;
 import io.vicinal.core.remote.StoreErrors.Answer;
 import java.util.Optional;
@@ -39,7 +40,7 @@ record S3Errors(String section, String origin, String noBucket) {
     if (failure instanceof ApiCallAttemptTimeoutException) {
       return new Answer(0, "", true);
     }
-    return StoreErrors.find(failure, AwsServiceException.class)
+    return Causes.find(failure, AwsServiceException.class)
         .map(
             refusal ->
                 new Answer(

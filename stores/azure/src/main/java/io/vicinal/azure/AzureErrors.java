@@ -5,6 +5,7 @@ import com.azure.identity.CredentialUnavailableException;
 import com.azure.storage.blob.models.BlobStorageException;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Causes;
 import io.vicinal.core.remote.StoreErrors;
 import io.vicinal.core.remote.StoreErrors.Answer;
 import java.util.Objects;
@@ -26,12 +27,12 @@ record AzureErrors(String account, String source) {
    * @param request as in {@code read abfss://…}
    */
   VicinalException of(String request, RuntimeException failure) {
-    if (StoreErrors.find(failure, ClientAuthenticationException.class).isPresent()
-        && StoreErrors.find(failure, InterruptedException.class).isEmpty()) {
+    if (Causes.include(failure, ClientAuthenticationException.class)
+        && !Causes.include(failure, InterruptedException.class)) {
       return ofSignIn(request, failure);
     }
     Answer answer =
-        StoreErrors.find(failure, BlobStorageException.class)
+        Causes.find(failure, BlobStorageException.class)
             .map(each -> Answer.of(each.getStatusCode(), Objects.toString(each.getErrorCode(), "")))
             .orElseGet(() -> Answer.none(failure));
     return new StoreErrors(

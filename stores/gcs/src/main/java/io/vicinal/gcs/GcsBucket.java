@@ -20,6 +20,7 @@ import com.google.cloud.storage.StorageException;
 import com.google.cloud.storage.StorageRetryStrategy;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Causes;
 import io.vicinal.core.remote.RangeCache;
 import io.vicinal.core.remote.RenewedClient;
 import io.vicinal.core.remote.StoreErrors;
@@ -119,7 +120,7 @@ final class GcsBucket implements AutoCloseable {
 
   /** Whether a request has failed because its object is missing from a bucket that exists. */
   boolean isNoObject(Storage client, String key, Exception failure) {
-    if (StoreErrors.find(failure, StorageException.class)
+    if (Causes.find(failure, StorageException.class)
         .filter(refusal -> refusal.getCode() == 404)
         .isEmpty()) {
       return false;
@@ -131,13 +132,13 @@ final class GcsBucket implements AutoCloseable {
 
   private VicinalException error(String request, Exception failure) {
     Answer answer =
-        StoreErrors.find(failure, StorageException.class)
+        Causes.find(failure, StorageException.class)
             .filter(refusal -> refusal.getCode() != 0)
             .map(each -> Answer.of(each.getCode(), Objects.toString(each.getReason(), "")))
             // The service that exchanges a key for a token can refuse too.
             .or(
                 () ->
-                    StoreErrors.find(failure, HttpResponseException.class)
+                    Causes.find(failure, HttpResponseException.class)
                         .map(refusal -> Answer.of(refusal.getStatusCode(), "")))
             .orElseGet(() -> Answer.none(failure));
     return new StoreErrors(

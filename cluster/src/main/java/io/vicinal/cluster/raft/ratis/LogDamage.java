@@ -2,6 +2,7 @@ package io.vicinal.cluster.raft.ratis;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.error.Causes;
 import io.vicinal.core.io.DamagedFileException;
 import java.io.IOException;
 import java.io.StringReader;
@@ -95,12 +96,8 @@ final class LogDamage {
   }
 
   private static boolean isDamage(Throwable failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof CorruptedFileException || cause instanceof ChecksumException) {
-        return true;
-      }
-    }
-    return false;
+    return Causes.include(failure, CorruptedFileException.class)
+        || Causes.include(failure, ChecksumException.class);
   }
 
   /**
