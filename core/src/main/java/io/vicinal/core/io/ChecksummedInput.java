@@ -111,11 +111,6 @@ public final class ChecksummedInput implements AutoCloseable {
     return ready(Byte.BYTES).get();
   }
 
-  /** Reads a 16-bit integer. */
-  public short getShort() {
-    return ready(Short.BYTES).getShort();
-  }
-
   /** Reads a 32-bit integer. */
   public int getInt() {
     return ready(Integer.BYTES).getInt();

@@ -93,11 +93,6 @@ public final class ChecksummedOutput implements WritableByteChannel {
     room(Byte.BYTES).put((byte) value);
   }
 
-  /** Writes a 16-bit integer. */
-  public void putShort(int value) {
-    room(Short.BYTES).putShort((short) value);
-  }
-
   /** Writes a 32-bit integer. */
   public void putInt(int value) {
     room(Integer.BYTES).putInt(value);

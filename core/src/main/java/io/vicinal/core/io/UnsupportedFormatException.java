@@ -11,9 +11,6 @@ public final class UnsupportedFormatException extends VicinalException {
   private static final long serialVersionUID = 1L;
 
   private final String file;
-  private final int found;
-  private final int oldestSupported;
-  private final int newestSupported;
 
   /**
    * A version outside the supported range.
@@ -40,23 +37,10 @@ public final class UnsupportedFormatException extends VicinalException {
                 ? "; an older release reads and converts it"
                 : "; upgrade to the release that wrote it"));
     this.file = file;
-    this.found = found;
-    this.oldestSupported = supported.oldest();
-    this.newestSupported = supported.newest();
   }
 
   /** Where the file is. */
   public String file() {
     return file;
-  }
-
-  /** The version of the file. */
-  public int found() {
-    return found;
-  }
-
-  /** The versions this release reads. */
-  public FormatVersions supported() {
-    return new FormatVersions(oldestSupported, newestSupported);
   }
 }

@@ -3,7 +3,6 @@ package io.vicinal.core.memory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import java.util.Locale;
-import java.util.Optional;
 
 /**
  * The memory of a node or an embedded database, and who holds how much of it. It allocates nothing:
@@ -51,24 +50,6 @@ public final class MemoryBudget {
   /** The budget of a process with a heap of so many bytes, and as much direct memory. */
   public static MemoryBudget ofHeap(long bytes) {
     return of(new MemoryLimits(bytes, bytes));
-  }
-
-  /**
-   * Reserves bytes that the caller is about to take.
-   *
-   * @param purpose what the memory is for, as in "a search of collection 'a'"
-   * @throws VicinalException {@link ErrorCode#OVERLOADED}, with the amounts and the remedy
-   */
-  public Reservation reserve(MemoryPart part, long bytes, String purpose) {
-    Reservation reservation = new Reservation(this, part);
-    reservation.resize(bytes, purpose);
-    return reservation;
-  }
-
-  /** As {@link #reserve}; empty if there is no room. */
-  public Optional<Reservation> tryReserve(MemoryPart part, long bytes) {
-    Reservation reservation = new Reservation(this, part);
-    return reservation.tryResize(bytes) ? Optional.of(reservation) : Optional.empty();
   }
 
   /** Counts bytes that cannot be refused, even beyond the limit. With 0, to be resized later. */

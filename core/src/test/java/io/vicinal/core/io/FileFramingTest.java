@@ -33,7 +33,6 @@ class FileFramingTest {
     FileHeader header = new FileHeader(FileKind.HNSW, 3, OWNER);
     try (ChecksummedOutput output = ChecksummedOutput.createFramed(directory, FILE, header)) {
       output.putByte(-1);
-      output.putShort(-2);
       output.putInts(ints, 1, ints.length - 1);
       output.putLongs(longs, 0, longs.length);
       output.putFloats(floats, 0, floats.length);
@@ -47,7 +46,6 @@ class FileFramingTest {
       assertThat(input.header()).isEqualTo(header);
       assertThat(input.position()).isEqualTo(FileHeader.LENGTH);
       assertThat(input.getByte()).isEqualTo((byte) -1);
-      assertThat(input.getShort()).isEqualTo((short) -2);
       int[] readInts = new int[ints.length];
       readInts[0] = ints[0];
       input.getInts(readInts, 1, ints.length - 1);
@@ -104,8 +102,6 @@ class FileFramingTest {
             UnsupportedFormatException.class,
             e -> {
               assertThat(e.code()).isEqualTo(ErrorCode.FORMAT_TOO_OLD);
-              assertThat(e.found()).isEqualTo(1);
-              assertThat(e.supported()).isEqualTo(VERSIONS);
               assertThat(e.file()).isEqualTo("disk/" + FILE);
             })
         .hasMessageContaining("from 2 to 3")

@@ -25,15 +25,16 @@ class MemoryBudgetTest {
   void dataCannotTakeTheShareOfRequests() {
     Reservation data = budget.charge(SEALED, 600 * MIB);
 
-    assertThat(budget.tryReserve(MERGES, 1)).isEmpty();
-    assertThat(budget.tryReserve(REQUESTS, budget.limit(REQUESTS))).isPresent();
+    assertThat(budget.charge(MERGES, 0).tryResize(1)).isFalse();
+    assertThat(budget.charge(REQUESTS, 0).tryResize(budget.limit(REQUESTS))).isTrue();
     data.close();
     assertThat(budget.available(MERGES)).isEqualTo(budget.limit(MERGES));
   }
 
   @Test
   void aRefusalNamesMemoryTheAmountsAndTheRemedy() {
-    Reservation held = budget.reserve(REQUESTS, 100 * MIB, "a scan");
+    Reservation held = budget.charge(REQUESTS, 0);
+    held.resize(100 * MIB, "a scan");
 
     assertThatThrownBy(() -> held.resize(150 * MIB, "a scan"))
         .isInstanceOfSatisfying(
@@ -44,7 +45,8 @@ class MemoryBudgetTest {
 
   @Test
   void aClosedReservationHoldsNothing() {
-    Reservation held = budget.reserve(LOGS, 10, "a log");
+    Reservation held = budget.charge(LOGS, 0);
+    held.resize(10, "a log");
     held.close();
     held.close();
     held.set(20);
