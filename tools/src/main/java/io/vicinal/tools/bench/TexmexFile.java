@@ -157,13 +157,6 @@ final class TexmexFile {
     }
   }
 
-  /** A row of vectors. */
-  float[] vector(int row) {
-    float[] vector = new float[width];
-    read(row, vector, 0);
-    return vector;
-  }
-
   /** A row of row numbers. */
   int[] rowNumbers(int row) {
     int[] numbers = new int[width];

@@ -29,12 +29,12 @@ class TexmexFileTest {
         TexmexFile.ofVectors(VectorFiles.fvecs(folder.resolve("a.fvecs"), List.of(first, second)));
     assertThat(floats.rows()).isEqualTo(2);
     assertThat(floats.width()).isEqualTo(3);
-    assertThat(floats.vector(0)).containsExactly(first);
-    assertThat(floats.vector(1)).containsExactly(second);
+    assertThat(vector(floats, 0)).containsExactly(first);
+    assertThat(vector(floats, 1)).containsExactly(second);
 
     int[] bytes = {0, 127, 128, 255};
     TexmexFile unsigned = TexmexFile.ofVectors(VectorFiles.bvecs(folder.resolve("b.bvecs"), bytes));
-    assertThat(unsigned.vector(0)).containsExactly(0, 127, 128, 255);
+    assertThat(vector(unsigned, 0)).containsExactly(0, 127, 128, 255);
 
     int[] numbers = {7, -1, Integer.MAX_VALUE};
     TexmexFile rows =
@@ -74,7 +74,13 @@ class TexmexFileTest {
     bytes[12] = 9;
     Files.write(file, bytes);
     TexmexFile opened = TexmexFile.ofVectors(file);
-    assertRefused(() -> opened.vector(1), "row 1: 9 components; expected 2");
+    assertRefused(() -> vector(opened, 1), "row 1: 9 components; expected 2");
+  }
+
+  private static float[] vector(TexmexFile file, int row) {
+    float[] vector = new float[file.width()];
+    file.read(row, vector, 0);
+    return vector;
   }
 
   private static void assertRefused(ThrowingCallable call, String... parts) {
