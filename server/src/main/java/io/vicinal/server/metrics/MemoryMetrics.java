@@ -36,22 +36,14 @@ final class MemoryMetrics implements MultiCollector {
             .build();
     return MetricSnapshots.of(
         parts,
-        limit(
+        LogMetrics.gauge(
             "vicinal_snapshot_memory_limit_bytes",
             "What opened snapshots may take, but for the one that was read last.",
             snapshotLimit),
-        limit(
+        LogMetrics.gauge(
             "vicinal_filter_memory_limit_bytes",
             "What the rows that passed recent filters may take.",
             filterLimit));
-  }
-
-  private static GaugeSnapshot limit(String name, String help, long bytes) {
-    return GaugeSnapshot.builder()
-        .name(name)
-        .help(help)
-        .dataPoint(GaugeDataPointSnapshot.builder().value((double) bytes).build())
-        .build();
   }
 
   private static GaugeDataPointSnapshot part(String name, long bytes) {
