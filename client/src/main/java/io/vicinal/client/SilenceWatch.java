@@ -2,6 +2,7 @@ package io.vicinal.client;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.Daemons;
 import io.vicinal.client.RemoteErrors.Effect;
 import java.math.BigDecimal;
 import java.net.URI;
@@ -44,8 +45,7 @@ final class SilenceWatch implements AutoCloseable {
 
   /** It outlives the task that happens to start it, whose class loader it must not keep. */
   private static Thread thread(Runnable work) {
-    Thread thread = new Thread(work, "vicinal-silence-watch");
-    thread.setDaemon(true);
+    Thread thread = Daemons.thread("vicinal-silence-watch", work);
     thread.setContextClassLoader(SilenceWatch.class.getClassLoader());
     return thread;
   }

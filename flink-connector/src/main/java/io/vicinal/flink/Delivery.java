@@ -3,6 +3,7 @@ package io.vicinal.flink;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.Daemons;
 import io.vicinal.client.Retries;
 import io.vicinal.flink.connection.ConnectorClassLoader;
 import java.time.Duration;
@@ -76,8 +77,7 @@ final class Delivery implements AutoCloseable {
     this.channel = first;
     this.schema = first.schema();
     this.onProgress = onProgress;
-    this.sender = new Thread(this::send, "vicinal-sink " + name);
-    sender.setDaemon(true);
+    this.sender = Daemons.thread("vicinal-sink " + name, this::send);
     sender.setContextClassLoader(ConnectorClassLoader.get());
   }
 

@@ -1,6 +1,7 @@
 package io.vicinal.flink;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.internal.Daemons;
 import io.vicinal.client.RemoteStaging.Receipt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -31,9 +32,7 @@ final class StagingChannel implements Channel {
 
   /** It has the class loader of the sender, who starts it. */
   private static Thread thread(Runnable work) {
-    Thread thread = new Thread(work, Thread.currentThread().getName() + " staging");
-    thread.setDaemon(true);
-    return thread;
+    return Daemons.thread(Thread.currentThread().getName() + " staging", work);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.vicinal.flink.columns;
 
 import io.vicinal.api.Variant;
+import io.vicinal.formats.value.PlainValues;
 import org.apache.flink.table.api.DataTypes;
 import org.apache.flink.table.types.DataType;
 import org.apache.flink.types.variant.BinaryVariant;
@@ -20,7 +21,7 @@ final class VariantColumns {
 
   static Object toInternal(Variant variant) {
     return new BinaryVariant(
-        InternalValues.bytes(variant.value()), InternalValues.bytes(variant.metadata()));
+        PlainValues.copy(variant.value()), PlainValues.copy(variant.metadata()));
   }
 
   static String toJson(Object value) {

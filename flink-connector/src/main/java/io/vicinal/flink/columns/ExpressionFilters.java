@@ -10,6 +10,7 @@ import io.vicinal.api.filter.FieldReference;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.Filter.Operator;
 import io.vicinal.api.filter.FilterBinding;
+import io.vicinal.api.internal.convert.Numbers;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -204,8 +205,8 @@ public final class ExpressionFilters {
   private static boolean comparesAlike(Object value, Field field) {
     return switch (field.column().getTypeRoot()) {
       case BOOLEAN -> value instanceof Boolean;
-      case TINYINT, SMALLINT, INTEGER, BIGINT -> isInteger(value);
-      case DECIMAL -> isInteger(value) || value instanceof BigDecimal;
+      case TINYINT, SMALLINT, INTEGER, BIGINT -> Numbers.isInteger(value);
+      case DECIMAL -> Numbers.isInteger(value) || value instanceof BigDecimal;
       case CHAR, VARCHAR -> value instanceof String text && isTakenAsItIs(text, field.type());
       case DATE -> value instanceof LocalDate;
       case TIME_WITHOUT_TIME_ZONE ->
@@ -216,13 +217,6 @@ public final class ExpressionFilters {
           value instanceof Instant && hasDigits(field, ColumnTypes.TIMESTAMP_PRECISION);
       default -> false;
     };
-  }
-
-  private static boolean isInteger(Object value) {
-    return value instanceof Long
-        || value instanceof Integer
-        || value instanceof Short
-        || value instanceof Byte;
   }
 
   /**

@@ -7,6 +7,7 @@ import io.vicinal.api.Variant;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.flink.compat.TimeDigits;
+import io.vicinal.formats.value.PlainValues;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -61,7 +62,7 @@ final class InternalValues {
           value instanceof Variant variant
               ? VariantText.print(variant)
               : StringData.fromString((String) value);
-      case BINARY, VARBINARY -> bytes((ByteBuffer) value);
+      case BINARY, VARBINARY -> PlainValues.copy((ByteBuffer) value);
       case DATE -> Math.toIntExact(((LocalDate) value).toEpochDay());
       case TIME_WITHOUT_TIME_ZONE -> time((LocalTime) value, type);
       case TIMESTAMP_WITHOUT_TIME_ZONE ->
@@ -147,11 +148,5 @@ final class InternalValues {
       row.setField(i, of(fields.get(field.getName()), field.getType()));
     }
     return row;
-  }
-
-  static byte[] bytes(ByteBuffer buffer) {
-    byte[] bytes = new byte[buffer.remaining()];
-    buffer.get(buffer.position(), bytes);
-    return bytes;
   }
 }

@@ -4,6 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.Daemons;
 import io.vicinal.api.internal.model.ModelChange;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.internal.KnownSchema;
@@ -86,8 +87,7 @@ public final class CollectionWatch implements AutoCloseable {
 
   /** Polls until closed, and fails the task through its mailbox. For the task's thread. */
   public void start(Patience patience, MailboxExecutor mailbox) {
-    poller = new Thread(() -> poll(patience, mailbox), "vicinal-watch " + target.collection());
-    poller.setDaemon(true);
+    poller = Daemons.thread("vicinal-watch " + target.collection(), () -> poll(patience, mailbox));
     poller.setContextClassLoader(ConnectorClassLoader.get());
     poller.start();
   }

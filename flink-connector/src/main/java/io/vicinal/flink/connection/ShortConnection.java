@@ -1,5 +1,6 @@
 package io.vicinal.flink.connection;
 
+import io.vicinal.api.internal.Daemons;
 import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteDatabase;
 import java.util.concurrent.CompletableFuture;
@@ -35,8 +36,7 @@ public final class ShortConnection {
   }
 
   private static void runToEnd(Runnable work) {
-    Thread thread = new Thread(work, "vicinal-request");
-    thread.setDaemon(true);
+    Thread thread = Daemons.thread("vicinal-request", work);
     thread.setContextClassLoader(ConnectorClassLoader.get());
     thread.start();
     boolean interrupted = false;

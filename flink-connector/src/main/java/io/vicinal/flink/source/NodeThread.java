@@ -1,5 +1,6 @@
 package io.vicinal.flink.source;
 
+import io.vicinal.api.internal.Daemons;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.flink.connection.ConnectorClassLoader;
@@ -26,8 +27,7 @@ final class NodeThread {
     this.executor =
         Executors.newSingleThreadScheduledExecutor(
             steps -> {
-              Thread thread = new Thread(steps, name);
-              thread.setDaemon(true);
+              Thread thread = Daemons.thread(name, steps);
               thread.setContextClassLoader(ConnectorClassLoader.get());
               return thread;
             });
