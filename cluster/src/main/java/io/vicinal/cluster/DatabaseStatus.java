@@ -191,7 +191,7 @@ public final class DatabaseStatus {
         all.put(
             each.entry().spec().name(),
             shards.stream()
-                .mapToLong(shard -> shard.engine().reader().statistics().records())
+                .mapToLong(shard -> shard.engine().reader().count(Optional.empty()))
                 .sum());
       }
     }
