@@ -34,7 +34,6 @@ def kinds(notebook):
     return shown
 
 
-@pytest.mark.slow
 def test_the_tour_runs_and_shows_what_is_kept(monkeypatch):
     # Spark ends before the best code has paid for its making.
     monkeypatch.setenv("SPARK_SUBMIT_OPTS", QUICK_START)

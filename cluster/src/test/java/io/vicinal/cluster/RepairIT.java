@@ -357,7 +357,6 @@ class RepairIT {
 
   /** No repair withdraws the replica at once, since only the snapshot needs the damaged file. */
   @Test
-  @Tag("slow") // ConsistentSnapshotIT has a backup pass over a replica that is down.
   void aBackupPassesOverAReplicaWhoseSnapshotIsDamaged() throws IOException {
     points("a").createSnapshot("before", Optional.empty());
     Map<RecordId, VectorRecord> before = Map.copyOf(expected);

@@ -34,7 +34,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs three nodes that are under different encryption keys, as release 0.2.0 could leave them. */
-@Tag("slow") // It restarts clusters; KeyFreshnessTest has when a node stops trusting keys.
 class SplitKeysIT {
   private static final List<String> NAMES = List.of("a", "b", "c");
   private static final String ADMIN = "0123456789abcdef".repeat(2);
@@ -120,6 +119,7 @@ class SplitKeysIT {
   }
 
   @Test
+  @Tag("slow") // It starts a second cluster.
   void aNewNodeJoinsOnlyUnderTheKeyOfTheMembers() {
     onAll(name -> start(name, "1", "1"));
     node("c").close();

@@ -15,12 +15,10 @@ import io.vicinal.cluster.raft.ForwardingLogs;
 import io.vicinal.cluster.raft.ReplicatedLogs;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leader whose Raft heartbeats go out, although it cannot serve. */
-@Tag("slow") // HealthPolicyTest judges such faults, and HostsIT has a disk that hangs.
 class FaultyLeaderIT {
   private static final List<String> NODES = List.of("a", "b", "c");
 

@@ -18,12 +18,10 @@ import io.vicinal.core.encryption.TestKeys;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes that have every shard, to which a fourth comes, and one of which goes. */
-@Tag("slow") // ClusterCommandIT also adds, drains and removes nodes.
 class NodeChangeIT {
   private static final int SHARDS = 2;
 

@@ -30,7 +30,7 @@ final class SqlLifeCycleTest {
             new TableSink("exactly-once", false),
             new TableSink("at-least-once", false),
             new TableSink("exactly-once", true))
-        .limit(Sample.of(1, 4));
+        .limit(Sample.of(2, 4));
   }
 
   @ParameterizedTest
