@@ -83,8 +83,11 @@ public final class KMeans {
     }
 
     @Override
-    protected void addTo(float[] sum, int point, float weight) {
-      KMeans.addTo(sum, sample.get(point), weight);
+    protected void addTo(double[] sum, int point) {
+      float[] vector = sample.get(point);
+      for (int i = 0; i < sum.length; i++) {
+        sum[i] += vector[i];
+      }
     }
 
     /** Drops the empty clusters. */

@@ -1,5 +1,7 @@
 package io.vicinal.core.kmeans;
 
+import java.util.Arrays;
+
 /**
  * Lloyd's algorithm for k-means (Lloyd, Least squares quantization in PCM). Each round assigns
  * every point to its nearest centroid, and moves each centroid to the mean of its points.
@@ -11,8 +13,8 @@ public abstract class Lloyd {
   /** Returns the nearest centroid of each point, or a negative number for a point without one. */
   protected abstract int[] assign(float[][] centroids);
 
-  /** Adds a multiple of a point to a sum. */
-  protected abstract void addTo(float[] sum, int point, float weight);
+  /** Adds a point to a sum. A sum of floats would be too coarse for points far from the origin. */
+  protected abstract void addTo(double[] sum, int point);
 
   /**
    * Makes the centroids of the next round from the means, which it may change in place.
@@ -35,18 +37,26 @@ public abstract class Lloyd {
   private float[][] improve(float[][] centroids) {
     int[] clusters = assign(centroids);
     int[] sizes = new int[centroids.length];
-    for (int cluster : clusters) {
-      if (cluster >= 0) {
-        sizes[cluster]++;
+    // Each cluster is a linked list of its points, so that one sum serves all clusters in turn.
+    int[] first = new int[centroids.length];
+    int[] next = new int[clusters.length];
+    for (int point = 0; point < clusters.length; point++) {
+      if (clusters[point] >= 0) {
+        next[point] = first[clusters[point]];
+        first[clusters[point]] = point;
+        sizes[clusters[point]]++;
       }
     }
     float[][] means = new float[centroids.length][];
-    for (int i = 0; i < means.length; i++) {
-      means[i] = sizes[i] == 0 ? centroids[i].clone() : new float[centroids[i].length];
-    }
-    for (int point = 0; point < clusters.length; point++) {
-      if (clusters[point] >= 0) {
-        addTo(means[clusters[point]], point, 1f / sizes[clusters[point]]);
+    double[] sum = new double[centroids[0].length];
+    for (int cluster = 0; cluster < means.length; cluster++) {
+      Arrays.fill(sum, 0);
+      for (int i = 0, point = first[cluster]; i < sizes[cluster]; i++, point = next[point]) {
+        addTo(sum, point);
+      }
+      means[cluster] = centroids[cluster].clone();
+      for (int i = 0; sizes[cluster] > 0 && i < sum.length; i++) {
+        means[cluster][i] = (float) (sum[i] / sizes[cluster]);
       }
     }
     return adjust(means, sizes, clusters);

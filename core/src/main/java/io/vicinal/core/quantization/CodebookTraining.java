@@ -77,9 +77,9 @@ final class CodebookTraining extends Lloyd {
   }
 
   @Override
-  protected void addTo(float[] sum, int point, float weight) {
+  protected void addTo(double[] sum, int point) {
     for (int i = 0; i < dimension; i++) {
-      sum[i] += weight * points[point * dimension + i];
+      sum[i] += points[point * dimension + i];
     }
   }
 

@@ -34,10 +34,10 @@ final class CellTraining extends Lloyd {
   }
 
   @Override
-  protected void addTo(float[] sum, int point, float weight) {
+  protected void addTo(double[] sum, int point) {
     vectors.locate(sample[point], place);
     for (int i = 0; i < sum.length; i++) {
-      sum[i] += weight * place.array()[place.offset() + i];
+      sum[i] += place.array()[place.offset() + i];
     }
   }
 
