@@ -216,8 +216,8 @@ public final class VicinalTableOptions {
           .stringType()
           .defaultValue(DocumentOptions.BUILT_IN_MODEL)
           .withDescription(
-              "Folder that holds the model, or the settings of the endpoint, that embeds the chunks"
-                  + " of documents and declared sources.");
+              "Folder with the files of an embedding model, or with the settings of an embedding"
+                  + " endpoint. The sink uses it to embed document chunks and source columns.");
 
   /** See {@link VicinalSinkBuilder#setVectorModels}. */
   public static final ConfigOption<String> VECTOR_MODELS =
