@@ -23,6 +23,7 @@ services:
       VICINAL__TLS__CERTIFICATE: /run/secrets/node.pem
       VICINAL__TLS__KEY: /run/secrets/node-key.pem
       VICINAL__ACCESS__ADMIN_KEY_FILE: /run/secrets/admin-key
+      VICINAL__DATA__DROP_RETENTION: 168h
     secrets: [node.pem, node-key.pem, admin-key]
     volumes: ["vicinal:/var/lib/vicinal"]
     ports: ["127.0.0.1:8740:8740", "127.0.0.1:8741:8741"]

@@ -29,7 +29,13 @@ class DocumentsExampleTest {
     Books manuals = new Books(platform, "manuals");
     manuals.createTopic(1);
 
-    try (var reader = RunningCommand.on(manuals, "--format=debezium-json", "--group=manuals")) {
+    try (var reader =
+        RunningCommand.on(
+            manuals,
+            "--format=debezium-json",
+            "--format-option=absent-columns=fail",
+            "--format-option=absent-records=fail",
+            "--group=manuals")) {
       publish(manuals, "snapshot.tsv", reader, 3);
       assertThat(search(platform)).containsExactly("Pump: water", "Fan: water", "Boiler: water");
 

@@ -163,7 +163,7 @@ class IngestCommandTest {
   void ingestsDebeziumsChangesWithTheOptionsOfTheGuide() throws IOException {
     String options =
         "--format debezium-json --format-option unknown-fields=ignore"
-            + " --format-option absent-columns=fail";
+            + " --format-option absent-columns=fail --format-option absent-records=fail";
     String guide = Files.readString(Path.of("../docs/kafka/debezium.md"));
     assertThat(guide.replace("\\\n", "")).containsIgnoringWhitespaces(options);
     Books books = platform.books(1);
