@@ -27,27 +27,28 @@ final class TidyRules {
   /** Records with more components, and why. */
   static final Map<String, String> WIDE_RECORDS =
       Map.ofEntries(
-          Map.entry("CollectionDocument", "the body of a request, whose keys are its parameters"),
+          Map.entry("CollectionJson", "the body of a request, whose keys are its parameters"),
           Map.entry(
               "DatabaseOptions", "options of a database, each with a method that changes it alone"),
           Map.entry(
               "EngineOptions", "options of an engine, each with a method that changes it alone"),
-          Map.entry("FusedDocument", "the body of a request, whose keys are its parameters"),
+          Map.entry("HybridSearchRequest", "the body of a request, whose keys are its parameters"),
           Map.entry("FusedRequest", "a search, with a method for each component that changes it"),
-          Map.entry("JobDocument", "the body of an answer, whose keys are its parameters"),
+          Map.entry("JobResponse", "the body of an answer, whose keys are its parameters"),
           Map.entry("ModelChangeRequest", "the body of a request, whose keys are its parameters"),
-          Map.entry("ScanDocument", "the body of a request, whose keys are its parameters"),
+          Map.entry("FlightScanRequest", "the body of a request, whose keys are its parameters"),
           Map.entry("TransactionState", "what a manifest records of a log, beside the rows"),
           Map.entry("StorageOptions", "options of storage, each with a method that changes it"),
           Map.entry(
-              "FusedDocument.BranchDocument", "a part of a request, whose keys are its parameters"),
-          Map.entry("SearchDocument", "the body of a request, whose keys are its parameters"),
+              "HybridSearchRequest.BranchJson",
+              "a part of a request, whose keys are its parameters"),
+          Map.entry("RestSearchRequest", "the body of a request, whose keys are its parameters"),
           Map.entry("SearchOptions", "the same without its query vectors"),
           Map.entry(
               "SearchRequest", "a search, with a method for each component that changes it alone"),
           Map.entry(
               "ShardedOptions", "options of a database, each with a method that changes it alone"),
-          Map.entry("CollectionDocument.VectorDocument", "a part of that body"),
+          Map.entry("CollectionJson.VectorFieldJson", "a part of that body"),
           Map.entry(
               "VectorField",
               "a field, with a method for each optional component that changes it alone"));

@@ -3,7 +3,7 @@ package io.vicinal.client;
 import io.vicinal.api.internal.error.AfterFailure;
 import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.protocol.FlightCommand;
-import io.vicinal.protocol.FlightCommand.NearestDocument;
+import io.vicinal.protocol.FlightCommand.NearestRequest;
 import io.vicinal.protocol.NearestColumns;
 import io.vicinal.protocol.NearestProgress;
 import io.vicinal.protocol.json.Json;
@@ -64,7 +64,7 @@ public final class NeighborStream implements AutoCloseable {
     this.queries = queries;
   }
 
-  static NeighborStream open(Connection connection, NearestDocument search, int dimension) {
+  static NeighborStream open(Connection connection, NearestRequest search, int dimension) {
     Schema columns =
         search.filterColumn() == null
             ? NearestColumns.queries(dimension)
@@ -72,7 +72,7 @@ public final class NeighborStream implements AutoCloseable {
     return open(connection, search, columns);
   }
 
-  static NeighborStream open(Connection connection, NearestDocument search, Schema columns) {
+  static NeighborStream open(Connection connection, NearestRequest search, Schema columns) {
     VectorSchemaRoot queries = VectorSchemaRoot.create(columns, connection.allocator());
     FlightCommand command = FlightCommand.of(search);
     SendWindow window = new SendWindow();

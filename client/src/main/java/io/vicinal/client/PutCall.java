@@ -6,7 +6,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.request.WriteAttempt;
 import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.protocol.json.Json;
-import io.vicinal.protocol.transaction.TransactionDocument;
+import io.vicinal.protocol.transaction.TransactionReference;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -230,7 +230,7 @@ final class PutCall<A> {
 
   /** The stream that it is given to frees it. */
   private ArrowBuf metadata(TransactionId transaction) {
-    byte[] json = Json.write(TransactionDocument.of(transaction));
+    byte[] json = Json.write(TransactionReference.of(transaction));
     ArrowBuf metadata = connection.allocator().buffer(json.length);
     metadata.writeBytes(json);
     return metadata;

@@ -7,10 +7,10 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.protocol.Actions;
-import io.vicinal.protocol.TicketDocument;
+import io.vicinal.protocol.DoGetRequest;
 import io.vicinal.protocol.json.Json;
-import io.vicinal.protocol.snapshot.ChangeRangeDocument;
-import io.vicinal.protocol.snapshot.ChangeScanDocument;
+import io.vicinal.protocol.snapshot.ChangeCountRequest;
+import io.vicinal.protocol.snapshot.ChangeScanRequest;
 import java.time.Duration;
 import java.time.InstantSource;
 
@@ -41,8 +41,8 @@ public final class RemoteChanges {
    */
   public ScanEndpoint endpoint(ChangeRange range, ChangeSelection selection) {
     selection.projection().check(collection.schema());
-    TicketDocument ticket =
-        TicketDocument.of(ChangeScanDocument.of(collection.name(), range, selection));
+    DoGetRequest ticket =
+        DoGetRequest.of(ChangeScanRequest.of(collection.name(), range, selection));
     return new ScanEndpoint(connection.options().uri().toString(), Json.writeString(ticket));
   }
 
@@ -52,7 +52,7 @@ public final class RemoteChanges {
    * @throws VicinalException {@link ErrorCode#UNKNOWN_SNAPSHOT} if an end of the range is gone
    */
   public ChangeCounts count(ChangeRange range) {
-    byte[] body = Json.write(ChangeRangeDocument.of(collection.name(), range));
+    byte[] body = Json.write(ChangeCountRequest.of(collection.name(), range));
     byte[] answer =
         connection.attempt(Effect.NONE, () -> connection.longAction(Actions.COUNT_CHANGES, body));
     return Json.readResponse(answer, ChangeCounts.class);

@@ -47,62 +47,62 @@ import io.vicinal.arrow.WriteBatches;
 import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.client.RetryPolicy.UnknownOutcome;
 import io.vicinal.protocol.Actions;
-import io.vicinal.protocol.AggregateDocument;
+import io.vicinal.protocol.AggregateJson;
 import io.vicinal.protocol.CollectionCall;
-import io.vicinal.protocol.CountDocument;
-import io.vicinal.protocol.DigestDocument;
-import io.vicinal.protocol.EmbedDocument;
-import io.vicinal.protocol.FacetsDocument;
+import io.vicinal.protocol.CountRequest;
+import io.vicinal.protocol.DigestJson;
+import io.vicinal.protocol.DoGetRequest;
+import io.vicinal.protocol.DoGetRequest.RecordsRequest;
+import io.vicinal.protocol.EmbedRequest;
+import io.vicinal.protocol.FacetCountsRequest;
 import io.vicinal.protocol.FlightCommand;
-import io.vicinal.protocol.FlightCommand.NearestDocument;
+import io.vicinal.protocol.FlightCommand.NearestRequest;
+import io.vicinal.protocol.FlightPageRequest;
+import io.vicinal.protocol.FlightScanRequest;
 import io.vicinal.protocol.KeywordOptions;
 import io.vicinal.protocol.NearestColumns;
 import io.vicinal.protocol.NearestQuery;
-import io.vicinal.protocol.PageDocument;
 import io.vicinal.protocol.PutCommand;
-import io.vicinal.protocol.ScanDocument;
 import io.vicinal.protocol.SearchOptions;
 import io.vicinal.protocol.ShardList;
 import io.vicinal.protocol.ShardList.ShardDescription;
 import io.vicinal.protocol.SortKey;
-import io.vicinal.protocol.TicketDocument;
-import io.vicinal.protocol.TicketDocument.RecordsDocument;
 import io.vicinal.protocol.WriterName;
 import io.vicinal.protocol.backfill.BackfillEstimate;
 import io.vicinal.protocol.backfill.BackfillRequest;
 import io.vicinal.protocol.backfill.BackfillResult;
-import io.vicinal.protocol.backfill.FillDocument;
-import io.vicinal.protocol.collection.AttachmentDocument;
+import io.vicinal.protocol.backfill.FillRequest;
+import io.vicinal.protocol.collection.AttachmentJson;
 import io.vicinal.protocol.collection.AttributeAddition;
 import io.vicinal.protocol.collection.CollectionDefinition;
 import io.vicinal.protocol.collection.CollectionDescription;
 import io.vicinal.protocol.collection.CollectionReference;
 import io.vicinal.protocol.collection.CollectionUuid;
-import io.vicinal.protocol.collection.CompactionDocument;
-import io.vicinal.protocol.collection.FederationMemberDocument;
+import io.vicinal.protocol.collection.CompactionResponse;
+import io.vicinal.protocol.collection.FederationMemberJson;
 import io.vicinal.protocol.collection.ModelChangeReport;
 import io.vicinal.protocol.collection.ModelChangeRequest;
 import io.vicinal.protocol.collection.NewAttributes;
-import io.vicinal.protocol.collection.PurgeDocument;
+import io.vicinal.protocol.collection.PurgeResponse;
 import io.vicinal.protocol.collection.ReadColumns;
 import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.protocol.collection.VersionLease;
 import io.vicinal.protocol.json.Json;
-import io.vicinal.protocol.records.DeleteDocument;
-import io.vicinal.protocol.records.PatchDocument;
+import io.vicinal.protocol.records.DeleteRequest;
+import io.vicinal.protocol.records.PatchRequest;
 import io.vicinal.protocol.records.ResponseColumns;
 import io.vicinal.protocol.records.SourceTexts;
-import io.vicinal.protocol.search.FusedBatches;
-import io.vicinal.protocol.search.FusedCall;
-import io.vicinal.protocol.search.FusedDocument;
-import io.vicinal.protocol.search.ReadDocument;
+import io.vicinal.protocol.search.HybridBatches;
+import io.vicinal.protocol.search.HybridCall;
+import io.vicinal.protocol.search.HybridSearchRequest;
+import io.vicinal.protocol.search.ReadOptionsJson;
 import io.vicinal.protocol.snapshot.NewSnapshot;
 import io.vicinal.protocol.snapshot.SnapshotCreation;
-import io.vicinal.protocol.snapshot.SnapshotDocument;
 import io.vicinal.protocol.snapshot.SnapshotList;
 import io.vicinal.protocol.snapshot.SnapshotReference;
-import io.vicinal.protocol.transaction.LastCommitDocument;
-import io.vicinal.protocol.transaction.TransactionDocument;
+import io.vicinal.protocol.snapshot.SnapshotResponse;
+import io.vicinal.protocol.transaction.LastCommitResponse;
+import io.vicinal.protocol.transaction.TransactionReference;
 import io.vicinal.protocol.transaction.WriterEpoch;
 import io.vicinal.protocol.transaction.WriterReference;
 import io.vicinal.protocol.transport.WarningHeader;
@@ -147,7 +147,7 @@ public final class RemoteCollection implements VectorCollection {
   private final String name;
 
   private final WriteBatches writes;
-  private final @Nullable ReadDocument read;
+  private final @Nullable ReadOptionsJson read;
   private final Map<String, String> models;
 
   /**
@@ -166,7 +166,7 @@ public final class RemoteCollection implements VectorCollection {
     static Definition of(CollectionDefinition document, boolean isReadIn) {
       return new Definition(
           document.collection().toSpec(),
-          FederationMemberDocument.toMembers(document.members()),
+          FederationMemberJson.toMembers(document.members()),
           document.schemaKey(),
           Objects.requireNonNullElse(document.columnIds(), List.of()),
           isReadIn);
@@ -177,7 +177,7 @@ public final class RemoteCollection implements VectorCollection {
       Connection connection,
       String name,
       Definition definition,
-      @Nullable ReadDocument read,
+      @Nullable ReadOptionsJson read,
       Map<String, String> models) {
     this.models = Map.copyOf(models);
     this.connection = connection;
@@ -201,7 +201,7 @@ public final class RemoteCollection implements VectorCollection {
 
   @Override
   public RemoteCollection reading(ReadOptions options) {
-    return new RemoteCollection(connection, name, definition, ReadDocument.of(options), models);
+    return new RemoteCollection(connection, name, definition, ReadOptionsJson.of(options), models);
   }
 
   /**
@@ -343,32 +343,32 @@ public final class RemoteCollection implements VectorCollection {
 
   @Override
   public WriteResult deleteWhere(Filter filter) {
-    return writeWhere(Actions.DELETE_WHERE, new DeleteDocument(null, FilterText.toSql(filter)));
+    return writeWhere(Actions.DELETE_WHERE, new DeleteRequest(null, FilterText.toSql(filter)));
   }
 
   @Override
   public WriteResult patchWhere(Filter filter, RecordPatch patch) {
     patch.check(schema());
-    return writeWhere(Actions.PATCH_WHERE, PatchDocument.of(filter, patch, schema()));
+    return writeWhere(Actions.PATCH_WHERE, PatchRequest.of(filter, patch, schema()));
   }
 
   @Override
   public long lastCommitted(String writer) {
     byte[] answer =
         action(Effect.NONE, Actions.LAST_COMMITTED, new WriterReference(name(), writer));
-    return Json.readResponse(answer, TransactionDocument.class).number();
+    return Json.readResponse(answer, TransactionReference.class).number();
   }
 
   @Override
   public CommitSummary lastCommit(String writer) {
     return describeCommit(writer)
-        .map(LastCommitDocument::toSummary)
+        .map(LastCommitResponse::toSummary)
         .orElseGet(() -> CommitSummary.of(lastCommitted(writer)));
   }
 
   @Override
   public boolean keepsCommitProperties() {
-    return describeCommit("any").map(LastCommitDocument::properties).isPresent();
+    return describeCommit("any").map(LastCommitResponse::properties).isPresent();
   }
 
   /**
@@ -376,7 +376,7 @@ public final class RemoteCollection implements VectorCollection {
    * need the room. They do once they use format version 17.
    */
   public boolean raisesPropertyLimit() {
-    return describeCommit("any").map(LastCommitDocument::raisesPropertyLimit).orElse(false);
+    return describeCommit("any").map(LastCommitResponse::raisesPropertyLimit).orElse(false);
   }
 
   /**
@@ -388,18 +388,17 @@ public final class RemoteCollection implements VectorCollection {
   }
 
   /** Empty from an older node. It is asked each time: once upgraded, it may have properties. */
-  private Optional<LastCommitDocument> describeCommit(String writer) {
+  private Optional<LastCommitResponse> describeCommit(String writer) {
     return connection
         .readIfKnown(Actions.LAST_COMMIT, Json.write(new WriterReference(name(), writer)))
-        .map(answer -> Json.readResponse(answer, LastCommitDocument.class));
+        .map(answer -> Json.readResponse(answer, LastCommitResponse.class));
   }
 
   @Override
   public List<VectorRecord> get(List<RecordId> ids, Projection projection) {
     RecordBatches layout = RecordBatches.of(schema(), projection);
     ids.forEach(schema()::checkId);
-    String ticket =
-        Json.writeString(TicketDocument.of(RecordsDocument.of(name(), ids, projection)));
+    String ticket = Json.writeString(DoGetRequest.of(RecordsRequest.of(name(), ids, projection)));
     return connection.attempt(
         Effect.NONE,
         () -> {
@@ -447,7 +446,7 @@ public final class RemoteCollection implements VectorCollection {
   @Override
   public FusedResult searchFused(FusedRequest request) {
     request.check(schema());
-    FusedBatches layout = FusedBatches.of(schema(), request);
+    HybridBatches layout = HybridBatches.of(schema(), request);
     try {
       return fuse(request, layout);
     } catch (VicinalException e) {
@@ -481,14 +480,14 @@ public final class RemoteCollection implements VectorCollection {
         branch.maxDistance());
   }
 
-  private FusedResult fuse(FusedRequest request, FusedBatches layout) {
-    FusedCall call = new FusedCall(name(), FusedDocument.of(request), read);
-    String ticket = Json.writeString(TicketDocument.of(call));
+  private FusedResult fuse(FusedRequest request, HybridBatches layout) {
+    HybridCall call = new HybridCall(name(), HybridSearchRequest.of(request), read);
+    String ticket = Json.writeString(DoGetRequest.of(call));
     return connection.attempt(
         Effect.NONE,
         () -> {
           try (BatchStream batches = BatchStream.open(returning(request.projection()), ticket)) {
-            return FusedRows.read(batches, layout);
+            return HybridRows.read(batches, layout);
           }
         });
   }
@@ -500,9 +499,9 @@ public final class RemoteCollection implements VectorCollection {
 
   @Override
   public List<DenseVector> embed(String vectorField, List<TextQuery> texts) {
-    EmbedDocument wanted =
-        new EmbedDocument(vectorField, texts.stream().map(TextQuery::text).toList());
-    return read(Actions.EMBED, wanted, EmbedDocument.Answer.class).vectors().stream()
+    EmbedRequest wanted =
+        new EmbedRequest(vectorField, texts.stream().map(TextQuery::text).toList());
+    return read(Actions.EMBED, wanted, EmbedRequest.Answer.class).vectors().stream()
         .map(DenseVector::of)
         .toList();
   }
@@ -510,7 +509,7 @@ public final class RemoteCollection implements VectorCollection {
   @Override
   public RecordCursor scan(ScanRequest request) {
     RecordBatches layout = RecordBatches.of(schema(), request.projection());
-    TicketDocument ticket = TicketDocument.of(ScanDocument.of(name(), request).reading(read));
+    DoGetRequest ticket = DoGetRequest.of(FlightScanRequest.of(name(), request).reading(read));
     return new BatchCursor(
         BatchStream.open(returning(request.projection()), Json.writeString(ticket), layout),
         layout);
@@ -520,10 +519,10 @@ public final class RemoteCollection implements VectorCollection {
   @Override
   public RecordPage page(PageRequest request) {
     RecordBatches layout = RecordBatches.of(schema(), request.projection());
-    String ticket = Json.writeString(TicketDocument.of(PageDocument.of(name(), request, read)));
+    String ticket = Json.writeString(DoGetRequest.of(FlightPageRequest.of(name(), request, read)));
     try {
       BatchStream batches = BatchStream.open(returning(request.projection()), ticket, layout);
-      String next = batches.schema().getCustomMetadata().get(PageDocument.NEXT);
+      String next = batches.schema().getCustomMetadata().get(FlightPageRequest.NEXT);
       return new ForwardingPage(new BatchCursor(batches, layout), () -> Optional.ofNullable(next));
     } catch (VicinalException e) {
       if (!String.valueOf(e.getMessage()).contains("unknown key 'page'")) {
@@ -535,15 +534,16 @@ public final class RemoteCollection implements VectorCollection {
 
   @Override
   public long count(Optional<Filter> filter) {
-    CountDocument wanted = new CountDocument(filter.map(FilterText::toSql).orElse(null));
-    return readIfKnown(Actions.COUNT, wanted, CountDocument.Answer.class)
-        .map(CountDocument.Answer::count)
+    CountRequest wanted = new CountRequest(filter.map(FilterText::toSql).orElse(null));
+    return readIfKnown(Actions.COUNT, wanted, CountRequest.Answer.class)
+        .map(CountRequest.Answer::count)
         .orElseGet(() -> VectorCollection.super.count(filter));
   }
 
   @Override
   public FacetResult facets(FacetRequest request) {
-    return readIfKnown(Actions.FACETS, FacetsDocument.of(request), FacetsDocument.Answer.class)
+    return readIfKnown(
+            Actions.FACETS, FacetCountsRequest.of(request), FacetCountsRequest.Answer.class)
         .map(answer -> answer.toResult(checkedSchema(request)))
         .orElseGet(() -> VectorCollection.super.facets(request));
   }
@@ -568,7 +568,7 @@ public final class RemoteCollection implements VectorCollection {
 
   @Override
   public Optional<Attachment> attachment() {
-    return Optional.ofNullable(describeNow().attachment()).map(AttachmentDocument::toAttachment);
+    return Optional.ofNullable(describeNow().attachment()).map(AttachmentJson::toAttachment);
   }
 
   private CollectionDescription describeNow() {
@@ -585,14 +585,14 @@ public final class RemoteCollection implements VectorCollection {
   public Snapshot createSnapshot(String snapshot, Optional<Duration> keepFor) {
     SnapshotCreation wanted = new SnapshotCreation(name(), NewSnapshot.of(snapshot, keepFor));
     byte[] answer = action(Effect.WRITE, Actions.CREATE_SNAPSHOT, wanted);
-    return Json.readResponse(answer, SnapshotDocument.class).toSnapshot();
+    return Json.readResponse(answer, SnapshotResponse.class).toSnapshot();
   }
 
   @Override
   public List<Snapshot> snapshots() {
     byte[] answer = action(Effect.NONE, Actions.LIST_SNAPSHOTS);
     return Json.readResponse(answer, SnapshotList.class).snapshots().stream()
-        .map(SnapshotDocument::toSnapshot)
+        .map(SnapshotResponse::toSnapshot)
         .toList();
   }
 
@@ -629,7 +629,7 @@ public final class RemoteCollection implements VectorCollection {
     byte[] body = Json.write(new CollectionReference(name()));
     byte[] answer =
         connection.attempt(Effect.NONE, () -> connection.longAction(Actions.COMPACT, body));
-    return Json.readResponse(answer, CompactionDocument.class).merges();
+    return Json.readResponse(answer, CompactionResponse.class).merges();
   }
 
   /**
@@ -639,11 +639,11 @@ public final class RemoteCollection implements VectorCollection {
    * @return what may still hold such values
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} of a snapshot or a federation
    */
-  public PurgeDocument purge() {
+  public PurgeResponse purge() {
     byte[] body = Json.write(new CollectionReference(name()));
     byte[] answer =
         connection.attempt(Effect.NONE, () -> connection.longAction(Actions.PURGE, body));
-    return Json.readResponse(answer, PurgeDocument.class);
+    return Json.readResponse(answer, PurgeResponse.class);
   }
 
   /**
@@ -696,7 +696,7 @@ public final class RemoteCollection implements VectorCollection {
   }
 
   /** Gives each record its vector, if it still has the text and no vector. This is idempotent. */
-  public WriteResult fillVectors(FillDocument vectors) {
+  public WriteResult fillVectors(FillRequest vectors) {
     return writeWhere(Actions.FILL_VECTORS, vectors);
   }
 
@@ -846,30 +846,29 @@ public final class RemoteCollection implements VectorCollection {
    */
   public List<ScanEndpoint> planScan(ScanRequest request) {
     request.projection().check(schema());
-    return plan(ScanDocument.of(name(), request));
+    return plan(FlightScanRequest.of(name(), request));
   }
 
   /**
    * As above, with the first records of each endpoint in an order.
    *
-   * @param request has a limit of 1 to {@value ScanDocument#MAX_ORDERED}
+   * @param request has a limit of 1 to {@value FlightScanRequest#MAX_ORDERED}
    */
   public List<ScanEndpoint> planScan(ScanRequest request, List<SortKey> order) {
-    return plan(ScanDocument.of(name(), request).orderedBy(order));
+    return plan(FlightScanRequest.of(name(), request).orderedBy(order));
   }
 
   /** As above, with one row at each endpoint: the aggregates of its records that pass. */
-  public List<ScanEndpoint> planAggregates(
-      Optional<Filter> filter, List<AggregateDocument> wanted) {
-    return plan(ScanDocument.of(name(), filter, wanted));
+  public List<ScanEndpoint> planAggregates(Optional<Filter> filter, List<AggregateJson> wanted) {
+    return plan(FlightScanRequest.of(name(), filter, wanted));
   }
 
   /** As above, with digests in place of the records. Nodes before release 0.4.0 refuse this. */
-  public List<ScanEndpoint> planDigests(DigestDocument wanted) {
-    return plan(ScanDocument.of(name(), wanted));
+  public List<ScanEndpoint> planDigests(DigestJson wanted) {
+    return plan(FlightScanRequest.of(name(), wanted));
   }
 
-  private List<ScanEndpoint> plan(ScanDocument scan) {
+  private List<ScanEndpoint> plan(FlightScanRequest scan) {
     FlightDescriptor command =
         FlightDescriptor.command(Json.write(FlightCommand.of(scan.reading(read))));
     FlightInfo info =
@@ -882,7 +881,7 @@ public final class RemoteCollection implements VectorCollection {
   private ScanEndpoint endpoint(byte[] ticket) {
     String text =
         definition.isReadIn()
-            ? Json.writeString(TicketDocument.parse(ticket).in(definition.key().orElseThrow()))
+            ? Json.writeString(DoGetRequest.parse(ticket).in(definition.key().orElseThrow()))
             : new String(ticket, StandardCharsets.UTF_8);
     return new ScanEndpoint(connection.options().uri().toString(), text);
   }
@@ -899,7 +898,7 @@ public final class RemoteCollection implements VectorCollection {
    *     query vectors to come, which {@link #search} takes
    */
   public NeighborStream nearest(SearchOptions options) {
-    return nearest(NearestDocument.of(name(), options, read));
+    return nearest(NearestRequest.of(name(), options, read));
   }
 
   /**
@@ -907,7 +906,7 @@ public final class RemoteCollection implements VectorCollection {
    * {@value NearestColumns#FILTER}. Their neighbours pass that beside the filter of the options.
    */
   public NeighborStream nearestFiltered(SearchOptions options) {
-    return nearest(new NearestDocument(name(), options, read, NearestColumns.FILTER, null));
+    return nearest(new NearestRequest(name(), options, read, NearestColumns.FILTER, null));
   }
 
   /**
@@ -922,7 +921,7 @@ public final class RemoteCollection implements VectorCollection {
             : OptionalInt.of(options.vectorField(schema()).dimension());
     return NeighborStream.open(
         reading,
-        new NearestDocument(name(), options, read, NearestColumns.FILTER, keywords),
+        new NearestRequest(name(), options, read, NearestColumns.FILTER, keywords),
         NearestColumns.textQueries(dimension));
   }
 
@@ -934,11 +933,11 @@ public final class RemoteCollection implements VectorCollection {
     options.toRequest(schema(), DenseVector.of());
     return NeighborStream.open(
         reading,
-        new NearestDocument(name(), options, read, NearestColumns.FILTER, null),
+        new NearestRequest(name(), options, read, NearestColumns.FILTER, null),
         NearestColumns.textQueries(OptionalInt.of(options.vectorField(schema()).dimension())));
   }
 
-  private NeighborStream nearest(NearestDocument command) {
+  private NeighborStream nearest(NearestRequest command) {
     SearchOptions options = command.search();
     if (options.query(schema()).isPresent()) {
       throw new VicinalException(

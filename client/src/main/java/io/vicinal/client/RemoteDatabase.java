@@ -21,23 +21,23 @@ import io.vicinal.arrow.ArrowMemory;
 import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.protocol.Actions;
 import io.vicinal.protocol.CollectionCall;
-import io.vicinal.protocol.collection.AlterationDocument;
-import io.vicinal.protocol.collection.AttachDocument;
+import io.vicinal.protocol.collection.AlterationRequest;
+import io.vicinal.protocol.collection.AttachRequest;
 import io.vicinal.protocol.collection.CollectionDefinition;
 import io.vicinal.protocol.collection.CollectionDescription;
-import io.vicinal.protocol.collection.CollectionDocument;
+import io.vicinal.protocol.collection.CollectionJson;
 import io.vicinal.protocol.collection.CollectionList;
 import io.vicinal.protocol.collection.CollectionPublication;
 import io.vicinal.protocol.collection.CollectionReference;
 import io.vicinal.protocol.collection.CollectionStaging;
-import io.vicinal.protocol.collection.DroppedDocument;
-import io.vicinal.protocol.collection.EmbeddingCheckpointDocument;
-import io.vicinal.protocol.collection.FederationDocument;
-import io.vicinal.protocol.collection.FederationMemberDocument;
+import io.vicinal.protocol.collection.DroppedCollectionJson;
+import io.vicinal.protocol.collection.EmbeddingCheckpointRequest;
+import io.vicinal.protocol.collection.FederationMemberJson;
+import io.vicinal.protocol.collection.FederationRequest;
 import io.vicinal.protocol.collection.NewName;
 import io.vicinal.protocol.collection.SchemaUpdate;
 import io.vicinal.protocol.json.Json;
-import io.vicinal.protocol.snapshot.RestoreDocument;
+import io.vicinal.protocol.snapshot.RestoreRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -112,14 +112,14 @@ public final class RemoteDatabase implements VectorDatabase {
 
   @Override
   public RemoteCollection createCollection(CollectionSpec spec) {
-    byte[] answer = action(Effect.WRITE, Actions.CREATE_COLLECTION, CollectionDocument.of(spec));
+    byte[] answer = action(Effect.WRITE, Actions.CREATE_COLLECTION, CollectionJson.of(spec));
     return RemoteCollection.of(connection, spec.name(), description(answer));
   }
 
   @Override
   public RemoteCollection createFederation(String name, List<FederationMember> members) {
-    FederationDocument wanted =
-        new FederationDocument(name, members.stream().map(FederationMemberDocument::of).toList());
+    FederationRequest wanted =
+        new FederationRequest(name, members.stream().map(FederationMemberJson::of).toList());
     byte[] answer = action(Effect.WRITE, Actions.CREATE_FEDERATION, wanted);
     return RemoteCollection.of(
         connection, name, Json.readResponse(answer, CollectionDefinition.class));
@@ -128,7 +128,7 @@ public final class RemoteDatabase implements VectorDatabase {
   @Override
   public RemoteCollection attachCollection(String name, String location) {
     byte[] answer =
-        action(Effect.WRITE, Actions.ATTACH_COLLECTION, new AttachDocument(name, location));
+        action(Effect.WRITE, Actions.ATTACH_COLLECTION, new AttachRequest(name, location));
     return RemoteCollection.of(connection, name, description(answer));
   }
 
@@ -139,7 +139,7 @@ public final class RemoteDatabase implements VectorDatabase {
 
   @Override
   public RemoteCollection restoreCollection(String snapshot, String name, RestoreOptions options) {
-    RestoreDocument wanted = RestoreDocument.of(snapshot, name, options);
+    RestoreRequest wanted = RestoreRequest.of(snapshot, name, options);
     byte[] answer = action(Effect.WRITE, Actions.RESTORE_COLLECTION, wanted);
     RemoteCollection restored = RemoteCollection.of(connection, name, description(answer));
     RestoredExpiry.warning(List.of(restored.spec())).ifPresent(logger::warn);
@@ -205,8 +205,8 @@ public final class RemoteDatabase implements VectorDatabase {
     return compareAndSet(
         name,
         present -> {
-          AlterationDocument wanted =
-              AlterationDocument.of(name, present.schema(), change.apply(present.schema()));
+          AlterationRequest wanted =
+              AlterationRequest.of(name, present.schema(), change.apply(present.schema()));
           return () -> altered(Actions.ALTER_COLLECTION, wanted);
         });
   }
@@ -234,7 +234,7 @@ public final class RemoteDatabase implements VectorDatabase {
   private RemoteCollection update(RemoteCollection present, List<SchemaChange> changes) {
     String name = present.name();
     SchemaUpdate update =
-        SchemaUpdate.of(changes).onlyFor(CollectionDocument.of(name, present.schema()));
+        SchemaUpdate.of(changes).onlyFor(CollectionJson.of(name, present.schema()));
     if (present.knownUuid().isPresent()) {
       update = update.onlyFor(present.schemaId());
     }
@@ -248,7 +248,7 @@ public final class RemoteDatabase implements VectorDatabase {
         throw tooOld("make the changes " + changes + " to", name, e);
       }
       CollectionSchema next = SchemaChange.applyAll(present.schema(), changes);
-      return altered(Actions.ALTER_COLLECTION, AlterationDocument.of(name, present.schema(), next));
+      return altered(Actions.ALTER_COLLECTION, AlterationRequest.of(name, present.schema(), next));
     }
   }
 
@@ -309,24 +309,23 @@ public final class RemoteDatabase implements VectorDatabase {
   @Override
   public RemoteCollection alterCollection(String name, CollectionSchema schema) {
     return altered(
-        Actions.ALTER_COLLECTION,
-        new AlterationDocument(null, CollectionDocument.of(name, schema)));
+        Actions.ALTER_COLLECTION, new AlterationRequest(null, CollectionJson.of(name, schema)));
   }
 
   @Override
   public RemoteCollection revertAlteration(
       String name, CollectionSchema altered, CollectionSchema before) {
-    return altered(Actions.REVERT_ALTERATION, AlterationDocument.of(name, before, altered));
+    return altered(Actions.REVERT_ALTERATION, AlterationRequest.of(name, before, altered));
   }
 
-  private RemoteCollection altered(String action, AlterationDocument wanted) {
+  private RemoteCollection altered(String action, AlterationRequest wanted) {
     return RemoteCollection.of(
         connection, wanted.to().name(), description(longAction(action, wanted)));
   }
 
   @Override
   public RemoteCollection stageCollection(CollectionSpec spec, Duration keep) {
-    CollectionStaging wanted = new CollectionStaging(CollectionDocument.of(spec), keep.toSeconds());
+    CollectionStaging wanted = new CollectionStaging(CollectionJson.of(spec), keep.toSeconds());
     CollectionDescription staged =
         description(action(Effect.WRITE, Actions.STAGE_COLLECTION, wanted));
     return RemoteCollection.of(connection, staged.collection().name(), staged);
@@ -342,7 +341,7 @@ public final class RemoteDatabase implements VectorDatabase {
         action(
             Effect.NONE,
             Actions.OPEN_EMBEDDING_CHECKPOINT,
-            new EmbeddingCheckpointDocument(collection, shards, keep.toSeconds()));
+            new EmbeddingCheckpointRequest(collection, shards, keep.toSeconds()));
     return Json.readResponse(answer, CollectionReference.class).collection();
   }
 
@@ -381,10 +380,10 @@ public final class RemoteDatabase implements VectorDatabase {
   public List<DroppedCollection> droppedCollections() {
     return connection
         .readIfKnown(Actions.LIST_DROPPED, new byte[0])
-        .map(answer -> Json.readResponse(answer, DroppedDocument.Listing.class).dropped())
+        .map(answer -> Json.readResponse(answer, DroppedCollectionJson.Listing.class).dropped())
         .orElse(List.of())
         .stream()
-        .map(DroppedDocument::toDropped)
+        .map(DroppedCollectionJson::toDropped)
         .toList();
   }
 
@@ -400,7 +399,7 @@ public final class RemoteDatabase implements VectorDatabase {
       return RemoteCollection.of(
           connection,
           newName,
-          once(Actions.UNDROP_COLLECTION, name, DroppedDocument.Undrop.of(id, newName)));
+          once(Actions.UNDROP_COLLECTION, name, DroppedCollectionJson.Undrop.of(id, newName)));
     } catch (VicinalException e) {
       throw connection.learnsUnknown(Actions.UNDROP_COLLECTION, e) ? tooOld("undrop", name, e) : e;
     }
@@ -408,7 +407,7 @@ public final class RemoteDatabase implements VectorDatabase {
 
   @Override
   public void deleteDroppedCollection(String name, long id) {
-    action(Effect.WRITE, Actions.DELETE_DROPPED, new DroppedDocument.Reference(name, id));
+    action(Effect.WRITE, Actions.DELETE_DROPPED, new DroppedCollectionJson.Reference(name, id));
   }
 
   /**

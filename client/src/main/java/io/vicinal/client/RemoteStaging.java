@@ -17,7 +17,7 @@ import io.vicinal.protocol.Actions;
 import io.vicinal.protocol.StageCommand;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.records.PutAcknowledgement;
-import io.vicinal.protocol.transaction.CommitDocument;
+import io.vicinal.protocol.transaction.CommitRequest;
 import io.vicinal.protocol.transaction.OwnerReference;
 import io.vicinal.protocol.transaction.PartsReference;
 import io.vicinal.protocol.transaction.StageAcknowledgement;
@@ -284,8 +284,8 @@ public final class RemoteStaging implements Staging {
       List<StagedPart> parts,
       CommitMode mode,
       Map<String, String> properties) {
-    CommitDocument commit =
-        new CommitDocument(
+    CommitRequest commit =
+        new CommitRequest(
             collection,
             claim.writer(),
             claim.epoch(),

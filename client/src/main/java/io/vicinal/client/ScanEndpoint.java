@@ -1,6 +1,6 @@
 package io.vicinal.client;
 
-import io.vicinal.protocol.TicketDocument;
+import io.vicinal.protocol.DoGetRequest;
 import java.io.Serializable;
 import java.nio.charset.StandardCharsets;
 
@@ -16,6 +16,6 @@ public record ScanEndpoint(String uri, String ticket) implements Serializable {
 
   /** Refuses what is no ticket. */
   public ScanEndpoint {
-    TicketDocument.parse(ticket.getBytes(StandardCharsets.UTF_8));
+    DoGetRequest.parse(ticket.getBytes(StandardCharsets.UTF_8));
   }
 }

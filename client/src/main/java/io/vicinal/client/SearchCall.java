@@ -13,17 +13,17 @@ import io.vicinal.arrow.ColumnValues;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.protocol.Actions;
-import io.vicinal.protocol.FlightCommand.NearestDocument;
+import io.vicinal.protocol.FlightCommand.NearestRequest;
 import io.vicinal.protocol.NearestColumns;
 import io.vicinal.protocol.NearestProgress;
 import io.vicinal.protocol.NearestQuery;
 import io.vicinal.protocol.SearchOptions;
 import io.vicinal.protocol.records.ResponseColumns;
-import io.vicinal.protocol.search.ExplanationDocument;
+import io.vicinal.protocol.search.ExplanationJson;
 import io.vicinal.protocol.search.PackedNeighbors;
 import io.vicinal.protocol.search.PackedVectors;
-import io.vicinal.protocol.search.ReadDocument;
-import io.vicinal.protocol.search.ReportDocument;
+import io.vicinal.protocol.search.ReadOptionsJson;
+import io.vicinal.protocol.search.ReadReportJson;
 import io.vicinal.protocol.search.SearchMessage;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +41,7 @@ final class SearchCall {
   private static final int BATCH_QUERIES = 256;
 
   private final Connection connection;
-  private final NearestDocument search;
+  private final NearestRequest search;
   private final CollectionSchema schema;
   private final SearchRequest request;
   private final SearchOptions options;
@@ -51,17 +51,17 @@ final class SearchCall {
       String collection,
       CollectionSchema schema,
       SearchRequest request,
-      @Nullable ReadDocument read) {
+      @Nullable ReadOptionsJson read) {
     this.connection = connection;
     this.schema = schema;
     this.request = request;
     this.options = SearchOptions.of(request);
     // A node reports on the shards only to those who send read options.
     this.search =
-        NearestDocument.of(
+        NearestRequest.of(
             collection,
             options,
-            read == null && request.explained() ? ReadDocument.of(ReadOptions.DEFAULT) : read);
+            read == null && request.explained() ? ReadOptionsJson.of(ReadOptions.DEFAULT) : read);
   }
 
   /** The result of the request's own query, which the options carry unless it is a dense vector. */
@@ -119,10 +119,10 @@ final class SearchCall {
     return List.copyOf(results);
   }
 
-  private NearestDocument command(List<NearestQuery> queries) {
+  private NearestRequest command(List<NearestQuery> queries) {
     return queries.stream().allMatch(query -> query.filter() == null)
         ? search
-        : new NearestDocument(
+        : new NearestRequest(
             search.collection(), options, search.read(), NearestColumns.FILTER, null);
   }
 
@@ -164,7 +164,7 @@ final class SearchCall {
     return new SearchStatistics(
         progress.distanceComputations() / queries,
         progress.plan() == null ? "" : progress.plan(),
-        Optional.ofNullable(progress.explanation()).map(ExplanationDocument::toExplanation),
-        Optional.ofNullable(progress.read()).map(ReportDocument::toReport));
+        Optional.ofNullable(progress.explanation()).map(ExplanationJson::toExplanation),
+        Optional.ofNullable(progress.read()).map(ReadReportJson::toReport));
   }
 }

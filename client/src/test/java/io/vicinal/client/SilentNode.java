@@ -8,7 +8,7 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.protocol.Actions;
 import io.vicinal.protocol.collection.CollectionDescription;
-import io.vicinal.protocol.collection.CollectionDocument;
+import io.vicinal.protocol.collection.CollectionJson;
 import io.vicinal.protocol.collection.CollectionList;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.records.PutAcknowledgement;
@@ -148,7 +148,7 @@ final class SilentNode implements AutoCloseable {
           action.getType().equals(Actions.LIST_COLLECTIONS)
               ? new CollectionList(List.of(spec.name()))
               : new CollectionDescription(
-                  CollectionDocument.of(spec),
+                  CollectionJson.of(spec),
                   new CollectionStatistics(0, 0, 0, 0, 0, Map.of()),
                   null,
                   null,

@@ -17,9 +17,9 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.ColumnValues;
+import io.vicinal.protocol.DoGetRequest;
+import io.vicinal.protocol.DoGetRequest.RecordsRequest;
 import io.vicinal.protocol.NearestColumns;
-import io.vicinal.protocol.TicketDocument;
-import io.vicinal.protocol.TicketDocument.RecordsDocument;
 import io.vicinal.protocol.json.Json;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -91,8 +91,8 @@ final class SilentPoints {
   }
 
   static ScanEndpoint scan() {
-    TicketDocument ticket =
-        TicketDocument.of(RecordsDocument.of("points", List.of(RecordId.of(1)), Projection.ALL));
+    DoGetRequest ticket =
+        DoGetRequest.of(RecordsRequest.of("points", List.of(RecordId.of(1)), Projection.ALL));
     return new ScanEndpoint("grpc://127.0.0.1:1", Json.writeString(ticket));
   }
 

@@ -25,7 +25,7 @@ import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.catalog.ShardLayout;
 import io.vicinal.core.transaction.WriterListing;
 import io.vicinal.protocol.transaction.WriterSelection;
-import io.vicinal.protocol.transaction.WritersDocument;
+import io.vicinal.protocol.transaction.WritersResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,12 +95,12 @@ public final class ClusterAdmin {
   }
 
   /** The writers of a collection, and the staged batches of it that this node holds. */
-  public WritersDocument writers(String collection) {
+  public WritersResponse writers(String collection) {
     WriterListing writers = new ShardedCollection(parts.lifecycle().bind(collection)).writers();
     Optional<OpenCollection> open = parts.collections().find(collection);
     Optional<TransactionMaintenance> first = open.flatMap(OpenCollection::transactionsOfFirstShard);
     long now = System.nanoTime();
-    List<WritersDocument.Writer> listed = new ArrayList<>();
+    List<WritersResponse.Writer> listed = new ArrayList<>();
     for (String name : writers.names()) {
       long number = writers.number(name);
       Long idleMillis =
@@ -109,7 +109,7 @@ public final class ClusterAdmin {
               : first.get().sinceCommit(name, number, now).toMillis();
       Map<String, String> properties = writers.properties(name);
       listed.add(
-          new WritersDocument.Writer(
+          new WritersResponse.Writer(
               name,
               number,
               writers.epoch(name),
@@ -117,11 +117,11 @@ public final class ClusterAdmin {
               properties.isEmpty() ? null : properties));
     }
     if (first.isEmpty()) {
-      return new WritersDocument(listed, null);
+      return new WritersResponse(listed, null);
     }
     StagedUse use = open.orElseThrow().stagedUse(now);
-    return new WritersDocument(
-        listed, new WritersDocument.Staged(use.parts(), use.bytes(), use.oldest().toMillis()));
+    return new WritersResponse(
+        listed, new WritersResponse.Staged(use.parts(), use.bytes(), use.oldest().toMillis()));
   }
 
   /**

@@ -57,7 +57,7 @@ import io.vicinal.cluster.write.ShardedWriter;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.write.WriteGuard;
 import io.vicinal.core.transaction.WriterListing;
-import io.vicinal.protocol.DigestDocument;
+import io.vicinal.protocol.DigestJson;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -449,7 +449,7 @@ public final class ShardedCollection implements VectorCollection {
 
   /** The digests of such a scan. Each shard is hashed on a node that has it. */
   public BatchScan scanDigests(
-      int shard, int before, ScanRequest request, DigestDocument wanted, BufferAllocator target) {
+      int shard, int before, ScanRequest request, DigestJson wanted, BufferAllocator target) {
     return read(reader -> reader.scanDigests(shard, before, request, wanted, target));
   }
 

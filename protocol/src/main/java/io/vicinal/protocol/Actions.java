@@ -4,44 +4,44 @@ import io.vicinal.api.WriterClaim;
 import io.vicinal.protocol.backfill.BackfillEstimate;
 import io.vicinal.protocol.backfill.BackfillRequest;
 import io.vicinal.protocol.backfill.BackfillResult;
-import io.vicinal.protocol.backfill.FillDocument;
-import io.vicinal.protocol.collection.AliasDocument;
-import io.vicinal.protocol.collection.AlterationDocument;
-import io.vicinal.protocol.collection.AttachDocument;
+import io.vicinal.protocol.backfill.FillRequest;
+import io.vicinal.protocol.collection.AliasJson;
+import io.vicinal.protocol.collection.AlterationRequest;
+import io.vicinal.protocol.collection.AttachRequest;
 import io.vicinal.protocol.collection.AttributeAddition;
 import io.vicinal.protocol.collection.CollectionDefinition;
 import io.vicinal.protocol.collection.CollectionDescription;
-import io.vicinal.protocol.collection.CollectionDocument;
+import io.vicinal.protocol.collection.CollectionJson;
 import io.vicinal.protocol.collection.CollectionList;
 import io.vicinal.protocol.collection.CollectionPublication;
 import io.vicinal.protocol.collection.CollectionReference;
 import io.vicinal.protocol.collection.CollectionStaging;
 import io.vicinal.protocol.collection.CollectionUuid;
-import io.vicinal.protocol.collection.CompactionDocument;
-import io.vicinal.protocol.collection.DroppedDocument;
-import io.vicinal.protocol.collection.FederationDocument;
+import io.vicinal.protocol.collection.CompactionResponse;
+import io.vicinal.protocol.collection.DroppedCollectionJson;
+import io.vicinal.protocol.collection.FederationRequest;
 import io.vicinal.protocol.collection.ModelChangeReport;
 import io.vicinal.protocol.collection.ModelChangeRequest;
 import io.vicinal.protocol.collection.NewName;
-import io.vicinal.protocol.collection.PurgeDocument;
+import io.vicinal.protocol.collection.PurgeResponse;
 import io.vicinal.protocol.collection.SchemaUpdate;
 import io.vicinal.protocol.collection.VersionLease;
-import io.vicinal.protocol.records.DeleteDocument;
-import io.vicinal.protocol.records.PatchDocument;
+import io.vicinal.protocol.records.DeleteRequest;
+import io.vicinal.protocol.records.PatchRequest;
 import io.vicinal.protocol.records.PutAcknowledgement;
 import io.vicinal.protocol.records.SourceTexts;
 import io.vicinal.protocol.search.SearchMessage;
-import io.vicinal.protocol.snapshot.ChangeRangeDocument;
-import io.vicinal.protocol.snapshot.RestoreDocument;
+import io.vicinal.protocol.snapshot.ChangeCountRequest;
+import io.vicinal.protocol.snapshot.RestoreRequest;
 import io.vicinal.protocol.snapshot.SnapshotCreation;
-import io.vicinal.protocol.snapshot.SnapshotDocument;
 import io.vicinal.protocol.snapshot.SnapshotList;
 import io.vicinal.protocol.snapshot.SnapshotReference;
-import io.vicinal.protocol.transaction.CommitDocument;
-import io.vicinal.protocol.transaction.LastCommitDocument;
+import io.vicinal.protocol.snapshot.SnapshotResponse;
+import io.vicinal.protocol.transaction.CommitRequest;
+import io.vicinal.protocol.transaction.LastCommitResponse;
 import io.vicinal.protocol.transaction.OwnerReference;
 import io.vicinal.protocol.transaction.PartsReference;
-import io.vicinal.protocol.transaction.TransactionDocument;
+import io.vicinal.protocol.transaction.TransactionReference;
 import io.vicinal.protocol.transaction.UploadRequest;
 import io.vicinal.protocol.transaction.UploadTicket;
 import io.vicinal.protocol.transaction.WriterReference;
@@ -51,13 +51,13 @@ import io.vicinal.protocol.transaction.WriterReference;
  * otherwise.
  */
 public final class Actions {
-  /** {@link CollectionDocument} to {@link CollectionDescription}. */
+  /** {@link CollectionJson} to {@link CollectionDescription}. */
   public static final String CREATE_COLLECTION = "create-collection";
 
-  /** {@link FederationDocument} to {@link CollectionDefinition}. */
+  /** {@link FederationRequest} to {@link CollectionDefinition}. */
   public static final String CREATE_FEDERATION = "create-federation";
 
-  /** {@link AttachDocument} to {@link CollectionDescription}. */
+  /** {@link AttachRequest} to {@link CollectionDescription}. */
   public static final String ATTACH_COLLECTION = "attach-collection";
 
   /** {@link CollectionReference} to {@link CollectionReference}. */
@@ -66,28 +66,28 @@ public final class Actions {
   /** As {@link #DROP_COLLECTION}, whatever the node's retention. */
   public static final String DROP_PERMANENTLY = "drop-permanently";
 
-  /** No body, to an {@link AliasDocument.Listing}. */
+  /** No body, to an {@link AliasJson.Listing}. */
   public static final String LIST_ALIASES = "list-aliases";
 
-  /** An {@link AliasDocument} to itself, perhaps with a warning. */
+  /** An {@link AliasJson} to itself, perhaps with a warning. */
   public static final String SET_ALIAS = "set-alias";
 
-  /** An {@link AliasDocument.Name} to the {@link AliasDocument.Listing} that remains. */
+  /** An {@link AliasJson.Name} to the {@link AliasJson.Listing} that remains. */
   public static final String DROP_ALIAS = "drop-alias";
 
-  /** No body, to a {@link DroppedDocument.Listing}. */
+  /** No body, to a {@link DroppedCollectionJson.Listing}. */
   public static final String LIST_DROPPED = "list-dropped";
 
-  /** A {@link CollectionCall} of a {@link DroppedDocument.Undrop} to a description. */
+  /** A {@link CollectionCall} of a {@link DroppedCollectionJson.Undrop} to a description. */
   public static final String UNDROP_COLLECTION = "undrop-collection";
 
-  /** A {@link DroppedDocument.Reference} to the same. */
+  /** A {@link DroppedCollectionJson.Reference} to the same. */
   public static final String DELETE_DROPPED = "delete-dropped";
 
   /** {@link AttributeAddition} to {@link CollectionDescription}. */
   public static final String ADD_ATTRIBUTES = "add-attributes";
 
-  /** Gives a collection a new schema: an {@link AlterationDocument}, answered by a description. */
+  /** Gives a collection a new schema: an {@link AlterationRequest}, answered by a description. */
   public static final String ALTER_COLLECTION = "alter-collection";
 
   /** A {@link CollectionCall} of a {@link SchemaUpdate} to a {@link CollectionDescription}. */
@@ -96,7 +96,7 @@ public final class Actions {
   /** A {@link CollectionCall} of a {@link NewName} to a {@link CollectionDescription}. */
   public static final String RENAME_COLLECTION = "rename-collection";
 
-  /** Takes an alteration back: its {@link AlterationDocument}, answered by a description. */
+  /** Takes an alteration back: its {@link AlterationRequest}, answered by a description. */
   public static final String REVERT_ALTERATION = "revert-alteration";
 
   /**
@@ -105,7 +105,7 @@ public final class Actions {
    */
   public static final String STAGE_COLLECTION = "stage-collection";
 
-  /** Takes an {@code EmbeddingCheckpointDocument}; answers a reference to the hidden collection. */
+  /** Takes an {@code EmbeddingCheckpointRequest}; answers a reference to the hidden collection. */
   public static final String OPEN_EMBEDDING_CHECKPOINT = "open-embedding-checkpoint";
 
   /** Takes a reference to the collection whose embedding checkpoint is to go, and answers it. */
@@ -129,10 +129,10 @@ public final class Actions {
   /** {@link CollectionReference} to {@link CollectionReference}. */
   public static final String AWAIT_LATEST = "await-latest";
 
-  /** {@link WriterReference} to {@link TransactionDocument}. */
+  /** {@link WriterReference} to {@link TransactionReference}. */
   public static final String LAST_COMMITTED = "last-committed";
 
-  /** {@link WriterReference} to {@link LastCommitDocument}. */
+  /** {@link WriterReference} to {@link LastCommitResponse}. */
   public static final String LAST_COMMIT = "last-commit";
 
   /** {@link CollectionReference} with a moment or a number to one that names what it means now. */
@@ -144,7 +144,7 @@ public final class Actions {
   /** Numbers a new stream of a named writer. The body names the collection. */
   public static final String NEXT_WRITER_EPOCH = "next-writer-epoch";
 
-  /** {@link CommitDocument} to {@link PutAcknowledgement}. */
+  /** {@link CommitRequest} to {@link PutAcknowledgement}. */
   public static final String COMMIT_PARTS = "commit-parts";
 
   /** {@link UploadRequest} to {@link UploadTicket}. */
@@ -162,10 +162,10 @@ public final class Actions {
   /** {@link CollectionReference} to {@link CollectionReference}. */
   public static final String FLUSH = "flush";
 
-  /** {@link CollectionReference} to {@link CompactionDocument}. */
+  /** {@link CollectionReference} to {@link CompactionResponse}. */
   public static final String COMPACT = "compact";
 
-  /** {@link CollectionReference} to {@link PurgeDocument}. */
+  /** {@link CollectionReference} to {@link PurgeResponse}. */
   public static final String PURGE = "purge";
 
   /** {@link VersionLease.Request} to {@link VersionLease}. */
@@ -174,7 +174,7 @@ public final class Actions {
   /** {@link BackfillRequest} to {@link BackfillResult} or {@link BackfillEstimate}. */
   public static final String BACKFILL = "backfill";
 
-  /** {@link FillDocument} to the counts of a write. */
+  /** {@link FillRequest} to the counts of a write. */
   public static final String FILL_VECTORS = "fill-vectors";
 
   /** A {@link CollectionCall} of {@link SourceTexts} to {@link SourceTexts.Answer}. */
@@ -186,7 +186,7 @@ public final class Actions {
   /** {@link CollectionReference} to {@link ShardList}. */
   public static final String LIST_SHARDS = "list-shards";
 
-  /** {@link SnapshotCreation} to {@link SnapshotDocument}. */
+  /** {@link SnapshotCreation} to {@link SnapshotResponse}. */
   public static final String CREATE_SNAPSHOT = "create-snapshot";
 
   /** {@link CollectionReference} to {@link SnapshotList}. */
@@ -198,10 +198,10 @@ public final class Actions {
   /** {@link SnapshotReference} to the same. */
   public static final String DELETE_SNAPSHOT = "delete-snapshot";
 
-  /** {@link RestoreDocument} to {@link CollectionDescription}. */
+  /** {@link RestoreRequest} to {@link CollectionDescription}. */
   public static final String RESTORE_COLLECTION = "restore-collection";
 
-  /** {@link ChangeRangeDocument} to {@link io.vicinal.api.ChangeCounts}. */
+  /** {@link ChangeCountRequest} to {@link io.vicinal.api.ChangeCounts}. */
   public static final String COUNT_CHANGES = "count-changes";
 
   /** One search that does not group: a {@link SearchMessage} in each direction. */
@@ -210,19 +210,19 @@ public final class Actions {
   /** One search whose result is an Arrow stream: a {@link SearchMessage} in each direction. */
   public static final String SEARCH_TABLE = "search-table";
 
-  /** A {@link CollectionCall} of a {@link CountDocument} to its answer. */
+  /** A {@link CollectionCall} of a {@link CountRequest} to its answer. */
   public static final String COUNT = "count";
 
-  /** A {@link CollectionCall} of a {@link FacetsDocument} to its answer. */
+  /** A {@link CollectionCall} of a {@link FacetCountsRequest} to its answer. */
   public static final String FACETS = "facets";
 
-  /** A {@link CollectionCall} of a {@link DeleteDocument} to a write result. */
+  /** A {@link CollectionCall} of a {@link DeleteRequest} to a write result. */
   public static final String DELETE_WHERE = "delete-where";
 
-  /** A {@link CollectionCall} of a {@link PatchDocument} to a write result. */
+  /** A {@link CollectionCall} of a {@link PatchRequest} to a write result. */
   public static final String PATCH_WHERE = "patch-where";
 
-  /** A {@link CollectionCall} of an {@link EmbedDocument} to its answer. */
+  /** A {@link CollectionCall} of an {@link EmbedRequest} to its answer. */
   public static final String EMBED = "embed";
 
   private Actions() {}

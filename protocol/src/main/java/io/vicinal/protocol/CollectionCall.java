@@ -7,23 +7,23 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.json.Required;
-import io.vicinal.protocol.search.ReadDocument;
+import io.vicinal.protocol.search.ReadOptionsJson;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of a Flight action that has a REST route too: the route's document, with the keys {@code
+ * The body of a Flight action that has a REST route too: the route's body, with the keys {@code
  * collection} and {@code read} for what REST has in the URL.
  *
  * @param collection its name
  * @param read how it is read; by the defaults if absent
  * @param document the other keys
  */
-public record CollectionCall<T>(String collection, @Nullable ReadDocument read, T document) {
+public record CollectionCall<T>(String collection, @Nullable ReadOptionsJson read, T document) {
   private static final List<String> OWN_KEYS = List.of("collection", "read");
 
-  private record Target(String collection, @Nullable ReadDocument read) {
+  private record Target(String collection, @Nullable ReadOptionsJson read) {
     Target {
       collection = Required.present(collection, "collection");
     }

@@ -4,7 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.json.Required;
-import io.vicinal.protocol.search.ReadDocument;
+import io.vicinal.protocol.search.ReadOptionsJson;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param scan a scan to plan
  * @param nearest a stream of searches
  */
-public record FlightCommand(@Nullable ScanDocument scan, @Nullable NearestDocument nearest) {
+public record FlightCommand(@Nullable FlightScanRequest scan, @Nullable NearestRequest nearest) {
   /** Refuses none and both. */
   public FlightCommand {
     if ((scan == null) == (nearest == null)) {
@@ -25,12 +25,12 @@ public record FlightCommand(@Nullable ScanDocument scan, @Nullable NearestDocume
   }
 
   /** A scan to plan. */
-  public static FlightCommand of(ScanDocument scan) {
+  public static FlightCommand of(FlightScanRequest scan) {
     return new FlightCommand(scan, null);
   }
 
   /** A stream of searches. */
-  public static FlightCommand of(NearestDocument nearest) {
+  public static FlightCommand of(NearestRequest nearest) {
     return new FlightCommand(null, nearest);
   }
 
@@ -48,22 +48,22 @@ public record FlightCommand(@Nullable ScanDocument scan, @Nullable NearestDocume
    * @param filterColumn the column with a filter for each query; they have none if absent
    * @param keywords how the queries' texts are matched; they have none if absent
    */
-  public record NearestDocument(
+  public record NearestRequest(
       String collection,
       SearchOptions search,
-      @Nullable ReadDocument read,
+      @Nullable ReadOptionsJson read,
       @Nullable String filterColumn,
       @Nullable KeywordOptions keywords) {
-    /** Refuses a document that lacks one of the two. */
-    public NearestDocument {
+    /** Refuses a request that lacks one of the two. */
+    public NearestRequest {
       collection = Required.present(collection, "collection");
       search = Required.present(search, "search");
     }
 
     /** Searches whose queries have no filters of their own. */
-    public static NearestDocument of(
-        String collection, SearchOptions search, @Nullable ReadDocument read) {
-      return new NearestDocument(collection, search, read, null, null);
+    public static NearestRequest of(
+        String collection, SearchOptions search, @Nullable ReadOptionsJson read) {
+      return new NearestRequest(collection, search, read, null, null);
     }
   }
 }

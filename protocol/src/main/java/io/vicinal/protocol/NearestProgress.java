@@ -3,10 +3,10 @@ package io.vicinal.protocol;
 import io.vicinal.api.ReadReport;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.SearchStatistics;
-import io.vicinal.protocol.FlightCommand.NearestDocument;
+import io.vicinal.protocol.FlightCommand.NearestRequest;
 import io.vicinal.protocol.json.Json;
-import io.vicinal.protocol.search.ExplanationDocument;
-import io.vicinal.protocol.search.ReportDocument;
+import io.vicinal.protocol.search.ExplanationJson;
+import io.vicinal.protocol.search.ReadReportJson;
 import io.vicinal.protocol.transport.ProtocolVersion;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +27,8 @@ public record NearestProgress(
     long answered,
     long distanceComputations,
     @Nullable String plan,
-    @Nullable ExplanationDocument explanation,
-    @Nullable ReportDocument read) {
+    @Nullable ExplanationJson explanation,
+    @Nullable ReadReportJson read) {
 
   /** The metadata of a batch of searches that are not explained. */
   public NearestProgress(long answered, long distanceComputations, @Nullable String plan) {
@@ -42,18 +42,18 @@ public record NearestProgress(
    * @param version of the client's protocol
    */
   public static NearestProgress of(
-      long answered, List<SearchResult> results, NearestDocument command, ProtocolVersion version) {
+      long answered, List<SearchResult> results, NearestRequest command, ProtocolVersion version) {
     long computations = 0;
     for (SearchResult result : results) {
       computations += result.statistics().distanceComputations();
     }
-    ReportDocument read =
+    ReadReportJson read =
         command.read() == null
             ? null
             : results.stream()
                 .flatMap(result -> result.statistics().read().stream())
                 .reduce(ReadReport::and)
-                .map(ReportDocument::of)
+                .map(ReadReportJson::of)
                 .orElse(null);
     if (results.size() != 1) {
       return new NearestProgress(answered, computations, null, null, read);
@@ -63,10 +63,7 @@ public record NearestProgress(
         answered,
         computations,
         one.plan(),
-        one.explanation()
-            .map(ExplanationDocument::of)
-            .map(all -> all.readableIn(version))
-            .orElse(null),
+        one.explanation().map(ExplanationJson::of).map(all -> all.readableIn(version)).orElse(null),
         read);
   }
 

@@ -24,7 +24,7 @@ public record PutCommand(
     @Nullable Boolean documents,
     @Nullable Map<String, String> embed,
     @Nullable Map<String, String> models) {
-  /** Refuses a document without a collection. */
+  /** Refuses a request without a collection. */
   public PutCommand {
     collection = Required.present(collection, "collection");
   }

@@ -19,21 +19,21 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.api.filter.FilterText;
 import io.vicinal.protocol.json.Required;
-import io.vicinal.protocol.records.SparseDocument;
+import io.vicinal.protocol.records.SparseVectorJson;
 import io.vicinal.protocol.search.EffortKeys;
-import io.vicinal.protocol.search.ExamplesDocument;
+import io.vicinal.protocol.search.ExamplesJson;
 import io.vicinal.protocol.search.FieldChoice;
 import io.vicinal.protocol.search.GroupKeys;
 import io.vicinal.protocol.search.MatchKeys;
-import io.vicinal.protocol.search.MmrDocument;
-import io.vicinal.protocol.search.RerankDocument;
+import io.vicinal.protocol.search.MmrJson;
+import io.vicinal.protocol.search.RerankJson;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A search without its query vectors, as a document: {@code {"field": "embedding", "k": 10}}. What
- * is looked for may be part of it, by examples.
+ * A search without its query vectors as JSON: {@code {"field": "embedding", "k": 10}}. What is
+ * looked for may be part of it, by examples.
  *
  * @param field the vector field; may be absent where the collection has one only
  * @param k number of neighbours wanted
@@ -70,9 +70,9 @@ public record SearchOptions(
     @Nullable Float maxDistance,
     @Nullable String groupBy,
     @Nullable Integer groupSize,
-    @Nullable MmrDocument mmr,
-    @Nullable ExamplesDocument recommend,
-    @Nullable SparseDocument sparse,
+    @Nullable MmrJson mmr,
+    @Nullable ExamplesJson recommend,
+    @Nullable SparseVectorJson sparse,
     @Nullable Boolean explain,
     @Nullable String text,
     @Nullable String match,
@@ -80,9 +80,9 @@ public record SearchOptions(
     @Nullable Boolean prefix,
     @Nullable Boolean fuzzy,
     @Nullable OffsetUnit highlight,
-    @Nullable RerankDocument rerank) {
+    @Nullable RerankJson rerank) {
 
-  /** Refuses a document without k, and one with the size of groups that there are not. */
+  /** Refuses a JSON object without k, and one with the size of groups that there are not. */
   public SearchOptions {
     k = Required.present(k, "k");
     GroupKeys.check(groupBy, groupSize);
@@ -127,9 +127,9 @@ public record SearchOptions(
         request.selection().maxDistance().orElse(null),
         request.selection().grouping().map(Grouping::attribute).orElse(null),
         request.selection().grouping().map(Grouping::size).orElse(null),
-        request.selection().mmr().map(MmrDocument::of).orElse(null),
-        request.query() instanceof Examples examples ? ExamplesDocument.of(examples) : null,
-        request.query() instanceof SparseVector vector ? SparseDocument.of(vector) : null,
+        request.selection().mmr().map(MmrJson::of).orElse(null),
+        request.query() instanceof Examples examples ? ExamplesJson.of(examples) : null,
+        request.query() instanceof SparseVector vector ? SparseVectorJson.of(vector) : null,
         request.explained() ? true : null,
         request.query() instanceof TextQuery query ? query.text() : null,
         MatchKeys.match(request.query()),
@@ -137,7 +137,7 @@ public record SearchOptions(
         keys.prefix(),
         keys.fuzzy(),
         keys.highlight(),
-        request.selection().rerank().map(RerankDocument::of).orElse(null));
+        request.selection().rerank().map(RerankJson::of).orElse(null));
   }
 
   /** These options for the vector field of that name. */
@@ -151,7 +151,7 @@ public record SearchOptions(
   }
 
   /** These options with a model that chooses among the best neighbors. */
-  public SearchOptions rerankedBy(RerankDocument stage) {
+  public SearchOptions rerankedBy(RerankJson stage) {
     return selecting(maxDistance, stage);
   }
 
@@ -160,7 +160,7 @@ public record SearchOptions(
     return rerank != null && rerank.query() == null;
   }
 
-  private SearchOptions selecting(@Nullable Float distance, @Nullable RerankDocument stage) {
+  private SearchOptions selecting(@Nullable Float distance, @Nullable RerankJson stage) {
     return new SearchOptions(
         field,
         k,
@@ -218,8 +218,8 @@ public record SearchOptions(
         offset == null ? 0 : offset,
         Optional.ofNullable(maxDistance),
         grouping(),
-        Optional.ofNullable(mmr).map(MmrDocument::toMmr),
-        Optional.ofNullable(rerank).map(RerankDocument::toRerank));
+        Optional.ofNullable(mmr).map(MmrJson::toMmr),
+        Optional.ofNullable(rerank).map(RerankJson::toRerank));
   }
 
   /** Which neighbours form groups. */

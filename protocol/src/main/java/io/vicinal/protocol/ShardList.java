@@ -32,7 +32,7 @@ public record ShardList(List<ShardDescription> shards) {
    * @param contents of one replica: that of the node which was asked, if it has one
    */
   public record ShardDescription(int shard, List<String> nodes, ShardContents contents) {
-    /** Refuses a document that lacks something. */
+    /** Refuses a JSON object that lacks something. */
     public ShardDescription {
       nodes = Required.elements(nodes, "nodes");
       contents = Required.present(contents, "contents");

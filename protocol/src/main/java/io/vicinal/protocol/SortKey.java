@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  * @param nullsFirst whether records without a value come first; they come last if absent
  */
 public record SortKey(String field, @Nullable Boolean descending, @Nullable Boolean nullsFirst) {
-  /** Refuses a document without a field. */
+  /** Refuses a JSON object without a field. */
   public SortKey {
     field = Required.present(field, "field");
   }
 
-  /** The document of a field. */
+  /** The JSON form of a field. */
   public static SortKey of(SortField sort) {
     return new SortKey(sort.field(), sort.descending(), sort.nullsFirst());
   }

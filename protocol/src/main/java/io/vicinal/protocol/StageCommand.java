@@ -53,7 +53,7 @@ public record StageCommand(
     SEGMENT
   }
 
-  /** Refuses a document that lacks any of the first three. */
+  /** Refuses a request that lacks any of the first three. */
   public StageCommand {
     stage = Required.present(stage, "stage");
     collection = Required.present(collection, "collection");

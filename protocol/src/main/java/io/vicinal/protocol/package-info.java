@@ -1,9 +1,11 @@
 /**
  * Defines the wire contract of client and server: the Flight commands, and the scans and searches
- * that they carry. The documents of other features are in its subpackages.
+ * that they carry. The requests and responses of other features are in its subpackages.
  *
- * <p>Every document is a record that refuses what is wrong when it is built. A node refuses the
- * keys of a request that it does not know, by name. A client ignores those of a response.
+ * <p>The body of a call is a record, most often named {@code *Request} or {@code *Response}. A
+ * record named {@code *Json} is a part of a body, or travels in both directions. Every record
+ * validates itself when it is built. A node refuses unknown keys in a request, and names them. A
+ * client ignores unknown keys in a response.
  */
 @NullMarked
 package io.vicinal.protocol;

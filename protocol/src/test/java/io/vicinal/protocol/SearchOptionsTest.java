@@ -18,7 +18,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.protocol.json.Json;
-import io.vicinal.protocol.search.ExamplesDocument;
+import io.vicinal.protocol.search.ExamplesJson;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -89,7 +89,7 @@ class SearchOptionsTest {
   private static void assertSame(SearchRequest request) {
     SearchOptions options =
         Json.read(Json.write(SearchOptions.of(request)), SearchOptions.class, "search");
-    ExamplesDocument examples = options.recommend();
+    ExamplesJson examples = options.recommend();
 
     assertThat(options.toRequest(SCHEMA, examples == null ? QUERY : examples.toExamples(SCHEMA)))
         .isEqualTo(request);

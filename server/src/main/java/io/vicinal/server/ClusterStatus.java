@@ -6,12 +6,12 @@ import io.vicinal.cluster.raft.LogStatus;
 import io.vicinal.cluster.upgrade.ClusterVersions;
 import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.catalog.ShardNodes;
-import io.vicinal.protocol.cluster.ClusterDocument;
-import io.vicinal.protocol.cluster.ClusterDocument.LogDocument;
-import io.vicinal.protocol.cluster.ClusterDocument.MemberDocument;
-import io.vicinal.protocol.cluster.ClusterDocument.ShardDocument;
-import io.vicinal.protocol.cluster.SplitDocument;
-import io.vicinal.protocol.cluster.VersionsDocument;
+import io.vicinal.protocol.cluster.ClusterResponse;
+import io.vicinal.protocol.cluster.ClusterResponse.LogJson;
+import io.vicinal.protocol.cluster.ClusterResponse.MemberJson;
+import io.vicinal.protocol.cluster.ClusterResponse.ShardJson;
+import io.vicinal.protocol.cluster.SplitRequest;
+import io.vicinal.protocol.cluster.VersionsResponse;
 import io.vicinal.server.config.NodeConfiguration;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class ClusterStatus {
   private ClusterStatus() {}
 
-  static ClusterDocument of(
+  static ClusterResponse of(
       NodeConfiguration.Cluster cluster, ShardedDatabase database, ReadLevel level) {
     // The default has no more keys than the command line of the first release accepts.
     boolean latest = level == ReadLevel.LINEARIZABLE && !cluster.members().isEmpty();
@@ -33,7 +33,7 @@ final class ClusterStatus {
     }
     Map<String, Duration> silences = database.status().silences();
     ClusterVersions versions = database.status().versions();
-    return new ClusterDocument(
+    return new ClusterResponse(
         cluster.members().isEmpty() ? null : cluster.name(),
         database.status().nodes().stream()
             .map(node -> document(node, cluster.node(), silences))
@@ -43,26 +43,26 @@ final class ClusterStatus {
         splits(database.admin().pendingSplits()),
         cluster.members().isEmpty()
             ? null
-            : new VersionsDocument(versions.agreed(), versions.nodes()),
+            : new VersionsResponse(versions.agreed(), versions.nodes()),
         latest ? database.status().voters() : null);
   }
 
-  private static @Nullable List<SplitDocument> splits(Map<String, Integer> pending) {
+  private static @Nullable List<SplitRequest> splits(Map<String, Integer> pending) {
     return pending.isEmpty()
         ? null
         : pending.entrySet().stream()
-            .map(each -> new SplitDocument(each.getKey(), each.getValue()))
+            .map(each -> new SplitRequest(each.getKey(), each.getValue()))
             .toList();
   }
 
-  private static @Nullable List<ShardDocument> shards(Map<String, List<ShardNodes>> spread) {
-    List<ShardDocument> shards = new ArrayList<>();
+  private static @Nullable List<ShardJson> shards(Map<String, List<ShardNodes>> spread) {
+    List<ShardJson> shards = new ArrayList<>();
     spread.forEach(
         (collection, nodes) -> {
           for (int shard = 0; shard < nodes.size(); shard++) {
             ShardNodes each = nodes.get(shard);
             shards.add(
-                new ShardDocument(
+                new ShardJson(
                     collection,
                     shard,
                     each.replicas(),
@@ -73,9 +73,9 @@ final class ClusterStatus {
     return shards.isEmpty() ? null : shards;
   }
 
-  private static MemberDocument document(
+  private static MemberJson document(
       ClusterNode node, String self, Map<String, Duration> silences) {
-    return new MemberDocument(
+    return new MemberJson(
         node.name(),
         node.host() + ":" + node.port(),
         node.name().equals(self),
@@ -85,8 +85,8 @@ final class ClusterStatus {
         node.maintenance() ? true : null);
   }
 
-  private static LogDocument document(LogStatus log) {
-    return new LogDocument(
+  private static LogJson document(LogStatus log) {
+    return new LogJson(
         log.name(),
         log.leader().orElse(null),
         log.committed(),

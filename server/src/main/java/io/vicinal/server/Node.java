@@ -26,7 +26,7 @@ import io.vicinal.core.engine.memory.MemoryUse;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryLimits;
 import io.vicinal.core.remote.SegmentStore;
-import io.vicinal.protocol.cluster.ClusterDocument;
+import io.vicinal.protocol.cluster.ClusterResponse;
 import io.vicinal.server.access.AccessControl;
 import io.vicinal.server.access.Gate;
 import io.vicinal.server.access.Interceptor;
@@ -649,7 +649,7 @@ public final class Node implements AutoCloseable {
     return started(backups);
   }
 
-  private ClusterDocument clusterStatus(ReadLevel level) {
+  private ClusterResponse clusterStatus(ReadLevel level) {
     readiness.requireRecovered();
     return ClusterStatus.of(configuration.cluster(), started(database), level);
   }

@@ -28,14 +28,14 @@ import io.vicinal.cluster.transaction.StoreUploads;
 import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.core.shared.JobFolder;
-import io.vicinal.protocol.DigestDocument;
+import io.vicinal.protocol.DigestJson;
 import io.vicinal.protocol.ShardList;
 import io.vicinal.protocol.ShardList.ShardDescription;
 import io.vicinal.protocol.backfill.BackfillRequest;
-import io.vicinal.protocol.backfill.FillDocument;
+import io.vicinal.protocol.backfill.FillRequest;
 import io.vicinal.protocol.collection.ModelChangeReport;
 import io.vicinal.protocol.collection.ModelChangeRequest;
-import io.vicinal.protocol.collection.PurgeDocument;
+import io.vicinal.protocol.collection.PurgeResponse;
 import io.vicinal.protocol.collection.VersionLease;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.json.Required;
@@ -218,11 +218,7 @@ final class ShardedBatches implements BatchDatabase {
 
     @Override
     public BatchSource scanDigests(
-        int shard,
-        int before,
-        ScanRequest request,
-        DigestDocument wanted,
-        BufferAllocator allocator) {
+        int shard, int before, ScanRequest request, DigestJson wanted, BufferAllocator allocator) {
       return BatchSource.of(sharded.scanDigests(shard, before, request, wanted, allocator));
     }
 
@@ -272,7 +268,7 @@ final class ShardedBatches implements BatchDatabase {
     }
 
     @Override
-    public WriteResult fillVectors(FillDocument vectors) {
+    public WriteResult fillVectors(FillRequest vectors) {
       return sharded.fillVectors(vectors.field(), vectors.toFills(sharded.schema()));
     }
 
@@ -313,9 +309,9 @@ final class ShardedBatches implements BatchDatabase {
     }
 
     @Override
-    public PurgeDocument purge() {
+    public PurgeResponse purge() {
       Job job = new PurgeJobs(cluster.admin(), stores).start(sharded.name());
-      return Json.read(job.await(), PurgeDocument.class, "the result of job " + job.id());
+      return Json.read(job.await(), PurgeResponse.class, "the result of job " + job.id());
     }
   }
 }

@@ -37,7 +37,7 @@ import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.client.SharedWriters;
 import io.vicinal.protocol.SearchOptions;
-import io.vicinal.protocol.collection.AlterationDocument;
+import io.vicinal.protocol.collection.AlterationRequest;
 import io.vicinal.protocol.json.Json;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -271,7 +271,7 @@ class SchemaEvolutionTest {
     database.createCollection(CollectionSpec.of("half", half));
     List<Attribute> added = List.of(new Attribute("n", ScalarType.INT32));
     byte[] name = Json.write(Map.of("collection", "half"));
-    byte[] alteration = Json.write(AlterationDocument.of("half", seen, seen.withAttributes(added)));
+    byte[] alteration = Json.write(AlterationRequest.of("half", seen, seen.withAttributes(added)));
     try (BufferAllocator memory = new RootAllocator();
         FlightClient plain =
             FlightClient.builder(memory, new Location(URI.create(node.node().flightUri())))

@@ -16,7 +16,7 @@ import io.vicinal.api.internal.error.Invalid;
 import io.vicinal.api.internal.rules.ChunkDigest;
 import io.vicinal.api.internal.rules.PlaceholderProperty;
 import io.vicinal.api.internal.rules.SourceProperties;
-import io.vicinal.protocol.DigestDocument;
+import io.vicinal.protocol.DigestJson;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -160,7 +160,7 @@ public record ComparedColumns(List<String> fields, SortedMap<String, String> tex
   }
 
   /** What is hashed of the stored records. */
-  public DigestDocument ofStored() {
-    return new DigestDocument(fields, texts, null);
+  public DigestJson ofStored() {
+    return new DigestJson(fields, texts, null);
   }
 }

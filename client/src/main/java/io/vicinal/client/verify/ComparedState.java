@@ -10,7 +10,7 @@ import io.vicinal.client.BatchStream;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.client.ScanEndpoint;
-import io.vicinal.protocol.DigestDocument;
+import io.vicinal.protocol.DigestJson;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -68,7 +68,7 @@ public final class ComparedState implements AutoCloseable {
   }
 
   /** Plans a scan of the state's digests, with one endpoint for each shard. */
-  public List<ScanEndpoint> plan(RemoteDatabase database, DigestDocument wanted) {
+  public List<ScanEndpoint> plan(RemoteDatabase database, DigestJson wanted) {
     RemoteCollection state =
         snapshot == null
             ? collection

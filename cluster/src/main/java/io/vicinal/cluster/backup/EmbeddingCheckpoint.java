@@ -10,7 +10,7 @@ import io.vicinal.api.StagedName;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.catalog.CatalogEntry;
-import io.vicinal.protocol.collection.EmbeddingCheckpointDocument;
+import io.vicinal.protocol.collection.EmbeddingCheckpointRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -37,7 +37,7 @@ public record EmbeddingCheckpoint(StagedCollections staged, String collection) {
       CollectionSchema.ofTable(
           List.of(
               new Attribute(CollectionSchema.ID, ScalarType.STRING),
-              new Attribute(EmbeddingCheckpointDocument.COLUMN, ScalarType.BINARY),
+              new Attribute(EmbeddingCheckpointRequest.COLUMN, ScalarType.BINARY),
               VectorField.of("unused", 1, Metric.DOT).asNullable()),
           List.of(CollectionSchema.ID));
 

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.backup.Progress;
-import io.vicinal.protocol.cluster.JobDocument;
+import io.vicinal.protocol.cluster.JobResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /** A job of this process, from its submission to its end. Thread safe. */
 public final class Job {
-  private final JobDocument submitted;
+  private final JobResponse submitted;
   private final Progress progress = new Progress();
-  private final CompletableFuture<JobDocument> end = new CompletableFuture<>();
+  private final CompletableFuture<JobResponse> end = new CompletableFuture<>();
   private final AtomicBoolean claimed = new AtomicBoolean();
   private final AtomicReference<@Nullable VicinalException> stopReason = new AtomicReference<>();
 
-  Job(JobDocument submitted) {
+  Job(JobResponse submitted) {
     this.submitted = submitted;
   }
 
@@ -33,12 +33,12 @@ public final class Job {
   }
 
   /** Its present state. */
-  public JobDocument document() {
-    String state = claimed.get() ? JobDocument.RUNNING : JobDocument.QUEUED;
+  public JobResponse document() {
+    String state = claimed.get() ? JobResponse.RUNNING : JobResponse.QUEUED;
     return end.getNow(
         submitted.at(
-            stopReason().isPresent() ? JobDocument.CANCELLING : state,
-            new JobDocument.Progress(
+            stopReason().isPresent() ? JobResponse.CANCELLING : state,
+            new JobResponse.Progress(
                 progress.step(),
                 progress.totalBytes(),
                 progress.doneBytes(),
@@ -73,7 +73,7 @@ public final class Job {
     return Optional.ofNullable(stopReason.get());
   }
 
-  void end(JobDocument outcome) {
+  void end(JobResponse outcome) {
     end.complete(outcome);
   }
 }

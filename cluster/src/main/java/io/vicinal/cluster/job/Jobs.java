@@ -6,8 +6,8 @@ import io.vicinal.cluster.peer.PeerJson;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
-import io.vicinal.protocol.cluster.JobDocument;
-import io.vicinal.protocol.cluster.JobDocument.Listing;
+import io.vicinal.protocol.cluster.JobResponse;
+import io.vicinal.protocol.cluster.JobResponse.Listing;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,11 +39,11 @@ public record Jobs(LocalJobs local, Supplier<List<String>> nodes, Peers peers) {
 
   /** Those of all nodes that answer. */
   public Listing list() {
-    Map<String, CompletableFuture<Optional<List<JobDocument>>>> answers = new TreeMap<>();
+    Map<String, CompletableFuture<Optional<List<JobResponse>>>> answers = new TreeMap<>();
     nodes.get().stream()
         .filter(this::isPeer)
         .forEach(node -> answers.put(node, ask(node, new Query("", false))));
-    List<JobDocument> jobs = new ArrayList<>(local.list());
+    List<JobResponse> jobs = new ArrayList<>(local.list());
     List<String> unavailable = new ArrayList<>();
     answers.forEach(
         (node, answer) -> answer.join().ifPresentOrElse(jobs::addAll, () -> unavailable.add(node)));
@@ -57,18 +57,18 @@ public record Jobs(LocalJobs local, Supplier<List<String>> nodes, Peers peers) {
    * @throws VicinalException {@link ErrorCode#UNKNOWN_JOB}, or {@link ErrorCode#UNAVAILABLE} if its
    *     node does not answer
    */
-  public JobDocument find(String id) {
+  public JobResponse find(String id) {
     return one(new Query(id, false));
   }
 
   /** Asks a job to stop, and returns as {@link #find} does. It may still succeed. */
-  public JobDocument cancel(String id) {
+  public JobResponse cancel(String id) {
     return one(new Query(id, true));
   }
 
-  private JobDocument one(Query query) {
+  private JobResponse one(Query query) {
     String node = LocalJobs.nodeOf(query.id());
-    Optional<List<JobDocument>> answer =
+    Optional<List<JobResponse>> answer =
         isPeer(node) ? ask(node, query).join() : Optional.of(select(query));
     if (answer.isEmpty()) {
       throw new VicinalException(
@@ -92,7 +92,7 @@ public record Jobs(LocalJobs local, Supplier<List<String>> nodes, Peers peers) {
   }
 
   /** Empty if the node does not answer. One of a release without jobs has none. */
-  private CompletableFuture<Optional<List<JobDocument>>> ask(String node, Query query) {
+  private CompletableFuture<Optional<List<JobResponse>>> ask(String node, Query query) {
     PeerRequest request = new PeerRequest(Kind.JOBS, new UUID(0, 0), PeerJson.encode(query));
     return peers
         .ask(node, request.encode())
@@ -107,7 +107,7 @@ public record Jobs(LocalJobs local, Supplier<List<String>> nodes, Peers peers) {
     return PeerJson.encode(new Listing(select(PeerJson.decode(body, Query.class)), List.of()));
   }
 
-  private List<JobDocument> select(Query query) {
+  private List<JobResponse> select(Query query) {
     if (query.cancel()) {
       local.cancel(query.id());
     }

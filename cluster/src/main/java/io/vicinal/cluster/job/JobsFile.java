@@ -6,7 +6,7 @@ import io.vicinal.core.io.FormatVersions;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.manifest.ChecksummedJson;
-import io.vicinal.protocol.cluster.JobDocument;
+import io.vicinal.protocol.cluster.JobResponse;
 import io.vicinal.protocol.json.Json;
 import java.util.List;
 import org.slf4j.Logger;
@@ -21,7 +21,7 @@ record JobsFile(StorageDirectory directory) {
   private static final String FILE = "jobs.json";
   private static final FormatVersions VERSIONS = FormatVersions.only(1);
 
-  List<JobDocument> read() {
+  List<JobResponse> read() {
     if (!directory.exists(FILE)) {
       return List.of();
     }
@@ -30,7 +30,7 @@ record JobsFile(StorageDirectory directory) {
           StoredJson.of(ChecksummedJson.read(directory, FILE), directory.location() + "/" + FILE);
       json.requireVersion(VERSIONS);
       return json.list("jobs").stream()
-          .map(job -> Json.read(job.node(), JobDocument.class, FILE))
+          .map(job -> Json.read(job.node(), JobResponse.class, FILE))
           .toList();
     } catch (VicinalException e) {
       logger.warn("the jobs from before this start are forgotten: {}", e.getMessage());
@@ -38,7 +38,7 @@ record JobsFile(StorageDirectory directory) {
     }
   }
 
-  void write(List<JobDocument> jobs) {
+  void write(List<JobResponse> jobs) {
     ObjectNode json = ChecksummedJson.create().put("formatVersion", VERSIONS.newest());
     jobs.stream().map(Json::writeTree).forEach(json.putArray("jobs")::add);
     try {

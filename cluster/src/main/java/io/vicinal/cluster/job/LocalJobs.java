@@ -6,7 +6,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.request.TraceContext;
 import io.vicinal.cluster.node.DatabaseThreads;
 import io.vicinal.core.io.StorageDirectory;
-import io.vicinal.protocol.cluster.JobDocument;
+import io.vicinal.protocol.cluster.JobResponse;
 import io.vicinal.protocol.json.Json;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -51,7 +51,7 @@ public final class LocalJobs implements AutoCloseable {
   // Changed under the monitor. Metrics read the maps without it, since it waits for the disk.
   private final Map<String, Job> unfinished = new ConcurrentHashMap<>();
   private final Map<Outcome, Long> outcomes = new ConcurrentHashMap<>();
-  private final Deque<JobDocument> ended = new ArrayDeque<>();
+  private final Deque<JobResponse> ended = new ArrayDeque<>();
   private boolean closed;
 
   private volatile Optional<List<String>> models = Optional.empty();
@@ -75,7 +75,7 @@ public final class LocalJobs implements AutoCloseable {
         new VicinalException(
             ErrorCode.UNKNOWN_OUTCOME,
             "the node stopped during the job; repeat it unless it had its effect");
-    for (JobDocument job : jobs.file.read()) {
+    for (JobResponse job : jobs.file.read()) {
       if (job.hasEnded()) {
         jobs.ended.add(job);
       } else {
@@ -142,15 +142,15 @@ public final class LocalJobs implements AutoCloseable {
     String id = node.isEmpty() ? digits : node + "-" + digits;
     Job job =
         new Job(
-            new JobDocument(
+            new JobResponse(
                 id,
                 kind.text(),
                 subject,
                 store,
-                JobDocument.QUEUED,
+                JobResponse.QUEUED,
                 now().toString(),
                 null,
-                new JobDocument.Progress("", 0, 0, 0),
+                new JobResponse.Progress("", 0, 0, 0),
                 null,
                 null));
     unfinished.put(id, job);
@@ -186,7 +186,7 @@ public final class LocalJobs implements AutoCloseable {
         ErrorCode.INTERNAL, "an unexpected error; see job " + job.id() + " in the node's log");
   }
 
-  private synchronized void end(Job job, JobDocument outcome) {
+  private synchronized void end(Job job, JobResponse outcome) {
     try {
       if (unfinished.remove(job.id()) != null && !closed) {
         remember(outcome);
@@ -197,21 +197,21 @@ public final class LocalJobs implements AutoCloseable {
     }
   }
 
-  private void remember(JobDocument job) {
+  private void remember(JobResponse job) {
     ended.add(job);
     if (ended.size() > MOST_REMEMBERED) {
       ended.remove();
     }
     outcomes.merge(new Outcome(job.kind(), job.state()), 1L, Long::sum);
-    JobDocument.Failure failure = job.error();
-    if (failure != null && job.state().equals(JobDocument.FAILED)) {
+    JobResponse.Failure failure = job.error();
+    if (failure != null && job.state().equals(JobResponse.FAILED)) {
       logger.warn("job {} failed: {}", job.id(), failure.detail());
     } else {
       logger.info("job {} {}", job.id(), job.state());
     }
   }
 
-  synchronized List<JobDocument> list() {
+  synchronized List<JobResponse> list() {
     return Stream.concat(ended.stream(), unfinished.values().stream().map(Job::document)).toList();
   }
 

@@ -1,6 +1,6 @@
 package io.vicinal.cluster.peer;
 
-import io.vicinal.protocol.snapshot.SnapshotDocument;
+import io.vicinal.protocol.snapshot.SnapshotResponse;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *     shard must still be
  */
 public record SnapshotStep(
-    Action action, UUID cut, long leaseMillis, @Nullable SnapshotDocument snapshot) {
+    Action action, UUID cut, long leaseMillis, @Nullable SnapshotResponse snapshot) {
   /** The steps, in their order. */
   public enum Action {
     /** To answer with the {@link Position}, while writes go on. */

@@ -2,7 +2,7 @@ package io.vicinal.cluster.replica;
 
 import io.vicinal.api.Snapshot;
 import io.vicinal.protocol.json.Json;
-import io.vicinal.protocol.snapshot.SnapshotDocument;
+import io.vicinal.protocol.snapshot.SnapshotResponse;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -11,14 +11,14 @@ import java.util.List;
  *
  * @param inherited the snapshots that the copy is to have, too
  */
-public record SnapshotCopy(SnapshotDocument snapshot, List<SnapshotDocument> inherited) {
+public record SnapshotCopy(SnapshotResponse snapshot, List<SnapshotResponse> inherited) {
   public static SnapshotCopy of(Snapshot snapshot, List<Snapshot> inherited) {
     return new SnapshotCopy(
-        SnapshotDocument.of(snapshot), inherited.stream().map(SnapshotDocument::of).toList());
+        SnapshotResponse.of(snapshot), inherited.stream().map(SnapshotResponse::of).toList());
   }
 
   public List<Snapshot> toInherited() {
-    return inherited.stream().map(SnapshotDocument::toSnapshot).toList();
+    return inherited.stream().map(SnapshotResponse::toSnapshot).toList();
   }
 
   /**

@@ -29,7 +29,7 @@ import io.vicinal.core.engine.scan.IdPartition;
 import io.vicinal.core.key.KeyShards;
 import io.vicinal.core.key.ShardKeys;
 import io.vicinal.core.transaction.WriterListing;
-import io.vicinal.protocol.DigestDocument;
+import io.vicinal.protocol.DigestJson;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -190,7 +190,7 @@ public record ShardedReader(
 
   /** The digests of such a scan, shard by shard. */
   public BatchScan scanDigests(
-      int shard, int before, ScanRequest request, DigestDocument wanted, BufferAllocator target) {
+      int shard, int before, ScanRequest request, DigestJson wanted, BufferAllocator target) {
     return scanPart(
         shard,
         before,

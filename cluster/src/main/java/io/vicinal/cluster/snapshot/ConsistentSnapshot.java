@@ -9,7 +9,7 @@ import io.vicinal.cluster.raft.Applied;
 import io.vicinal.cluster.raft.entry.SnapshotEntries;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.engine.FutureValue;
-import io.vicinal.protocol.snapshot.SnapshotDocument;
+import io.vicinal.protocol.snapshot.SnapshotResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -160,7 +160,7 @@ final class ConsistentSnapshot {
   private CompletableFuture<Void> keep(Part part) {
     Snapshot at = part.wanted.withCounts(0, part.shard.position().entry());
     return shards
-        .send(part.shard, Action.KEEP, SnapshotDocument.withProperties(at))
+        .send(part.shard, Action.KEEP, SnapshotResponse.withProperties(at))
         .thenApply(Applied::result)
         .thenAccept(
             result -> {

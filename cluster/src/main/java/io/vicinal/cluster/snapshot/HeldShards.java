@@ -7,7 +7,7 @@ import io.vicinal.cluster.peer.SnapshotStep.Position;
 import io.vicinal.cluster.raft.Applied;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.engine.FutureValue;
-import io.vicinal.protocol.snapshot.SnapshotDocument;
+import io.vicinal.protocol.snapshot.SnapshotResponse;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -140,7 +140,7 @@ public final class HeldShards {
                 });
   }
 
-  CompletableFuture<Applied> send(Shard shard, Action action, @Nullable SnapshotDocument snapshot) {
+  CompletableFuture<Applied> send(Shard shard, Action action, @Nullable SnapshotResponse snapshot) {
     return CompletableFuture.completedFuture(new SnapshotStep(action, id, leaseMillis, snapshot))
         .thenCompose(shard.access.snapshots()::step);
   }

@@ -10,7 +10,7 @@ import io.vicinal.cluster.peer.Peers;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.FaultyDirectory.Unsynced;
 import io.vicinal.protocol.backup.BackupReference;
-import io.vicinal.protocol.cluster.JobDocument;
+import io.vicinal.protocol.cluster.JobResponse;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.List;
@@ -93,7 +93,7 @@ class JobsTest {
     try (LocalJobs other = open("b", FaultyDirectory.create())) {
       Jobs there = new Jobs(other, () -> List.of("away", "b", "node-a", "old"), peers);
 
-      assertThat(there.list().jobs()).extracting(JobDocument::id).containsExactly(job.id());
+      assertThat(there.list().jobs()).extracting(JobResponse::id).containsExactly(job.id());
       assertThat(there.list().unavailable()).containsExactly("away");
       assertThat(there.cancel(job.id()).state()).startsWith("cancel");
       assertRefused(ErrorCode.UNAVAILABLE, () -> there.find("away-1"), "node 'away'");

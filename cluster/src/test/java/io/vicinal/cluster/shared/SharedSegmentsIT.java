@@ -107,7 +107,7 @@ class SharedSegmentsIT extends SharingCluster {
     await().atMost(PATIENCE).until(() -> statistics(leader()).failingShards() == 1);
     for (String node : followers()) {
       awaitSkipping(
-          Adopter.PATIENCE, () -> exchange(node).offers().size() == exchange(node).sealed().size());
+          Adopter.TIMEOUT, () -> exchange(node).offers().size() == exchange(node).sealed().size());
     }
     assertThatThrownBy(this::purge).hasMessageContaining("the store is down");
     assertRecords();
@@ -203,7 +203,7 @@ class SharedSegmentsIT extends SharingCluster {
     write(0, 10, "replaced");
     shard(leader()).flush();
 
-    awaitSkipping(Adopter.PATIENCE, () -> attempts.get() >= 4);
+    awaitSkipping(Adopter.TIMEOUT, () -> attempts.get() >= 4);
     purge();
 
     assertThat(rowsObjects()).hasSizeLessThanOrEqualTo(2);

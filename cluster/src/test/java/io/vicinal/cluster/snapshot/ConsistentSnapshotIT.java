@@ -26,7 +26,7 @@ import io.vicinal.core.backup.Compression;
 import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.io.FaultyDirectory;
-import io.vicinal.protocol.snapshot.SnapshotDocument;
+import io.vicinal.protocol.snapshot.SnapshotResponse;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -90,7 +90,7 @@ class ConsistentSnapshotIT {
     Applied kept =
         shard
             .snapshots()
-            .step(new SnapshotStep(SnapshotStep.Action.KEEP, cut, 0, SnapshotDocument.of(wanted)))
+            .step(new SnapshotStep(SnapshotStep.Action.KEEP, cut, 0, SnapshotResponse.of(wanted)))
             .join();
 
     assertThat(SnapshotEntries.isDone(kept.result())).isFalse();

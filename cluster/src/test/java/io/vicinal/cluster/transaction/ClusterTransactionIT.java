@@ -22,7 +22,7 @@ import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.SimulatedDatabase;
 import io.vicinal.cluster.TestCluster;
 import io.vicinal.protocol.transaction.WriterSelection;
-import io.vicinal.protocol.transaction.WritersDocument;
+import io.vicinal.protocol.transaction.WritersResponse;
 import io.vicinal.testkit.Sample;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,7 +91,7 @@ class ClusterTransactionIT {
             "deleted");
         assertThat(repeated(() -> cluster.node(node).admin().writers("points")).writers())
             .usingRecursiveFieldByFieldElementComparatorIgnoringFields("idleMillis")
-            .contains(new WritersDocument.Writer("bulk", 1, claim.epoch(), null, null));
+            .contains(new WritersResponse.Writer("bulk", 1, claim.epoch(), null, null));
         assertThat(Points.census(each)).as(node).isEqualTo(Map.of(-1L, 100L));
       }
     }

@@ -12,10 +12,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * The index of one field of a segment: sorted runs of its first rows, which filters extend.
  *
- * <p>Sorting rows costs as much as testing them several times, so it waits until {@value #PATIENCE}
- * filters have had to test them; the last of these sorts. A new run takes in the runs before it
- * that are not twice as long, so a segment that grows has a logarithmic number of runs, and each
- * row is sorted as often. Writers do nothing for such an index.
+ * <p>Sorting rows costs as much as testing them several times, so it waits until {@value
+ * #FILTERS_BEFORE_SORT} filters have had to test them; the last of these sorts. A new run takes in
+ * the runs before it that are not twice as long, so a segment that grows has a logarithmic number
+ * of runs, and each row is sorted as often. Writers do nothing for such an index.
  *
  * <p>Thread safe. One thread builds at a time; the others use the runs that there are.
  */
@@ -26,17 +26,17 @@ final class AttributeIndex {
   /** Sorting a run takes no more memory, nor more than a quarter of that for indexes. */
   private static final long MOST_SORTING_BYTES = 64L << 20;
 
-  private static final int PATIENCE = 4;
+  private static final int FILTERS_BEFORE_SORT = 4;
 
   /** After memory was refused: an index that nobody uses during so many filters gives way. */
-  private static final int PATIENCE_WITHOUT_ROOM = 64;
+  private static final int FILTERS_BEFORE_RETRY = 64;
 
   private final MemoryBudget budget;
   private final LazyIndexes.Lease lease;
   private final AtomicBoolean building = new AtomicBoolean();
 
   /** Filters that are yet to test the rows behind the runs before those are sorted. */
-  private final AtomicInteger patience = new AtomicInteger(PATIENCE);
+  private final AtomicInteger filtersLeft = new AtomicInteger(FILTERS_BEFORE_SORT);
 
   private volatile List<SortedRun> runs = List.of();
 
@@ -65,7 +65,7 @@ final class AttributeIndex {
 
   private List<SortedRun> use(RowKeys source) {
     lease.use();
-    if (isBehind(source) && patience.decrementAndGet() <= 0) {
+    if (isBehind(source) && filtersLeft.decrementAndGet() <= 0) {
       tryToExtend(source);
     }
     return runs;
@@ -87,16 +87,16 @@ final class AttributeIndex {
     if (!building.compareAndSet(false, true)) {
       return;
     }
-    int next = PATIENCE_WITHOUT_ROOM;
+    int next = FILTERS_BEFORE_RETRY;
     try {
       if (!isBehind(source) || extend(source)) {
-        next = isBehind(source) ? 1 : PATIENCE;
+        next = isBehind(source) ? 1 : FILTERS_BEFORE_SORT;
       } else {
         lease.awaitRoom();
       }
     } finally {
       lease.shrinkTo(bytes(runs));
-      patience.set(next);
+      filtersLeft.set(next);
       building.set(false);
     }
   }

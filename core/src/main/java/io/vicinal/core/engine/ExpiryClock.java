@@ -18,7 +18,7 @@ public final class ExpiryClock implements InstantSource {
   private static final Logger logger = LoggerFactory.getLogger(ExpiryClock.class);
 
   /** Three times the 1024 s between the rarest polls of NTP, and a little more. */
-  public static final Duration PATIENCE = Duration.ofHours(1);
+  public static final Duration GRACE_PERIOD = Duration.ofHours(1);
 
   /** The two clocks are not read at once, and may drift apart. */
   private static final Duration TOLERANCE = Duration.ofMinutes(1);
@@ -46,7 +46,7 @@ public final class ExpiryClock implements InstantSource {
   @Override
   public synchronized Instant instant() {
     Reading now = Reading.of(source);
-    if (doubted != null && now.nanos() - doubted.nanos() >= PATIENCE.toNanos()) {
+    if (doubted != null && now.nanos() - doubted.nanos() >= GRACE_PERIOD.toNanos()) {
       // Not the present reading, which may be that of another jump.
       believed = doubted;
       doubted = null;
@@ -63,7 +63,7 @@ public final class ExpiryClock implements InstantSource {
           "the clock jumped from {} to {}; snapshots and records expire by it after {}",
           expected,
           now.time(),
-          PATIENCE);
+          GRACE_PERIOD);
     }
     return expected;
   }

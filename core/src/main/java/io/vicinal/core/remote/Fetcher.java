@@ -49,7 +49,7 @@ final class Fetcher implements AutoCloseable {
   private static final int IDLE_SECONDS = 30;
 
   /** So often a reader that waits asks whether its client has gone. */
-  private static final long PATIENCE_MILLIS = 200;
+  private static final long POLL_MILLIS = 200;
 
   /** So many pages are read from the disk at once: a block of the block cache. */
   private static final int RUN_PAGES = 4;
@@ -243,7 +243,7 @@ final class Fetcher implements AutoCloseable {
     try {
       while (true) {
         try {
-          return request.answer().get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+          return request.answer().get(POLL_MILLIS, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
           RequestMeter.current().requireWanted();
         }

@@ -31,7 +31,7 @@ final class HeapIndex {
   private static final int BUILDING = 4;
 
   /** So often a search that waits asks whether its client has gone. */
-  private static final long PATIENCE_MILLIS = 200;
+  private static final long POLL_MILLIS = 200;
 
   private final String column;
   private final MemoryBudget budget;
@@ -83,7 +83,7 @@ final class HeapIndex {
 
   private boolean awaitTurn() {
     try {
-      return building.tryLock(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+      return building.tryLock(POLL_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new VicinalException(ErrorCode.UNAVAILABLE, "interrupted while a text was indexed", e);

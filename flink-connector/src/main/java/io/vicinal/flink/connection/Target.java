@@ -8,7 +8,7 @@ import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.client.Retries;
 import io.vicinal.client.RetryPolicy;
-import io.vicinal.protocol.collection.CollectionDocument;
+import io.vicinal.protocol.collection.CollectionJson;
 import io.vicinal.protocol.json.Json;
 import java.io.Serializable;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +34,7 @@ public record Target(
   public static Target of(
       String uri, @Nullable String apiKey, String collection, @Nullable CollectionSpec absent) {
     ConnectionOptions.of(uri);
-    String document = absent == null ? null : Json.writeString(CollectionDocument.of(absent));
+    String document = absent == null ? null : Json.writeString(CollectionJson.of(absent));
     return new Target(uri, apiKey, collection, document);
   }
 
@@ -77,7 +77,7 @@ public record Target(
     byte[] document = absent.getBytes(StandardCharsets.UTF_8);
     try {
       return database.createCollection(
-          Json.read(document, CollectionDocument.class, "collection").toSpec());
+          Json.read(document, CollectionJson.class, "collection").toSpec());
     } catch (VicinalException e) {
       if (e.code() != ErrorCode.COLLECTION_EXISTS) {
         throw e;

@@ -2,7 +2,7 @@ package io.vicinal.flink.search;
 
 import io.vicinal.api.Rerank;
 import io.vicinal.api.VicinalException;
-import io.vicinal.protocol.search.RerankDocument;
+import io.vicinal.protocol.search.RerankJson;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +33,7 @@ final class RerankKeys {
    *
    * @throws ValidationException if the map does not fit the call
    */
-  static Optional<RerankDocument> read(Map<String, String> map, QueryShape shape) {
+  static Optional<RerankJson> read(Map<String, String> map, QueryShape shape) {
     if (shape == QueryShape.VECTOR) {
       TextKeys.refuseAny(map, ALL, "a search without a text; pass the text before the vector");
     }
@@ -49,8 +49,8 @@ final class RerankKeys {
     }
     Configuration keys = Configuration.fromMap(map);
     try {
-      RerankDocument stage =
-          new RerankDocument(model, field, null, keys.get(CANDIDATES), keys.get(MIN_SCORE));
+      RerankJson stage =
+          new RerankJson(model, field, null, keys.get(CANDIDATES), keys.get(MIN_SCORE));
       Rerank unused = stage.toRerank();
       return Optional.of(stage);
     } catch (VicinalException | IllegalArgumentException e) {

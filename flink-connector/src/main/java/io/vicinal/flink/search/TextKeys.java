@@ -3,9 +3,9 @@ package io.vicinal.flink.search;
 import io.vicinal.api.MatchQuery.Operator;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.KeywordOptions;
-import io.vicinal.protocol.search.FusedDocument.FusionName;
 import io.vicinal.protocol.search.FusionOptions;
-import io.vicinal.protocol.search.RerankDocument;
+import io.vicinal.protocol.search.HybridSearchRequest.FusionName;
+import io.vicinal.protocol.search.RerankJson;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,7 +67,7 @@ final class TextKeys {
    */
   static Optional<TextSearch> read(
       Map<String, String> map, QueryShape shape, boolean hasVectorField) {
-    RerankDocument rerank = RerankKeys.read(map, shape).orElse(null);
+    RerankJson rerank = RerankKeys.read(map, shape).orElse(null);
     if (shape == QueryShape.VECTOR) {
       refuseAny(map, ALL, "a search without a text; pass the text before the vector");
       return Optional.empty();

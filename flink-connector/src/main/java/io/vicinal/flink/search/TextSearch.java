@@ -19,7 +19,7 @@ import io.vicinal.protocol.NearestColumns;
 import io.vicinal.protocol.NearestQuery;
 import io.vicinal.protocol.SearchOptions;
 import io.vicinal.protocol.records.ResponseColumns;
-import io.vicinal.protocol.search.RerankDocument;
+import io.vicinal.protocol.search.RerankJson;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -36,8 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param rerank null if the node does not rerank
  * @param embeds whether the node computes each query's vector from its text
  */
-record TextSearch(
-    @Nullable KeywordOptions keywords, @Nullable RerankDocument rerank, boolean embeds)
+record TextSearch(@Nullable KeywordOptions keywords, @Nullable RerankJson rerank, boolean embeds)
     implements Serializable {
   boolean searchesVectors() {
     return keywords == null || keywords.hybrid() != null;

@@ -16,11 +16,11 @@ import io.vicinal.arrow.RecordBatches;
 import io.vicinal.client.BatchStream;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.ScanEndpoint;
-import io.vicinal.protocol.ScanDocument;
-import io.vicinal.protocol.TicketDocument;
+import io.vicinal.protocol.DoGetRequest;
+import io.vicinal.protocol.FlightScanRequest;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.records.ResponseColumns;
-import io.vicinal.protocol.search.ReadDocument;
+import io.vicinal.protocol.search.ReadOptionsJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -106,13 +106,13 @@ final class SplitFetch implements AutoCloseable {
     if (options.reading() instanceof Reading.Scan scan) {
       String name = address(collection.name());
       // No collection was created with 0 shards, so the ticket has their number, for after a split.
-      ScanDocument shard =
-          ScanDocument.of(name, scan.request().returning(options.projection()))
+      FlightScanRequest shard =
+          FlightScanRequest.of(name, scan.request().returning(options.projection()))
               .ofShard(name, split.part(), split.parts(), 0);
       if (AttachedVersion.isIn(options, split)) {
-        shard = shard.reading(ReadDocument.of(ReadOptions.of(ReadLevel.LINEARIZABLE)));
+        shard = shard.reading(ReadOptionsJson.of(ReadOptions.of(ReadLevel.LINEARIZABLE)));
       }
-      return new ScanEndpoint(options.target().uri(), Json.writeString(TicketDocument.of(shard)));
+      return new ScanEndpoint(options.target().uri(), Json.writeString(DoGetRequest.of(shard)));
     }
     ChangeSelection part =
         ChangeSelection.ALL.returning(options.projection()).inPart(split.part(), split.parts());

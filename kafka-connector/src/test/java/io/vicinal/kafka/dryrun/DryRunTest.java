@@ -18,7 +18,7 @@ import io.vicinal.kafka.options.BatchLimits;
 import io.vicinal.kafka.options.EmbedOptions;
 import io.vicinal.kafka.options.IngestOptions;
 import io.vicinal.kafka.options.StartPosition;
-import io.vicinal.protocol.collection.CollectionDocument;
+import io.vicinal.protocol.collection.CollectionJson;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.testkit.UnreliableRegistry;
 import java.io.IOException;
@@ -539,7 +539,7 @@ class DryRunTest {
 
   private CollectionSchema proposedCollection() {
     String json = lines.get(1).substring(lines.get(1).indexOf('{'), lines.get(1).length() - 1);
-    return Json.read(json, CollectionDocument.class, "it").toSpec().schema();
+    return Json.read(json, CollectionJson.class, "it").toSpec().schema();
   }
 
   @Test

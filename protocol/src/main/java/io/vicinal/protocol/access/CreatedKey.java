@@ -9,7 +9,7 @@ import io.vicinal.protocol.json.Required;
  * @param key what its owner shows from now on; it is said this once
  */
 public record CreatedKey(String name, String key) {
-  /** Refuses a document that lacks something. */
+  /** Refuses a JSON object that lacks something. */
   public CreatedKey {
     name = Required.present(name, "name");
     key = Required.present(key, "key");

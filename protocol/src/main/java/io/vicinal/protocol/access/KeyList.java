@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param keys the oldest first
  */
-public record KeyList(List<KeyDocument> keys) {
+public record KeyList(List<KeyResponse> keys) {
   /** Copies the list. */
   public KeyList {
     keys = Required.elements(keys, "keys");

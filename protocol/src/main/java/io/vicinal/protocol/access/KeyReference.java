@@ -8,7 +8,7 @@ import io.vicinal.protocol.json.Required;
  * @param name what people call it
  */
 public record KeyReference(String name) {
-  /** Refuses a document without the name. */
+  /** Refuses a JSON object without the name. */
   public KeyReference {
     name = Required.present(name, "name");
   }

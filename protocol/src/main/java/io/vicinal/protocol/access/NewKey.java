@@ -23,7 +23,7 @@ public record NewKey(
     @Nullable Integer rateLimit) {
   private static final List<String> ROLES = List.of("read", "write", "admin");
 
-  /** Refuses a document without a name, and another role. */
+  /** Refuses a JSON object without a name, and another role. */
   public NewKey {
     name = Required.present(name, "name");
     role = Required.present(role, "role");
@@ -35,7 +35,7 @@ public record NewKey(
     }
   }
 
-  /** The collections, all where the document names none. */
+  /** The collections, all where the request names none. */
   public List<String> patterns() {
     List<String> named = collections;
     return named == null ? List.of("*") : named;

@@ -1,4 +1,4 @@
-/** Defines the documents of API keys. */
+/** Defines the requests and responses of API keys. */
 @NullMarked
 package io.vicinal.protocol.access;
 

@@ -1,4 +1,4 @@
-/** The documents of a backfill. */
+/** Defines the requests and responses of a backfill. */
 @NullMarked
 package io.vicinal.protocol.backfill;
 

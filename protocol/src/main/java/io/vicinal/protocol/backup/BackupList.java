@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param details absent unless they were asked for
  */
 public record BackupList(
-    List<BackupDocument> backups,
+    List<BackupResponse> backups,
     List<UnreadableBackup> unreadable,
     @Nullable List<String> ofClusters,
     @Nullable BackupDetails details) {

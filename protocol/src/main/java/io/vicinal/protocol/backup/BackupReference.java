@@ -8,7 +8,7 @@ import io.vicinal.protocol.json.Required;
  * @param snapshot its address
  */
 public record BackupReference(String snapshot) {
-  /** Refuses a document without the address. */
+  /** Refuses a JSON object without the address. */
   public BackupReference {
     snapshot = Required.present(snapshot, "snapshot");
   }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record RestoreTarget(
     String collection, @Nullable Boolean replace, @Nullable Boolean expiry) {
-  /** Refuses a document without the name. */
+  /** Refuses a JSON object without the name. */
   public RestoreTarget {
     collection = Required.present(collection, "collection");
   }

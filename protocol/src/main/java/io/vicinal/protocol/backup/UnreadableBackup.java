@@ -9,7 +9,7 @@ import io.vicinal.protocol.json.Required;
  * @param problem what is wrong with it
  */
 public record UnreadableBackup(String snapshot, String problem) {
-  /** Refuses a document that lacks something. */
+  /** Refuses a JSON object that lacks something. */
   public UnreadableBackup {
     snapshot = Required.present(snapshot, "snapshot");
     problem = Required.present(problem, "problem");

@@ -1,4 +1,4 @@
-/** Defines the documents of backups and their stores. */
+/** Defines the requests and responses of backups and their stores. */
 @NullMarked
 package io.vicinal.protocol.backup;
 

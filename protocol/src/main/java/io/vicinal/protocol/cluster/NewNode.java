@@ -9,7 +9,7 @@ import io.vicinal.protocol.json.Required;
  * @param address host and port at which they are to reach it, which no client uses
  */
 public record NewNode(String name, String address) {
-  /** Refuses a document that lacks something. */
+  /** Refuses a JSON object that lacks something. */
   public NewNode {
     name = Required.present(name, "name");
     address = Required.present(address, "address");

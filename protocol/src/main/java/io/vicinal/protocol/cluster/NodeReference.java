@@ -8,7 +8,7 @@ import io.vicinal.protocol.json.Required;
  * @param name by which the others know it
  */
 public record NodeReference(String name) {
-  /** Refuses a document without the name. */
+  /** Refuses a JSON object without the name. */
   public NodeReference {
     name = Required.present(name, "name");
   }

@@ -1,4 +1,4 @@
-/** Defines the documents of nodes, shard placement, format versions and jobs. */
+/** Defines the requests and responses of nodes, shard placement, format versions and jobs. */
 @NullMarked
 package io.vicinal.protocol.cluster;
 

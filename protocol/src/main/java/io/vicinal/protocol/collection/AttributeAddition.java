@@ -12,7 +12,7 @@ import java.util.Map;
  * @param attributes as in {@link NewAttributes}
  */
 public record AttributeAddition(String collection, Map<String, AttributeType> attributes) {
-  /** Refuses a document that lacks either. */
+  /** Refuses a JSON object that lacks either. */
   public AttributeAddition {
     collection = Required.present(collection, "collection");
     attributes = Required.values(attributes, "attributes");

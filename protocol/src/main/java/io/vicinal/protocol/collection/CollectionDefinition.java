@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  * @param filledFields the vector fields whose lenient source this node fills; absent if it has none
  */
 public record CollectionDefinition(
-    CollectionDocument collection,
-    @Nullable List<FederationMemberDocument> members,
+    CollectionJson collection,
+    @Nullable List<FederationMemberJson> members,
     @Nullable UUID uuid,
     @Nullable Integer schemaId,
     @Nullable List<Integer> columnIds,
     @Nullable List<String> filledFields) {
-  /** Refuses a document without a collection. */
+  /** Refuses a JSON object without a collection. */
   public CollectionDefinition {
     collection = Required.present(collection, "collection");
   }
@@ -34,15 +34,15 @@ public record CollectionDefinition(
   /** The definition of a collection. */
   public static CollectionDefinition of(VectorCollection collection) {
     return new CollectionDefinition(
-        CollectionDocument.of(collection.spec()),
-        FederationMemberDocument.allOf(collection),
+        CollectionJson.of(collection.spec()),
+        FederationMemberJson.allOf(collection),
         null,
         null,
         null,
         null);
   }
 
-  /** See {@link CollectionDocument#withoutNewSettings}. */
+  /** See {@link CollectionJson#withoutNewSettings}. */
   public CollectionDefinition withoutNewSettings() {
     return new CollectionDefinition(
         collection.withoutNewSettings(), members, uuid, schemaId, columnIds, filledFields);

@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  * @param columnIds those of its columns and their fields, in the catalog's order; as the uuid
  */
 public record CollectionDescription(
-    CollectionDocument collection,
+    CollectionJson collection,
     CollectionStatistics statistics,
-    @Nullable List<FederationMemberDocument> members,
-    @Nullable AttachmentDocument attachment,
+    @Nullable List<FederationMemberJson> members,
+    @Nullable AttachmentJson attachment,
     @Nullable UUID uuid,
     @Nullable Integer schemaId,
     @Nullable List<Integer> columnIds) {
-  /** Refuses a document that lacks one of the two. */
+  /** Refuses a JSON object that lacks one of the two. */
   public CollectionDescription {
     collection = Required.present(collection, "collection");
     statistics = Required.present(statistics, "statistics");
@@ -36,10 +36,10 @@ public record CollectionDescription(
   /** The description of a collection, which is asked for its counts. */
   public static CollectionDescription of(VectorCollection collection) {
     return new CollectionDescription(
-        CollectionDocument.of(collection.spec()),
+        CollectionJson.of(collection.spec()),
         collection.statistics(),
-        FederationMemberDocument.allOf(collection),
-        collection.attachment().map(AttachmentDocument::of).orElse(null),
+        FederationMemberJson.allOf(collection),
+        collection.attachment().map(AttachmentJson::of).orElse(null),
         null,
         null,
         null);
@@ -76,7 +76,7 @@ public record CollectionDescription(
     return new CollectionDefinition(collection, members, uuid, schemaId, columnIds, null);
   }
 
-  /** See {@link CollectionDocument#withoutNewSettings}. */
+  /** See {@link CollectionJson#withoutNewSettings}. */
   public CollectionDescription withoutNewSettings() {
     return new CollectionDescription(
         collection.withoutNewSettings(),

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param replace whether it takes the place of a collection of that name; false if absent
  */
 public record CollectionPublication(String staged, String collection, @Nullable Boolean replace) {
-  /** Refuses a document that lacks a name. */
+  /** Refuses a JSON object that lacks a name. */
   public CollectionPublication {
     staged = Required.present(staged, "staged");
     collection = Required.present(collection, "collection");

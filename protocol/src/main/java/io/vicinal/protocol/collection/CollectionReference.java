@@ -8,7 +8,7 @@ import io.vicinal.protocol.json.Required;
  * @param collection its name
  */
 public record CollectionReference(String collection) {
-  /** Refuses a document without the name. */
+  /** Refuses a JSON object without the name. */
   public CollectionReference {
     collection = Required.present(collection, "collection");
   }

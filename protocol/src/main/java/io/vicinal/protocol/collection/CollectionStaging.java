@@ -10,8 +10,8 @@ import java.time.Duration;
  * @param collection under the name that it is to get
  * @param keepSeconds after which it is dropped unless it was published
  */
-public record CollectionStaging(CollectionDocument collection, Long keepSeconds) {
-  /** Refuses a document that lacks either. */
+public record CollectionStaging(CollectionJson collection, Long keepSeconds) {
+  /** Refuses a JSON object that lacks either. */
   public CollectionStaging {
     collection = Required.present(collection, "collection");
     keepSeconds = Required.present(keepSeconds, "keepSeconds");

@@ -15,13 +15,13 @@ import java.util.Map;
  * @param attributes types by name, in the order that they are to have
  */
 public record NewAttributes(Map<String, AttributeType> attributes) {
-  /** Refuses a document without them, and types that are null. */
+  /** Refuses a JSON object without them, and types that are null. */
   public NewAttributes {
     attributes = Required.values(attributes, "attributes");
   }
 
   /**
-   * The document of attributes.
+   * The JSON form of attributes.
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} for two types of one name
    */
@@ -44,7 +44,7 @@ public record NewAttributes(Map<String, AttributeType> attributes) {
     return new NewAttributes(types);
   }
 
-  /** What the document describes; names are checked here. */
+  /** What the JSON object describes; names are checked here. */
   public List<Attribute> toAttributes() {
     return attributes.entrySet().stream()
         .map(each -> new Attribute(each.getKey(), each.getValue()))

@@ -20,21 +20,19 @@ import org.jspecify.annotations.Nullable;
  *     absent
  */
 public record SchemaUpdate(
-    List<SchemaChangeDocument> changes,
-    @Nullable Integer schemaId,
-    @Nullable CollectionDocument from) {
-  /** Refuses a document without changes. */
+    List<SchemaChangeJson> changes, @Nullable Integer schemaId, @Nullable CollectionJson from) {
+  /** Refuses a JSON object without changes. */
   public SchemaUpdate {
     changes = Required.elements(changes, "changes");
   }
 
   /** Changes of whichever schema the collection has. */
   public static SchemaUpdate of(List<? extends SchemaChange> changes) {
-    return new SchemaUpdate(changes.stream().map(SchemaChangeDocument::of).toList(), null, null);
+    return new SchemaUpdate(changes.stream().map(SchemaChangeJson::of).toList(), null, null);
   }
 
   /** These changes, only for a collection with that definition. */
-  public SchemaUpdate onlyFor(CollectionDocument present) {
+  public SchemaUpdate onlyFor(CollectionJson present) {
     return new SchemaUpdate(changes, schemaId, present);
   }
 

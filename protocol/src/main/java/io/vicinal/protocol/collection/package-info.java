@@ -1,4 +1,4 @@
-/** Defines the documents that create, alter and describe collections and aliases. */
+/** Defines the requests and responses that create, alter and describe collections and aliases. */
 @NullMarked
 package io.vicinal.protocol.collection;
 

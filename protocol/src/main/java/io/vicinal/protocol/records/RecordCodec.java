@@ -35,7 +35,7 @@ import java.util.Set;
 
 /**
  * Records of one schema as JSON: {@code {"id": 1, "vectors": {"embedding": [0.1, 0.2]},
- * "attributes": {"title": "…"}}}. A sparse vector, among the others, is a {@link SparseDocument}.
+ * "attributes": {"title": "…"}}}. A sparse vector, among the others, is a {@link SparseVectorJson}.
  * Attributes look as {@link ValueJson} says, ids as {@link IdCodec} does; null and absent are the
  * same. The columns of a key other than {@code id} are among the attributes as well, and a record
  * that has them there may leave out its id. Immutable.
@@ -87,7 +87,7 @@ public final class RecordCodec {
 
   /** Not by way of Jackson's tree of a record, which makes doubles of floats. */
   private static ObjectNode encodeSparse(SparseVector vector) {
-    SparseDocument document = SparseDocument.of(vector);
+    SparseVectorJson document = SparseVectorJson.of(vector);
     return NODES
         .objectNode()
         .<ObjectNode>set("indices", document.indices())
@@ -245,7 +245,7 @@ public final class RecordCodec {
       throw Invalid.vector(
           place + ": " + Json.show(json) + "; expected an object with the keys indices and values");
     }
-    return Json.read(json, SparseDocument.class, place).toVector(place);
+    return Json.read(json, SparseVectorJson.class, place).toVector(place);
   }
 
   /** An id as JSON. */

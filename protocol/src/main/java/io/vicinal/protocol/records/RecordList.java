@@ -10,7 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Records as REST returns them. They are encoded while the document is written, once. */
+/** Records as REST returns them. They are encoded while the response is written, once. */
 @JsonPropertyOrder({"records", "complete", "next"})
 public final class RecordList {
   private final Iterator<JsonNode> records;
@@ -26,7 +26,7 @@ public final class RecordList {
     return new RecordList(found.iterator(), null, codec);
   }
 
-  /** The records of a page, which stays open until the document is written. */
+  /** The records of a page, which stays open until the response is written. */
   public static RecordList of(RecordPage page, RecordCodec codec) {
     return new RecordList(page, page, codec);
   }

@@ -13,7 +13,7 @@ public record SourceTexts(String field, List<Text> records) {
   /** The most records of one request. */
   public static final int MAX_RECORDS = 256;
 
-  /** Refuses a document that lacks a key. */
+  /** Refuses a JSON object that lacks a key. */
   public SourceTexts {
     field = Required.present(field, "field");
     records = Required.elements(records, "records");

@@ -17,14 +17,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses the vector field of a search whose document leaves the name out. */
+/** Chooses the vector field of a search whose body leaves the name out. */
 public final class FieldChoice {
   private FieldChoice() {}
 
   /**
    * The name of the field searched. Whether it takes the query is checked with the request.
    *
-   * @param field the name in the document, if there is one
+   * @param field the name in the body, if there is one
    * @throws VicinalException {@link ErrorCode#UNKNOWN_FIELD}, or {@link ErrorCode#INVALID_ARGUMENT}
    *     if no field is named and the collection has none of the query's kind or several
    */
@@ -53,7 +53,7 @@ public final class FieldChoice {
     return schema.vectorField(field == null ? DefaultFields.forVectors(schema) : field);
   }
 
-  /** The name that a document gives a request's field; null if the node is to choose. */
+  /** The name that the body gives a request's field; null if the node is to choose. */
   public static @Nullable String sent(String field, SearchQuery query) {
     return query instanceof TextQuery text && text.followsSwitch() ? null : field;
   }

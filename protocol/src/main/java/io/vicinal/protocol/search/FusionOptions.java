@@ -9,7 +9,7 @@ import io.vicinal.api.Rerank;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.Selection;
 import io.vicinal.api.VicinalException;
-import io.vicinal.protocol.search.FusedDocument.FusionName;
+import io.vicinal.protocol.search.HybridSearchRequest.FusionName;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Objects;
@@ -46,7 +46,7 @@ public record FusionOptions(
 
   /** Refuses what is outside its range, and a constant of another fusion than rrf. */
   public FusionOptions {
-    FusedDocument.fusion(fusion, constant);
+    HybridSearchRequest.fusion(fusion, constant);
     checkWeight("text", textWeight);
     checkWeight("vector", vectorWeight);
     checkDistance("text", textMaxDistance);
@@ -144,7 +144,7 @@ public record FusionOptions(
                 Optional.ofNullable(vectorMaxDistance));
     return new FusedRequest(
         List.of(matches, neighbors),
-        FusedDocument.fusion(fusion, constant),
+        HybridSearchRequest.fusion(fusion, constant),
         nearest.k(),
         selection.offset(),
         nearest.filter(),

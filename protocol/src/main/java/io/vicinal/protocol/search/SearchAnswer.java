@@ -37,8 +37,8 @@ public record SearchAnswer(Iterator<QueryAnswer> results) {
       @Nullable Iterator<GroupAnswer> groups,
       long distanceComputations,
       String plan,
-      @Nullable ExplanationDocument explanation,
-      @Nullable ReportDocument read) {
+      @Nullable ExplanationJson explanation,
+      @Nullable ReadReportJson read) {
     /** The answer of a search in a collection that the codec writes the records of. */
     public static QueryAnswer of(
         SearchResult result, Optional<Grouping> grouping, RecordCodec codec) {
@@ -49,8 +49,8 @@ public record SearchAnswer(Iterator<QueryAnswer> results) {
           groups,
           result.statistics().distanceComputations(),
           result.statistics().plan(),
-          result.statistics().explanation().map(ExplanationDocument::of).orElse(null),
-          result.statistics().read().map(ReportDocument::of).orElse(null));
+          result.statistics().explanation().map(ExplanationJson::of).orElse(null),
+          result.statistics().read().map(ReadReportJson::of).orElse(null));
     }
 
     private static Iterator<GroupAnswer> encode(

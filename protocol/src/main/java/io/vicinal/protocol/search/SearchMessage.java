@@ -14,7 +14,7 @@ import java.util.Arrays;
  * The body or the result of {@link Actions#SEARCH} and {@link Actions#SEARCH_TABLE}: the length of
  * a JSON document (int32, little-endian), the document, and packed data.
  *
- * <p>A body has a {@link FlightCommand.NearestDocument} and {@link PackedVectors}; a result has a
+ * <p>A body has a {@link FlightCommand.NearestRequest} and {@link PackedVectors}; a result has a
  * {@link NearestProgress} and {@link PackedNeighbors}. For a table, the body has the whole {@link
  * FlightCommand}, and the result an Arrow schema message and a record batch message.
  */

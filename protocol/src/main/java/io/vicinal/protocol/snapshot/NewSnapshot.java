@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  *     seconds; it stays until it is deleted if absent
  */
 public record NewSnapshot(String name, @Nullable String keepFor) {
-  /** Refuses a document without name. */
+  /** Refuses a JSON object without name. */
   public NewSnapshot {
     name = Required.present(name, "name");
   }
 
-  /** The document for a snapshot that is kept for that time. */
+  /** The JSON form for a snapshot that is kept for that time. */
   public static NewSnapshot of(String name, Optional<Duration> keepFor) {
     return new NewSnapshot(name, keepFor.map(Duration::toString).orElse(null));
   }

@@ -11,7 +11,7 @@ import io.vicinal.protocol.json.Required;
  * @param snapshot what is to be made
  */
 public record SnapshotCreation(String collection, NewSnapshot snapshot) {
-  /** Refuses a document that lacks one of the two. */
+  /** Refuses a JSON object that lacks one of the two. */
   public SnapshotCreation {
     collection = Required.present(collection, "collection");
     snapshot = Required.present(snapshot, "snapshot");

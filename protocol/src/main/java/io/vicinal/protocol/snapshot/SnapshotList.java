@@ -11,15 +11,15 @@ import java.util.List;
  *
  * @param snapshots the oldest first
  */
-public record SnapshotList(List<SnapshotDocument> snapshots) {
+public record SnapshotList(List<SnapshotResponse> snapshots) {
   /** Copies the list. */
   public SnapshotList {
     snapshots = Required.elements(snapshots, "snapshots");
   }
 
-  /** The document of some snapshots for a client, with the keys that its protocol has. */
+  /** The JSON form of some snapshots for a client, with the keys that its protocol has. */
   public static SnapshotList of(List<Snapshot> snapshots, ProtocolVersion version) {
     return new SnapshotList(
-        snapshots.stream().map(each -> SnapshotDocument.of(each, version)).toList());
+        snapshots.stream().map(each -> SnapshotResponse.of(each, version)).toList());
   }
 }

@@ -9,7 +9,7 @@ import io.vicinal.protocol.json.Required;
  * @param snapshot its name there
  */
 public record SnapshotReference(String collection, String snapshot) {
-  /** Refuses a document that lacks one of the names. */
+  /** Refuses a JSON object that lacks one of the names. */
   public SnapshotReference {
     collection = Required.present(collection, "collection");
     snapshot = Required.present(snapshot, "snapshot");

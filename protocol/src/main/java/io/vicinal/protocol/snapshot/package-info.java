@@ -1,4 +1,4 @@
-/** Defines the documents of snapshots, and of the changes between them. */
+/** Defines the requests and responses of snapshots, and of the changes between them. */
 @NullMarked
 package io.vicinal.protocol.snapshot;
 

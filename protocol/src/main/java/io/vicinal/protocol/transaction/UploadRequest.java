@@ -22,7 +22,7 @@ public record UploadRequest(
     Integer shards,
     String keepFor,
     @Nullable UUID upload) {
-  /** Refuses a document that lacks any of the first five. */
+  /** Refuses a request that lacks any of the first five. */
   public UploadRequest {
     collection = Required.present(collection, "collection");
     owner = Required.present(owner, "owner");

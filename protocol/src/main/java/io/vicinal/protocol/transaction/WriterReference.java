@@ -9,7 +9,7 @@ import io.vicinal.protocol.json.Required;
  * @param writer its id
  */
 public record WriterReference(String collection, String writer) {
-  /** Refuses a document that lacks one of the two. */
+  /** Refuses a JSON object that lacks one of the two. */
   public WriterReference {
     collection = Required.present(collection, "collection");
     writer = Required.present(writer, "writer");

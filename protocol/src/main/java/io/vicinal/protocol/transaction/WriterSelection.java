@@ -22,7 +22,7 @@ public record WriterSelection(List<String> writers, List<String> prefixes) {
           String.join(
               "|",
               "(spark|import|python-shared|flink/truncate)-[0-9]{1,2}",
-              CommitDocument.DELETING_WRITER + "[0-9]{1,2}",
+              CommitRequest.DELETING_WRITER + "[0-9]{1,2}",
               "spark-sync(-[0-9a-f-]{36})?",
               "(kafka-keys|flink-cdc):.*",
               StoredFact.WRITER));

@@ -1,4 +1,4 @@
-/** Defines the documents of writers, staged batches and commits. */
+/** Defines the requests and responses of writers, staged batches and commits. */
 @NullMarked
 package io.vicinal.protocol.transaction;
 

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.protocol.SearchDocument;
-import io.vicinal.protocol.TicketDocument;
-import io.vicinal.protocol.collection.CollectionDocument;
-import io.vicinal.protocol.records.DeleteDocument;
-import io.vicinal.protocol.records.IdsDocument;
+import io.vicinal.protocol.DoGetRequest;
+import io.vicinal.protocol.RestSearchRequest;
+import io.vicinal.protocol.collection.CollectionJson;
+import io.vicinal.protocol.records.DeleteRequest;
+import io.vicinal.protocol.records.GetRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,17 +100,17 @@ class JsonTest {
         "{'name': 'c', 'vectors': {}, 'attributes': {'a': null}} | 'a' of key 'attributes' is null",
       })
   void refusesACollectionWithNullsByTheirNames(String json, String reason) {
-    assertNullRefused(json, CollectionDocument.class, reason);
+    assertNullRefused(json, CollectionJson.class, reason);
   }
 
   @Test
   void refusesIdsThatAreNullByTheirPlaces() {
     String ids = "{'ids': [1, null]}";
     String reason = "element 1 of key 'ids' is null; expected a value";
-    assertNullRefused(ids, IdsDocument.class, reason);
-    assertNullRefused(ids, DeleteDocument.class, reason);
+    assertNullRefused(ids, GetRequest.class, reason);
+    assertNullRefused(ids, DeleteRequest.class, reason);
     assertNullRefused(
-        "{'records': {'collection': 'c', 'ids': [1, null]}}", TicketDocument.class, reason);
+        "{'records': {'collection': 'c', 'ids': [1, null]}}", DoGetRequest.class, reason);
   }
 
   private static void assertNullRefused(String json, Class<?> type, String reason) {
@@ -123,7 +123,7 @@ class JsonTest {
 
   @Test
   void saysWhereADocumentEndsTooEarly() {
-    assertThatThrownBy(() -> Json.read("{\"ids\": [1,\n2", DeleteDocument.class, "body"))
+    assertThatThrownBy(() -> Json.read("{\"ids\": [1,\n2", DeleteRequest.class, "body"))
         .hasMessage(
             "body, at ids[1]: malformed JSON, line 2, column 2: Unexpected end-of-input:"
                 + " expected close marker for Array");
@@ -135,7 +135,7 @@ class JsonTest {
         """
         {"name": "books", "vectors": {"v": {"dimensions": 3, "metric": "dot"}}}""";
 
-    assertThatThrownBy(() -> Json.read(json, CollectionDocument.class, "body"))
+    assertThatThrownBy(() -> Json.read(json, CollectionJson.class, "body"))
         .hasMessage(
             "body, at vectors.v: unknown key 'dimensions'; did you mean 'dimension'?"
                 + " The keys are [dimension, metric, hnsw, quantization, oversampling,"
@@ -154,7 +154,7 @@ class JsonTest {
     assertThat(NearestName.mistakes("kitten", "sitting")).isEqualTo(3);
   }
 
-  private static SearchDocument search(String json) {
-    return Json.readRequest(json.getBytes(UTF_8), SearchDocument.class, "body");
+  private static RestSearchRequest search(String json) {
+    return Json.readRequest(json.getBytes(UTF_8), RestSearchRequest.class, "body");
   }
 }

@@ -9,9 +9,9 @@ import io.vicinal.api.ReadLevel;
 import io.vicinal.api.ReadReport;
 import io.vicinal.api.SearchExplanation.Way;
 import io.vicinal.api.VectorField;
-import io.vicinal.protocol.collection.CollectionDocument.VectorDocument;
-import io.vicinal.protocol.search.ExplanationDocument.PlanDocument;
-import io.vicinal.protocol.search.ReportDocument;
+import io.vicinal.protocol.collection.CollectionJson.VectorFieldJson;
+import io.vicinal.protocol.search.ExplanationJson.PlanJson;
+import io.vicinal.protocol.search.ReadReportJson;
 import io.vicinal.protocol.transport.ProtocolVersion;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,25 +24,25 @@ class ResponseTest {
 
   @Test
   void takesDefaultsForTheSettingsOfALaterRelease() {
-    assertThat(read(FIELD, VectorDocument.class).toField("v"))
+    assertThat(read(FIELD, VectorFieldJson.class).toField("v"))
         .isEqualTo(VectorField.of("v", 2, Metric.DOT));
   }
 
   @Test
   void refusesTheSameInARequest() {
-    assertThatThrownBy(() -> Json.readRequest(bytes(FIELD), VectorDocument.class, "field"))
+    assertThatThrownBy(() -> Json.readRequest(bytes(FIELD), VectorFieldJson.class, "field"))
         .hasMessageContaining("'future'");
   }
 
   @Test
   void asksForAnUpgradeWhereItCannotDoWithoutAValue() {
-    assertThatThrownBy(() -> read(FIELD.replace("dot", "hamming"), VectorDocument.class))
+    assertThatThrownBy(() -> read(FIELD.replace("dot", "hamming"), VectorFieldJson.class))
         .hasMessageContainingAll("at metric: 'hamming'", "upgrade this client");
   }
 
   @Test
   void readsAnUnknownWayOfSearching() {
-    assertThat(read("{'way': 'list_scan', 'costs': []}", PlanDocument.class).way())
+    assertThat(read("{'way': 'list_scan', 'costs': []}", PlanJson.class).way())
         .isEqualTo(Way.OTHER);
   }
 
@@ -52,7 +52,7 @@ class ResponseTest {
         "{'consistency': 'session', 'missing': [1], 'shards': [{'shard': 0, 'outcome': 'hedged'},"
             + " {'shard': 1, 'outcome': 'shed'}]}";
 
-    ReadReport report = read(json, ReportDocument.class).toReport();
+    ReadReport report = read(json, ReadReportJson.class).toReport();
 
     assertThat(report.missing()).containsExactly(1);
     assertThat(report.level()).isEqualTo(ReadLevel.ANY);

@@ -16,7 +16,7 @@ import io.vicinal.api.SparseVector;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.protocol.records.RecordCodec;
-import io.vicinal.protocol.records.UpsertDocument;
+import io.vicinal.protocol.records.UpsertRequest;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Random;
@@ -59,7 +59,7 @@ class TreeReaderTest {
           'id': 9007199254740993}]}
         """;
 
-    VectorRecord record = request(json, UpsertDocument.class).decode(CODEC).get(0);
+    VectorRecord record = request(json, UpsertRequest.class).decode(CODEC).get(0);
 
     assertThat(record.attributes())
         .containsEntry("vector", "[0.10,16777217]")
@@ -67,7 +67,7 @@ class TreeReaderTest {
     assertThat(record.sparseVectors())
         .containsEntry("s", SparseVector.of(new int[] {16777217}, new float[] {0.5f}));
     assertThat(List.of(record))
-        .isEqualTo(Json.read(json.replace('\'', '"'), UpsertDocument.class, "body").decode(CODEC));
+        .isEqualTo(Json.read(json.replace('\'', '"'), UpsertRequest.class, "body").decode(CODEC));
   }
 
   @Test

@@ -18,7 +18,7 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.Role;
 import io.vicinal.protocol.ShardList;
-import io.vicinal.protocol.transaction.CommitDocument;
+import io.vicinal.protocol.transaction.CommitRequest;
 import io.vicinal.server.access.OperationTable.Guard;
 import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.metrics.Operation;
@@ -159,9 +159,9 @@ final class CollectionOperations {
 
   private static Object commitParts(Call<BatchCollection> call) {
     call.proxy().requireWritable();
-    CommitDocument commit = call.argument(0, CommitDocument.class);
+    CommitRequest commit = call.argument(0, CommitRequest.class);
     boolean deletesAll = commit.toMode() == CommitMode.REPLACE && commit.parts().isEmpty();
-    return deletesAll || commit.writer().startsWith(CommitDocument.DELETING_WRITER)
+    return deletesAll || commit.writer().startsWith(CommitRequest.DELETING_WRITER)
         ? auditedDelete(call)
         : call.proceed();
   }

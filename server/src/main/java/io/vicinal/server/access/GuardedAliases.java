@@ -1,7 +1,7 @@
 package io.vicinal.server.access;
 
 import io.vicinal.core.access.Role;
-import io.vicinal.protocol.collection.AliasDocument;
+import io.vicinal.protocol.collection.AliasJson;
 import io.vicinal.server.flight.collection.AliasTable;
 import java.util.Optional;
 
@@ -11,15 +11,15 @@ import java.util.Optional;
  */
 public record GuardedAliases(AliasTable inner, Caller caller) implements AliasTable {
   @Override
-  public AliasDocument.Listing list() {
-    return new AliasDocument.Listing(
+  public AliasJson.Listing list() {
+    return new AliasJson.Listing(
         inner.list().aliases().stream()
             .filter(each -> caller.may(Role.READ, each.collection()))
             .toList());
   }
 
   @Override
-  public Optional<String> set(AliasDocument alias) {
+  public Optional<String> set(AliasJson alias) {
     caller.requireEverything();
     return inner.set(alias);
   }

@@ -4,7 +4,7 @@ import io.vicinal.cluster.metadata.Aliases;
 import io.vicinal.cluster.metadata.ApiKeys;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.Role;
-import io.vicinal.protocol.collection.AliasDocument;
+import io.vicinal.protocol.collection.AliasJson;
 import io.vicinal.server.flight.collection.AliasTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,15 +27,15 @@ public record NodeAliases(Aliases aliases, Supplier<ApiKeys> keys) implements Al
   private static final int MOST_NAMED = 5;
 
   @Override
-  public AliasDocument.Listing list() {
-    return new AliasDocument.Listing(
+  public AliasJson.Listing list() {
+    return new AliasJson.Listing(
         aliases.list().entrySet().stream()
-            .map(each -> new AliasDocument(each.getKey(), each.getValue()))
+            .map(each -> new AliasJson(each.getKey(), each.getValue()))
             .toList());
   }
 
   @Override
-  public Optional<String> set(AliasDocument alias) {
+  public Optional<String> set(AliasJson alias) {
     Map<String, String> before = Map.copyOf(aliases.list());
     aliases.set(alias.alias(), alias.collection());
     return warn(keys.get().list(), Map.of(alias.alias(), alias.collection()), before);

@@ -10,7 +10,7 @@ import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.job.Job;
 import io.vicinal.protocol.backfill.BackfillResult;
-import io.vicinal.protocol.cluster.JobDocument;
+import io.vicinal.protocol.cluster.JobResponse;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -45,7 +45,7 @@ record BackfillClaim(ShardedDatabase database, String collection, BackfillProper
   }
 
   /** The job that a runner names. Empty if it names none, or if the job's node is lost. */
-  Optional<JobDocument> job(String runner) {
+  Optional<JobResponse> job(String runner) {
     if (!isJob(runner)) {
       return Optional.empty();
     }

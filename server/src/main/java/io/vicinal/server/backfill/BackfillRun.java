@@ -17,7 +17,7 @@ import io.vicinal.cluster.job.Job;
 import io.vicinal.protocol.backfill.BackfillResult;
 import io.vicinal.server.text.DocumentModel;
 import io.vicinal.server.text.EmbeddingCalls;
-import io.vicinal.server.text.Patience;
+import io.vicinal.server.text.WaitPolicy;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Fills one field for the job that has claimed it, and waits out all outages. For one thread. */
-final class BackfillRun implements VectorFiller.Calls, Patience {
+final class BackfillRun implements VectorFiller.Calls, WaitPolicy {
   private static final Logger logger = LoggerFactory.getLogger(BackfillRun.class);
 
   /** Fewer records are quickly indexed again, and quickly scanned. */
@@ -159,7 +159,7 @@ final class BackfillRun implements VectorFiller.Calls, Patience {
   }
 
   @Override
-  public boolean bears(VicinalException outage, Duration waited, int vectors) {
+  public boolean shouldRetry(VicinalException outage, Duration waited, int vectors) {
     report("; waiting for the model: " + outage.getMessage());
     return true;
   }

@@ -10,7 +10,7 @@ import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.job.JobKind;
 import io.vicinal.cluster.node.DatabaseThreads;
-import io.vicinal.protocol.cluster.JobDocument;
+import io.vicinal.protocol.cluster.JobResponse;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -142,10 +142,10 @@ public final class BackfillWatch implements AutoCloseable {
   }
 
   private void resumeIfLost(BackfillClaim claim, String runner, FieldState state) {
-    Optional<JobDocument> job = claim.job(runner);
-    if (job.filter(each -> each.state().equals(JobDocument.CANCELLED)).isPresent()) {
+    Optional<JobResponse> job = claim.job(runner);
+    if (job.filter(each -> each.state().equals(JobResponse.CANCELLED)).isPresent()) {
       claim.suspend(runner, "it was cancelled");
-    } else if (job.map(JobDocument::hasEnded).orElse(true)
+    } else if (job.map(JobResponse::hasEnded).orElse(true)
         && System.nanoTime() - state.nextResume >= 0
         && hasRoom(EmbeddingSource.isComplete(claim.schema(), claim.properties().field()))
         && claim.latestRunner().equals(Optional.of(runner))) {

@@ -19,7 +19,7 @@ import io.vicinal.cluster.peer.FeatureGate;
 import io.vicinal.protocol.backfill.BackfillEstimate;
 import io.vicinal.protocol.backfill.BackfillRequest;
 import io.vicinal.protocol.backfill.BackfillResult;
-import io.vicinal.protocol.cluster.JobDocument;
+import io.vicinal.protocol.cluster.JobResponse;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.server.text.DocumentModel;
 import io.vicinal.server.text.DocumentModels;
@@ -83,7 +83,7 @@ public final class Backfills {
    * Starts a job whose result is a {@link BackfillResult}, or returns the one that is running on
    * any node. A new job sends refused texts again.
    */
-  public JobDocument start(String name, BackfillRequest request) {
+  public JobResponse start(String name, BackfillRequest request) {
     ShardedCollection collection = open(name);
     FieldKey key = key(collection, request.field());
     DocumentModel unused = models.of(database, collection, request.field());
@@ -95,7 +95,7 @@ public final class Backfills {
               new SchemaChange.SetProperty(ColumnProperties.backfillRate(request.field()), rate)));
     }
     BackfillClaim claim = new BackfillClaim(database, name, request.field());
-    Optional<JobDocument> holder =
+    Optional<JobResponse> holder =
         claim.latestRunner().flatMap(claim::job).filter(job -> !job.hasEnded());
     if (holder.filter(job -> isBackfillOf(name, job)).isPresent()) {
       return holder.get();
@@ -116,7 +116,7 @@ public final class Backfills {
                 job -> run(claim.collection(), key.source().field(), job)));
   }
 
-  private static boolean isBackfillOf(String collection, JobDocument job) {
+  private static boolean isBackfillOf(String collection, JobResponse job) {
     return job.kind().equals(JobKind.BACKFILL.text())
         && job.subject().equals(collection)
         && !isCancelled(job);
@@ -127,8 +127,8 @@ public final class Backfills {
    *
    * @throws VicinalException why the job did not succeed
    */
-  public BackfillResult await(JobDocument started) {
-    JobDocument job = started;
+  public BackfillResult await(JobResponse started) {
+    JobResponse job = started;
     while (!job.hasEnded()) {
       Pace.pause(POLL, RequestMeter.current()::requireWanted);
       job = database.admin().jobs().find(job.id());
@@ -166,29 +166,29 @@ public final class Backfills {
     }
     return runner
         .flatMap(claim::job)
-        .filter(job -> job.state().equals(JobDocument.SUCCEEDED))
+        .filter(job -> job.state().equals(JobResponse.SUCCEEDED))
         .isPresent();
   }
 
   /** Leaves out a queued job, which may be waiting for this thread. */
-  private static Optional<JobDocument> otherRunningJob(
+  private static Optional<JobResponse> otherRunningJob(
       BackfillClaim claim, Optional<String> runner, Job job) {
     return runner
         .flatMap(claim::job)
         .filter(
             each ->
                 !each.hasEnded()
-                    && !each.state().equals(JobDocument.QUEUED)
+                    && !each.state().equals(JobResponse.QUEUED)
                     && !each.id().equals(job.id()));
   }
 
-  private static boolean isCancelled(JobDocument job) {
-    return job.state().equals(JobDocument.CANCELLING) || job.state().equals(JobDocument.CANCELLED);
+  private static boolean isCancelled(JobResponse job) {
+    return job.state().equals(JobResponse.CANCELLING) || job.state().equals(JobResponse.CANCELLED);
   }
 
   private static boolean tryToClaim(BackfillClaim claim, Optional<String> runner, Job job) {
     EmbeddingSource unused = claim.properties().source(claim.schema());
-    Optional<JobDocument> other = otherRunningJob(claim, runner, job);
+    Optional<JobResponse> other = otherRunningJob(claim, runner, job);
     other.ifPresent(
         each ->
             job.progress().begin("waiting for job " + each.id() + ": " + each.progress().step()));

@@ -1,6 +1,6 @@
 package io.vicinal.server.backfill;
 
-import io.vicinal.protocol.cluster.JobDocument;
+import io.vicinal.protocol.cluster.JobResponse;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -16,7 +16,7 @@ final class ResumeBackoff {
    * @param job empty if its node is lost
    * @return the least time from the next job to the one after it; empty if none is to follow
    */
-  Optional<Duration> after(Optional<JobDocument> job) {
+  Optional<Duration> after(Optional<JobResponse> job) {
     boolean isFruitless = job.filter(each -> each.progress().doneBytes() == 0).isPresent();
     failures = isFruitless ? failures + 1 : 0;
     return failures < MOST_FAILURES

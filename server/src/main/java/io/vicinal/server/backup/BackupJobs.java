@@ -17,9 +17,9 @@ import io.vicinal.core.backup.BackupOwners;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.backup.ClusterBackup;
 import io.vicinal.protocol.backup.BackupReference;
-import io.vicinal.protocol.backup.ClusterBackupDocument;
+import io.vicinal.protocol.backup.ClusterBackupResponse;
 import io.vicinal.protocol.backup.RestoreTarget;
-import io.vicinal.protocol.cluster.JobDocument;
+import io.vicinal.protocol.cluster.JobResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -145,7 +145,7 @@ public record BackupJobs(ConfiguredStore store, ShardedDatabase database) {
   }
 
   private void requireNoOther(Job own, String name) {
-    JobDocument.Listing all = database.admin().jobs().list();
+    JobResponse.Listing all = database.admin().jobs().list();
     if (!all.unavailable().isEmpty()) {
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,
@@ -155,7 +155,7 @@ public record BackupJobs(ConfiguredStore store, ShardedDatabase database) {
               + name
               + "'; choose another name, which resumes it as well");
     }
-    for (JobDocument other : all.jobs()) {
+    for (JobResponse other : all.jobs()) {
       if (isChanging(other, name) && !other.id().equals(own.id())) {
         throw new VicinalException(
             ErrorCode.SNAPSHOT_EXISTS,
@@ -176,7 +176,7 @@ public record BackupJobs(ConfiguredStore store, ShardedDatabase database) {
     if (unfinished.isEmpty()) {
       return unfinished;
     }
-    JobDocument.Listing all = database.admin().jobs().list();
+    JobResponse.Listing all = database.admin().jobs().list();
     return all.unavailable().isEmpty()
         ? unfinished.stream()
             .filter(name -> all.jobs().stream().noneMatch(job -> isChanging(job, name)))
@@ -185,7 +185,7 @@ public record BackupJobs(ConfiguredStore store, ShardedDatabase database) {
   }
 
   /** A cluster backup is also unfinished while it is deleted. */
-  private static boolean isChanging(JobDocument job, String name) {
+  private static boolean isChanging(JobResponse job, String name) {
     return !job.hasEnded()
         && Set.of(JobKind.BACKUP.text(), JobKind.DELETE.text()).contains(job.kind())
         && job.subject().equals(name);
@@ -198,7 +198,7 @@ public record BackupJobs(ConfiguredStore store, ShardedDatabase database) {
         name,
         (job, backups) -> {
           backups.clusters().verify(name);
-          return new ClusterBackupDocument.Reference(name);
+          return new ClusterBackupResponse.Reference(name);
         });
   }
 
@@ -210,7 +210,7 @@ public record BackupJobs(ConfiguredStore store, ShardedDatabase database) {
         (job, backups) -> {
           backups.clusters().delete(name);
           afterChange(backups, List.of());
-          return new ClusterBackupDocument.Reference(name);
+          return new ClusterBackupResponse.Reference(name);
         });
   }
 

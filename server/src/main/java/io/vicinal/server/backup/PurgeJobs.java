@@ -10,9 +10,9 @@ import io.vicinal.cluster.job.JobKind;
 import io.vicinal.cluster.job.Purges;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.backup.ShelvedBackup;
-import io.vicinal.protocol.collection.DroppedDocument;
-import io.vicinal.protocol.collection.PurgeDocument;
-import io.vicinal.protocol.collection.PurgeDocument.StoredBackup;
+import io.vicinal.protocol.collection.DroppedCollectionJson;
+import io.vicinal.protocol.collection.PurgeResponse;
+import io.vicinal.protocol.collection.PurgeResponse.StoredBackup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 public record PurgeJobs(ClusterAdmin admin, List<ConfiguredStore> stores) {
 
-  /** Starts a job whose result is a {@link PurgeDocument}. */
+  /** Starts a job whose result is a {@link PurgeResponse}. */
   public Job start(String collection) {
     admin.purges().requireShards(collection);
     return admin
@@ -35,7 +35,7 @@ public record PurgeJobs(ClusterAdmin admin, List<ConfiguredStore> stores) {
         .submit(JobKind.PURGE, collection, "", job -> purge(collection, job));
   }
 
-  private PurgeDocument purge(String collection, Job job) {
+  private PurgeResponse purge(String collection, Job job) {
     List<String> columns = firstColumns(admin.purges().schemas(collection));
     Purges.Remains remains = admin.purges().purge(collection, job.progress());
     Set<String> present = admin.purges().collectionNames();
@@ -67,14 +67,14 @@ public record PurgeJobs(ClusterAdmin admin, List<ConfiguredStore> stores) {
         }
       }
     }
-    return new PurgeDocument(
+    return new PurgeResponse(
         collection,
         remains.snapshots(),
         own,
         orphaned,
         similar,
         unfinished,
-        dropped.stream().map(DroppedDocument::of).toList(),
+        dropped.stream().map(DroppedCollectionJson::of).toList(),
         present.stream()
             .filter(
                 name ->

@@ -21,50 +21,50 @@ import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.cluster.admission.Remedy;
 import io.vicinal.protocol.Actions;
 import io.vicinal.protocol.CollectionCall;
-import io.vicinal.protocol.CountDocument;
-import io.vicinal.protocol.EmbedDocument;
-import io.vicinal.protocol.FacetsDocument;
+import io.vicinal.protocol.CountRequest;
+import io.vicinal.protocol.EmbedRequest;
+import io.vicinal.protocol.FacetCountsRequest;
 import io.vicinal.protocol.backfill.BackfillRequest;
-import io.vicinal.protocol.backfill.FillDocument;
-import io.vicinal.protocol.collection.AliasDocument;
-import io.vicinal.protocol.collection.AlterationDocument;
-import io.vicinal.protocol.collection.AttachDocument;
+import io.vicinal.protocol.backfill.FillRequest;
+import io.vicinal.protocol.collection.AliasJson;
+import io.vicinal.protocol.collection.AlterationRequest;
+import io.vicinal.protocol.collection.AttachRequest;
 import io.vicinal.protocol.collection.AttributeAddition;
 import io.vicinal.protocol.collection.CollectionDefinition;
 import io.vicinal.protocol.collection.CollectionDescription;
-import io.vicinal.protocol.collection.CollectionDocument;
+import io.vicinal.protocol.collection.CollectionJson;
 import io.vicinal.protocol.collection.CollectionList;
 import io.vicinal.protocol.collection.CollectionPublication;
 import io.vicinal.protocol.collection.CollectionReference;
 import io.vicinal.protocol.collection.CollectionStaging;
 import io.vicinal.protocol.collection.CollectionUuid;
-import io.vicinal.protocol.collection.CompactionDocument;
-import io.vicinal.protocol.collection.DroppedDocument;
-import io.vicinal.protocol.collection.EmbeddingCheckpointDocument;
-import io.vicinal.protocol.collection.FederationDocument;
+import io.vicinal.protocol.collection.CompactionResponse;
+import io.vicinal.protocol.collection.DroppedCollectionJson;
+import io.vicinal.protocol.collection.EmbeddingCheckpointRequest;
+import io.vicinal.protocol.collection.FederationRequest;
 import io.vicinal.protocol.collection.ModelChangeReport;
 import io.vicinal.protocol.collection.ModelChangeRequest;
 import io.vicinal.protocol.collection.NewAttributes;
 import io.vicinal.protocol.collection.NewName;
-import io.vicinal.protocol.collection.PurgeDocument;
+import io.vicinal.protocol.collection.PurgeResponse;
 import io.vicinal.protocol.collection.SchemaUpdate;
 import io.vicinal.protocol.collection.VersionLease;
 import io.vicinal.protocol.json.Json;
-import io.vicinal.protocol.records.DeleteDocument;
-import io.vicinal.protocol.records.PatchDocument;
+import io.vicinal.protocol.records.DeleteRequest;
+import io.vicinal.protocol.records.PatchRequest;
 import io.vicinal.protocol.records.PutAcknowledgement;
 import io.vicinal.protocol.records.SourceTexts;
-import io.vicinal.protocol.snapshot.ChangeRangeDocument;
-import io.vicinal.protocol.snapshot.RestoreDocument;
+import io.vicinal.protocol.snapshot.ChangeCountRequest;
+import io.vicinal.protocol.snapshot.RestoreRequest;
 import io.vicinal.protocol.snapshot.SnapshotCreation;
-import io.vicinal.protocol.snapshot.SnapshotDocument;
 import io.vicinal.protocol.snapshot.SnapshotList;
 import io.vicinal.protocol.snapshot.SnapshotReference;
-import io.vicinal.protocol.transaction.CommitDocument;
-import io.vicinal.protocol.transaction.LastCommitDocument;
+import io.vicinal.protocol.snapshot.SnapshotResponse;
+import io.vicinal.protocol.transaction.CommitRequest;
+import io.vicinal.protocol.transaction.LastCommitResponse;
 import io.vicinal.protocol.transaction.OwnerReference;
 import io.vicinal.protocol.transaction.PartsReference;
-import io.vicinal.protocol.transaction.TransactionDocument;
+import io.vicinal.protocol.transaction.TransactionReference;
 import io.vicinal.protocol.transaction.UploadRequest;
 import io.vicinal.protocol.transaction.UploadTicket;
 import io.vicinal.protocol.transaction.WriterEpoch;
@@ -181,14 +181,14 @@ final class FlightActions {
   /** The result of an action other than a search. */
   byte[] run(String type, byte[] body) {
     return switch (type) {
-      case Actions.EMBED -> call(body, Remedy.ANY, EmbedDocument.class, EmbedDocument::applyTo);
+      case Actions.EMBED -> call(body, Remedy.ANY, EmbedRequest.class, EmbedRequest::applyTo);
       case Actions.EMBED_SOURCE -> Json.write(embedSource(body));
-      case Actions.COUNT -> call(body, Remedy.COUNT, CountDocument.class, CountDocument::applyTo);
+      case Actions.COUNT -> call(body, Remedy.COUNT, CountRequest.class, CountRequest::applyTo);
       case Actions.FACETS ->
-          call(body, Remedy.FACETS, FacetsDocument.class, FacetsDocument::applyTo);
-      case Actions.FILL_VECTORS -> fillVectors(CollectionCall.parse(body, FillDocument.class));
+          call(body, Remedy.FACETS, FacetCountsRequest.class, FacetCountsRequest::applyTo);
+      case Actions.FILL_VECTORS -> fillVectors(CollectionCall.parse(body, FillRequest.class));
       case Actions.DELETE_WHERE ->
-          call(body, Remedy.WRITE, DeleteDocument.class, DeleteDocument::applyTo);
+          call(body, Remedy.WRITE, DeleteRequest.class, DeleteRequest::applyTo);
       case Actions.PATCH_WHERE -> Json.write(patch(body));
       default ->
           batches
@@ -222,7 +222,7 @@ final class FlightActions {
 
   private JsonNode patch(byte[] body) {
     CallMemory.current().account().advise(Remedy.WRITE);
-    CollectionCall<PatchDocument> call = CollectionCall.parse(body, PatchDocument.class);
+    CollectionCall<PatchRequest> call = CollectionCall.parse(body, PatchRequest.class);
     BatchCollection opened = batches.collection(call.collection());
     VectorCollection known = call.collectionIn(name -> opened.collection());
     Filter filter = call.document().toFilter();
@@ -262,7 +262,7 @@ final class FlightActions {
   }
 
   private CollectionDescription create(byte[] body) {
-    CollectionDocument wanted = Json.readRequest(body, CollectionDocument.class, "collection");
+    CollectionJson wanted = Json.readRequest(body, CollectionJson.class, "collection");
     return describe(database.createCollection(wanted.toSpec(requireSharedStore)));
   }
 
@@ -270,12 +270,11 @@ final class FlightActions {
     return switch (type) {
       case Actions.CREATE_COLLECTION -> create(body);
       case Actions.CREATE_FEDERATION ->
-          shown(Json.readRequest(body, FederationDocument.class, "federation").createIn(database));
-      case Actions.ATTACH_COLLECTION ->
-          attach(Json.readRequest(body, AttachDocument.class, "body"));
+          shown(Json.readRequest(body, FederationRequest.class, "federation").createIn(database));
+      case Actions.ATTACH_COLLECTION -> attach(Json.readRequest(body, AttachRequest.class, "body"));
       case Actions.DROP_COLLECTION -> drop(reference(body));
       case Actions.DROP_PERMANENTLY -> dropPermanently(reference(body));
-      case Actions.LIST_DROPPED -> DroppedDocument.Listing.of(database.droppedCollections());
+      case Actions.LIST_DROPPED -> DroppedCollectionJson.Listing.of(database.droppedCollections());
       case Actions.UNDROP_COLLECTION -> undrop(body);
       case Actions.DELETE_DROPPED -> deleteDropped(body);
       case Actions.ADD_ATTRIBUTES -> add(Json.readRequest(body, AttributeAddition.class, "body"));
@@ -286,7 +285,7 @@ final class FlightActions {
           changeModel(CollectionCall.parse(body, ModelChangeRequest.class));
       case Actions.RENAME_COLLECTION -> rename(CollectionCall.parse(body, NewName.class));
       case Actions.LIST_ALIASES -> batches.aliases().list();
-      case Actions.SET_ALIAS -> setAlias(Json.readRequest(body, AliasDocument.class, "body"));
+      case Actions.SET_ALIAS -> setAlias(Json.readRequest(body, AliasJson.class, "body"));
       case Actions.DROP_ALIAS -> dropAlias(body);
       case Actions.REVERT_ALTERATION -> revert(alteration(body));
       case Actions.STAGE_COLLECTION -> stage(body);
@@ -306,13 +305,13 @@ final class FlightActions {
       case Actions.LAST_COMMIT -> lastCommit(Json.readRequest(body, WriterReference.class, "body"));
       case Actions.RESOLVE_ADDRESS ->
           resolve(Json.readRequest(body, CollectionReference.class, "body"));
-      case Actions.COMMIT_PARTS -> commit(Json.readRequest(body, CommitDocument.class, "body"));
+      case Actions.COMMIT_PARTS -> commit(Json.readRequest(body, CommitRequest.class, "body"));
       case Actions.BEGIN_UPLOAD -> beginUpload(Json.readRequest(body, UploadRequest.class, "body"));
       case Actions.STAGE_UPLOAD -> stageUpload(Json.readRequest(body, UploadRequest.class, "body"));
       case Actions.LIST_PARTS -> parts(Json.readRequest(body, OwnerReference.class, "body"));
       case Actions.DISCARD_PARTS -> discard(Json.readRequest(body, PartsReference.class, "body"));
       case Actions.FLUSH -> flush(reference(body));
-      case Actions.COMPACT -> new CompactionDocument(batches(body).compact());
+      case Actions.COMPACT -> new CompactionResponse(batches(body).compact());
       case Actions.PURGE -> purge(reference(body).collection());
       case Actions.LEASE_VERSION -> lease(body);
       case Actions.BACKFILL -> backfill(CollectionCall.parse(body, BackfillRequest.class));
@@ -323,9 +322,8 @@ final class FlightActions {
       case Actions.VERIFY_SNAPSHOT -> onSnapshot(body, VectorCollection::verifySnapshot);
       case Actions.DELETE_SNAPSHOT -> onSnapshot(body, VectorCollection::deleteSnapshot);
       case Actions.RESTORE_COLLECTION ->
-          restore(Json.readRequest(body, RestoreDocument.class, "body"));
-      case Actions.COUNT_CHANGES ->
-          count(Json.readRequest(body, ChangeRangeDocument.class, "body"));
+          restore(Json.readRequest(body, RestoreRequest.class, "body"));
+      case Actions.COUNT_CHANGES -> count(Json.readRequest(body, ChangeCountRequest.class, "body"));
       default ->
           throw new VicinalException(
               ErrorCode.INVALID_ARGUMENT,
@@ -336,18 +334,18 @@ final class FlightActions {
     };
   }
 
-  private JsonNode setAlias(AliasDocument alias) {
+  private JsonNode setAlias(AliasJson alias) {
     ObjectNode result = (ObjectNode) Json.writeTree(alias);
     batches.aliases().set(alias).ifPresent(warning -> result.put(WarningHeader.KEY, warning));
     return result;
   }
 
-  private AliasDocument.Listing dropAlias(byte[] body) {
-    batches.aliases().drop(Json.readRequest(body, AliasDocument.Name.class, "body").alias());
+  private AliasJson.Listing dropAlias(byte[] body) {
+    batches.aliases().drop(Json.readRequest(body, AliasJson.Name.class, "body").alias());
     return batches.aliases().list();
   }
 
-  private CollectionDescription attach(AttachDocument wanted) {
+  private CollectionDescription attach(AttachRequest wanted) {
     return CollectionDescription.of(wanted.attachIn(database));
   }
 
@@ -367,14 +365,14 @@ final class FlightActions {
   }
 
   private CollectionDescription undrop(byte[] body) {
-    CollectionCall<DroppedDocument.Undrop> call =
-        CollectionCall.parse(body, DroppedDocument.Undrop.class);
+    CollectionCall<DroppedCollectionJson.Undrop> call =
+        CollectionCall.parse(body, DroppedCollectionJson.Undrop.class);
     return describe(call.document().applyTo(database, call.collection()));
   }
 
-  private DroppedDocument.Reference deleteDropped(byte[] body) {
-    DroppedDocument.Reference wanted =
-        Json.readRequest(body, DroppedDocument.Reference.class, "body");
+  private DroppedCollectionJson.Reference deleteDropped(byte[] body) {
+    DroppedCollectionJson.Reference wanted =
+        Json.readRequest(body, DroppedCollectionJson.Reference.class, "body");
     database.deleteDroppedCollection(wanted.collection(), wanted.id());
     return wanted;
   }
@@ -453,20 +451,19 @@ final class FlightActions {
     return SnapshotList.of(database.collection(asked.collection()).snapshots(), version);
   }
 
-  private CollectionDescription revert(AlterationDocument made) {
+  private CollectionDescription revert(AlterationRequest made) {
     return describe(made.revertIn(database));
   }
 
   /** A caller that is shown no index or precision does not change them by leaving them out. */
-  private AlterationDocument alteration(byte[] body) {
-    AlterationDocument sent =
-        AlterationDocument.read(Json.readRequest(body, JsonNode.class, "body"));
+  private AlterationRequest alteration(byte[] body) {
+    AlterationRequest sent = AlterationRequest.read(Json.readRequest(body, JsonNode.class, "body"));
     if (tellsSchemaIds) {
       return sent;
     }
     CollectionSchema present = database.collection(sent.to().name()).schema();
-    CollectionDocument from = sent.from();
-    return new AlterationDocument(
+    CollectionJson from = sent.from();
+    return new AlterationRequest(
         from == null ? null : from.withNewSettingsOf(present),
         sent.to().withNewSettingsOf(present));
   }
@@ -478,8 +475,8 @@ final class FlightActions {
   }
 
   private CollectionReference openCheckpoint(byte[] body) {
-    EmbeddingCheckpointDocument wanted =
-        Json.readRequest(body, EmbeddingCheckpointDocument.class, "body");
+    EmbeddingCheckpointRequest wanted =
+        Json.readRequest(body, EmbeddingCheckpointRequest.class, "body");
     return new CollectionReference(
         batches
             .embeddingCheckpoint(wanted.collection())
@@ -496,19 +493,19 @@ final class FlightActions {
         database.publishCollection(wanted.staged(), wanted.collection(), wanted.existing()));
   }
 
-  private CollectionDescription restore(RestoreDocument wanted) {
+  private CollectionDescription restore(RestoreRequest wanted) {
     return describe(
         database.restoreCollection(wanted.snapshot(), wanted.collection(), wanted.options()));
   }
 
-  private TransactionDocument lastCommitted(WriterReference asked) {
+  private TransactionReference lastCommitted(WriterReference asked) {
     long number = database.collection(asked.collection()).lastCommitted(asked.writer());
-    return new TransactionDocument(asked.writer(), number);
+    return new TransactionReference(asked.writer(), number);
   }
 
-  private LastCommitDocument lastCommit(WriterReference asked) {
+  private LastCommitResponse lastCommit(WriterReference asked) {
     BatchCollection found = batches.collection(asked.collection());
-    LastCommitDocument last = LastCommitDocument.of(found.collection(), asked.writer());
+    LastCommitResponse last = LastCommitResponse.of(found.collection(), asked.writer());
     return version.isAtLeast(ProtocolVersion.EXTENSIBLE) && found.raisesPropertyLimit()
         ? last.raisingPropertyLimit()
         : last;
@@ -530,7 +527,7 @@ final class FlightActions {
     return new WriterEpoch(uuid.orElse(null), epoch.isPresent() ? epoch.getAsLong() : null);
   }
 
-  private PutAcknowledgement commit(CommitDocument commit) {
+  private PutAcknowledgement commit(CommitRequest commit) {
     return PutAcknowledgement.of(0, batches.collection(commit.collection()).commitParts(commit));
   }
 
@@ -554,8 +551,8 @@ final class FlightActions {
     return wanted;
   }
 
-  private SnapshotDocument createSnapshot(SnapshotCreation wanted) {
-    return SnapshotDocument.of(
+  private SnapshotResponse createSnapshot(SnapshotCreation wanted) {
+    return SnapshotResponse.of(
         database
             .collection(wanted.collection())
             .createSnapshot(wanted.snapshot().name(), wanted.snapshot().duration()),
@@ -566,12 +563,12 @@ final class FlightActions {
     return batches.collection(call.collection()).backfill(call.document());
   }
 
-  private byte[] fillVectors(CollectionCall<FillDocument> call) {
+  private byte[] fillVectors(CollectionCall<FillRequest> call) {
     return Json.write(batches.collection(call.collection()).fillVectors(call.document()));
   }
 
-  private PurgeDocument purge(String name) {
-    return PurgeDocument.target(database, name, () -> batches.collection(name)).purge();
+  private PurgeResponse purge(String name) {
+    return PurgeResponse.target(database, name, () -> batches.collection(name)).purge();
   }
 
   private CollectionReference awaitLatest(CollectionReference reference) {
@@ -594,7 +591,7 @@ final class FlightActions {
     return batches.collection(reference(body).collection());
   }
 
-  private ChangeCounts count(ChangeRangeDocument asked) {
+  private ChangeCounts count(ChangeCountRequest asked) {
     return ChangeCounting.count(batches.collection(asked.collection()), asked.toRange(), allocator);
   }
 

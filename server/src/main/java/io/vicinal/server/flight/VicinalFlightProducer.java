@@ -21,19 +21,19 @@ import io.vicinal.cluster.admission.Remedy;
 import io.vicinal.cluster.admission.RequestAccount;
 import io.vicinal.cluster.write.CurrentAttempt;
 import io.vicinal.protocol.Actions;
+import io.vicinal.protocol.DoGetRequest;
+import io.vicinal.protocol.DoGetRequest.RecordsRequest;
 import io.vicinal.protocol.FlightCommand;
-import io.vicinal.protocol.FlightCommand.NearestDocument;
-import io.vicinal.protocol.PageDocument;
-import io.vicinal.protocol.ScanDocument;
-import io.vicinal.protocol.TicketDocument;
-import io.vicinal.protocol.TicketDocument.RecordsDocument;
+import io.vicinal.protocol.FlightCommand.NearestRequest;
+import io.vicinal.protocol.FlightPageRequest;
+import io.vicinal.protocol.FlightScanRequest;
 import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.records.IdCodec;
-import io.vicinal.protocol.search.FusedBatches;
-import io.vicinal.protocol.search.FusedCall;
-import io.vicinal.protocol.search.ReadDocument;
-import io.vicinal.protocol.snapshot.ChangeScanDocument;
+import io.vicinal.protocol.search.HybridBatches;
+import io.vicinal.protocol.search.HybridCall;
+import io.vicinal.protocol.search.ReadOptionsJson;
+import io.vicinal.protocol.snapshot.ChangeScanRequest;
 import io.vicinal.protocol.transport.ProtocolVersion;
 import io.vicinal.server.flight.call.BatchPacing;
 import io.vicinal.server.flight.call.CallMemory;
@@ -47,7 +47,7 @@ import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
 import io.vicinal.server.flight.collection.FlightAccess;
 import io.vicinal.server.flight.scan.BatchSource;
-import io.vicinal.server.flight.scan.FusedSource;
+import io.vicinal.server.flight.scan.HybridSource;
 import io.vicinal.server.flight.scan.MeteredSource;
 import io.vicinal.server.flight.scan.PermittedSource;
 import io.vicinal.server.flight.scan.RecordSource;
@@ -169,7 +169,7 @@ final class VicinalFlightProducer implements FlightProducer {
   public void getStream(CallContext context, Ticket ticket, ServerStreamListener listener) {
     RunningCalls.Call call = begin(context, FlightMethod.DO_GET);
     try {
-      Runnable work = () -> send(context, TicketDocument.parse(ticket.getBytes()), listener, call);
+      Runnable work = () -> send(context, DoGetRequest.parse(ticket.getBytes()), listener, call);
       call.trace().run(() -> meter().run(work));
     } catch (RuntimeException | Error e) {
       throw failed(call, e);
@@ -178,7 +178,7 @@ final class VicinalFlightProducer implements FlightProducer {
 
   private void send(
       CallContext context,
-      TicketDocument wanted,
+      DoGetRequest wanted,
       ServerStreamListener listener,
       RunningCalls.Call call) {
     RequestAccount account = CallMemory.current().account();
@@ -229,7 +229,7 @@ final class VicinalFlightProducer implements FlightProducer {
         () -> {
           BatchDatabase batches = batches(context);
           try (ClientBatches queries = clientBatches(reader, context, call, batches.permit())) {
-            NearestDocument nearest = FlightCommand.parse(command(queries.descriptor())).nearest();
+            NearestRequest nearest = FlightCommand.parse(command(queries.descriptor())).nearest();
             if (nearest == null) {
               throw Invalid.argument("DoExchange with a scan; expected the key 'nearest'");
             }
@@ -292,7 +292,7 @@ final class VicinalFlightProducer implements FlightProducer {
   }
 
   private static TableView view(
-      CallContext context, BatchCollection collection, TicketDocument ticket) {
+      CallContext context, BatchCollection collection, DoGetRequest ticket) {
     CollectionSchema schema = collection.collection().schema();
     if (ticket.scan() != null) {
       return view(context, ticket.scan(), schema);
@@ -301,13 +301,14 @@ final class VicinalFlightProducer implements FlightProducer {
     return ticket.changes() == null ? view : view.ofChanges();
   }
 
-  private static TableView view(CallContext context, ScanDocument scan, CollectionSchema schema) {
+  private static TableView view(
+      CallContext context, FlightScanRequest scan, CollectionSchema schema) {
     return scan.aggregates() == null && scan.digests() == null
         ? CallOrigin.view(context, schema)
         : TableView.STORAGE;
   }
 
-  private Supplier<BatchSource> open(BatchCollection batches, TicketDocument ticket) {
+  private Supplier<BatchSource> open(BatchCollection batches, DoGetRequest ticket) {
     if (ticket.scan() != null) {
       return open(batches, ticket.scan());
     }
@@ -323,16 +324,16 @@ final class VicinalFlightProducer implements FlightProducer {
     return open(batches, Objects.requireNonNull(ticket.page()));
   }
 
-  private Supplier<BatchSource> open(BatchCollection batches, PageDocument page) {
+  private Supplier<BatchSource> open(BatchCollection batches, FlightPageRequest page) {
     VectorCollection collection = reading(batches.collection(), page.read());
     return () -> RecordSource.ofPage(collection, page.toRequest(), limits.allocator());
   }
 
-  private Supplier<BatchSource> open(BatchCollection batches, ChangeScanDocument changes) {
+  private Supplier<BatchSource> open(BatchCollection batches, ChangeScanRequest changes) {
     return () -> batches.scanChanges(changes.toRange(), changes.toSelection(), limits.allocator());
   }
 
-  private Supplier<BatchSource> open(BatchCollection batches, ScanDocument scan) {
+  private Supplier<BatchSource> open(BatchCollection batches, FlightScanRequest scan) {
     BatchCollection collection = scanned(batches, scan);
     checkShard(scan, collection);
     Reduction reduction = Reduction.of(scan, collection.collection().schema()).orElse(null);
@@ -344,7 +345,8 @@ final class VicinalFlightProducer implements FlightProducer {
   }
 
   /** What a request finds in the shards of a scan, or the digests of that. */
-  private BatchSource records(BatchCollection collection, ScanDocument scan, ScanRequest request) {
+  private BatchSource records(
+      BatchCollection collection, FlightScanRequest scan, ScanRequest request) {
     Integer shard = scan.shard();
 
     int one = shard == null ? 0 : shard;
@@ -358,7 +360,7 @@ final class VicinalFlightProducer implements FlightProducer {
         : collection.scan(one, request, limits.allocator());
   }
 
-  private Supplier<BatchSource> open(BatchCollection batches, RecordsDocument records) {
+  private Supplier<BatchSource> open(BatchCollection batches, RecordsRequest records) {
     VectorCollection collection = batches.collection();
     RecordBatches layout = RecordBatches.of(collection.schema(), records.projection());
     List<RecordId> ids = new IdCodec(collection.schema()).decode(records.ids());
@@ -371,24 +373,24 @@ final class VicinalFlightProducer implements FlightProducer {
             limits.allocator());
   }
 
-  private Supplier<BatchSource> open(BatchCollection batches, FusedCall call) {
+  private Supplier<BatchSource> open(BatchCollection batches, HybridCall call) {
     VectorCollection collection = reading(batches.collection(), call.read());
     FusedRequest request = call.search().toRequest(collection.schema());
     request.check(collection.schema());
-    FusedBatches layout = FusedBatches.of(collection.schema(), request);
-    return () -> new FusedSource(layout, collection.searchFused(request), limits.allocator());
+    HybridBatches layout = HybridBatches.of(collection.schema(), request);
+    return () -> new HybridSource(layout, collection.searchFused(request), limits.allocator());
   }
 
   private static VectorCollection reading(
-      VectorCollection collection, @Nullable ReadDocument read) {
+      VectorCollection collection, @Nullable ReadOptionsJson read) {
     return read == null ? collection : collection.reading(read.toOptions());
   }
 
-  private static BatchCollection scanned(BatchCollection whole, ScanDocument scan) {
+  private static BatchCollection scanned(BatchCollection whole, FlightScanRequest scan) {
     return scan.read() == null ? whole : whole.reading(scan.read().toOptions());
   }
 
-  private static void checkShard(ScanDocument scan, BatchCollection collection) {
+  private static void checkShard(FlightScanRequest scan, BatchCollection collection) {
     Integer shard = scan.shard();
     int planned = scan.shardsOr(collection.firstShards(), collection.shards());
     if (collection.shards() % planned != 0) {
@@ -418,7 +420,7 @@ final class VicinalFlightProducer implements FlightProducer {
   private Optional<FlightInfo> infoIfReadable(
       CallContext context, BatchDatabase batches, String collection) {
     try {
-      return Optional.of(info(context, batches, ScanDocument.all(collection)));
+      return Optional.of(info(context, batches, FlightScanRequest.all(collection)));
     } catch (VicinalException e) {
       LOG.warn("ListFlights leaves out collection '{}': {}", collection, e.getMessage());
       return Optional.empty();
@@ -428,7 +430,7 @@ final class VicinalFlightProducer implements FlightProducer {
   /**
    * What can be known to be wrong with a scan is refused here, before anybody reads an endpoint.
    */
-  private FlightInfo info(CallContext context, BatchDatabase batches, ScanDocument scan) {
+  private FlightInfo info(CallContext context, BatchDatabase batches, FlightScanRequest scan) {
     BatchCollection collection = scanned(batches.collection(scan.collection()), scan);
     checkShard(scan, collection);
     CollectionSchema fields = collection.collection().schema();
@@ -440,7 +442,7 @@ final class VicinalFlightProducer implements FlightProducer {
     List<FlightEndpoint> endpoints =
         shards
             .mapToObj(each -> scan.ofShard(name, each, count, collection.firstShards()))
-            .map(part -> new Ticket(Json.write(TicketDocument.of(part))))
+            .map(part -> new Ticket(Json.write(DoGetRequest.of(part))))
             .map(ticket -> new FlightEndpoint(ticket, location.get()))
             .toList();
     CollectionStatistics statistics = collection.collection().statistics();
@@ -452,12 +454,13 @@ final class VicinalFlightProducer implements FlightProducer {
         shard == null ? statistics.records() : UNKNOWN);
   }
 
-  private static Schema schema(CallContext context, BatchDatabase batches, ScanDocument scan) {
+  private static Schema schema(CallContext context, BatchDatabase batches, FlightScanRequest scan) {
     CollectionSpec spec = batches.collection(scan.collection()).collection().spec();
     return columns(context, scan, spec.schema());
   }
 
-  private static Schema columns(CallContext context, ScanDocument scan, CollectionSchema schema) {
+  private static Schema columns(
+      CallContext context, FlightScanRequest scan, CollectionSchema schema) {
     Schema stored =
         Reduction.of(scan, schema)
             .map(Reduction::columns)
@@ -465,11 +468,11 @@ final class VicinalFlightProducer implements FlightProducer {
     return view(context, scan, schema).schema(stored);
   }
 
-  private static ScanDocument scan(FlightDescriptor descriptor) {
+  private static FlightScanRequest scan(FlightDescriptor descriptor) {
     if (!descriptor.isCommand()) {
-      return ScanDocument.all(path(descriptor));
+      return FlightScanRequest.all(path(descriptor));
     }
-    ScanDocument scan = FlightCommand.parse(descriptor.getCommand()).scan();
+    FlightScanRequest scan = FlightCommand.parse(descriptor.getCommand()).scan();
     if (scan == null) {
       throw Invalid.argument("a descriptor of searches; expected the key 'scan'");
     }

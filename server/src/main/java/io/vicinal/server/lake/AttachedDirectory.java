@@ -30,7 +30,7 @@ import java.util.function.Supplier;
 record AttachedDirectory(
     AttachmentEntry entry, ExternalCollections catalog, DirectoryFollower follower) {
   /** How long a read waits for a version, unless it has a timeout of its own. */
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration VERSION_TIMEOUT = Duration.ofSeconds(20);
 
   /** Looks for a new version in the background. The follower logs and keeps a failure. */
   void poll() {
@@ -46,7 +46,7 @@ record AttachedDirectory(
 
   /** Returns when the latest version is served. */
   void awaitLatest(Optional<Duration> timeout) {
-    await(follower.check(), Optional.of(timeout.orElse(PATIENCE)), ErrorCode.UNAVAILABLE);
+    await(follower.check(), Optional.of(timeout.orElse(VERSION_TIMEOUT)), ErrorCode.UNAVAILABLE);
   }
 
   /** The present version, which the caller closes. If there is none yet, it waits for one. */
@@ -55,7 +55,7 @@ record AttachedDirectory(
         .acquire()
         .orElseGet(
             () -> {
-              await(follower.poll(), Optional.of(PATIENCE), ErrorCode.UNAVAILABLE);
+              await(follower.poll(), Optional.of(VERSION_TIMEOUT), ErrorCode.UNAVAILABLE);
               return follower.acquire().orElseThrow();
             });
   }

@@ -9,7 +9,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.vicinal.cluster.job.JobKind;
 import io.vicinal.cluster.job.LocalJobs;
-import io.vicinal.protocol.cluster.JobDocument;
+import io.vicinal.protocol.cluster.JobResponse;
 import io.vicinal.server.backup.ConfiguredStore;
 import java.time.Instant;
 import java.util.Comparator;
@@ -37,7 +37,7 @@ record JobMetrics(Supplier<Optional<LocalJobs>> jobs, Supplier<List<ConfiguredSt
       running.dataPoint(
           point(labels, open.map(all -> all.unfinishedCount(kind)).orElse(0L).doubleValue()));
       for (String state :
-          List.of(JobDocument.SUCCEEDED, JobDocument.FAILED, JobDocument.CANCELLED)) {
+          List.of(JobResponse.SUCCEEDED, JobResponse.FAILED, JobResponse.CANCELLED)) {
         ended.dataPoint(
             CounterDataPointSnapshot.builder()
                 .labels(labels.add("state", state))

@@ -17,7 +17,7 @@ import io.vicinal.api.internal.rules.ColumnProperties;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.server.text.DocumentModel;
 import io.vicinal.server.text.EmbeddingCalls;
-import io.vicinal.server.text.Patience;
+import io.vicinal.server.text.WaitPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,17 +52,17 @@ record FormerSource(EmbeddingSource source) {
   }
 
   /** Whether the old model gives at least half of some records the vectors that they have. */
-  boolean isConfirmed(ModelChanges node, VectorCollection collection, Patience patience) {
+  boolean isConfirmed(ModelChanges node, VectorCollection collection, WaitPolicy waitPolicy) {
     List<VectorRecord> records = recordsWithVector(collection);
     try {
       DocumentModel model = node.models().of(node.database(), collection, source.field());
-      Map<String, float[]> vectors = embed(new EmbeddingCalls(model, patience), records);
+      Map<String, float[]> vectors = embed(new EmbeddingCalls(model, waitPolicy), records);
       if (2 * records.stream().filter(each -> matches(vectors, each)).count() >= records.size()) {
         return true;
       }
       warn(collection, "its vectors are not those of '" + source.column() + "'");
     } catch (VicinalException e) {
-      patience.proceed();
+      waitPolicy.proceed();
       // The loss of the old model may be the reason for the change.
       warn(collection, String.valueOf(e.getMessage()));
     }

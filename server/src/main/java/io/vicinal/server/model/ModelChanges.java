@@ -18,7 +18,7 @@ import io.vicinal.cluster.job.Job;
 import io.vicinal.cluster.job.JobKind;
 import io.vicinal.cluster.job.LocalJobs;
 import io.vicinal.protocol.backfill.BackfillResult;
-import io.vicinal.protocol.cluster.JobDocument;
+import io.vicinal.protocol.cluster.JobResponse;
 import io.vicinal.protocol.collection.ModelChangeReport;
 import io.vicinal.protocol.collection.ModelChangeRequest;
 import io.vicinal.protocol.collection.ModelChangeRequest.Mode;
@@ -97,7 +97,7 @@ public final class ModelChanges {
 
   /** Such a job would switch after an undo, or after the cancellation of its twin. */
   private void requireNoJobFor(String name) {
-    for (JobDocument job : database.admin().jobs().list().jobs()) {
+    for (JobResponse job : database.admin().jobs().list().jobs()) {
       if (job.kind().equals(JobKind.CHANGE_MODEL.text())
           && job.subject().equals(name)
           && !job.hasEnded()) {

@@ -2,7 +2,7 @@ package io.vicinal.server.rest;
 
 import io.vicinal.cluster.metadata.Aliases;
 import io.vicinal.cluster.metadata.ApiKeys;
-import io.vicinal.protocol.collection.AliasDocument;
+import io.vicinal.protocol.collection.AliasJson;
 import io.vicinal.server.access.GuardedAliases;
 import io.vicinal.server.access.NodeAliases;
 import io.vicinal.server.flight.collection.AliasTable;
@@ -41,7 +41,7 @@ final class AliasRoutes {
   private void set(Exchange exchange) {
     AliasTable table = of(exchange);
     exchange.caller().requireEverything();
-    AliasDocument wanted = exchange.body(AliasDocument.class);
+    AliasJson wanted = exchange.body(AliasJson.class);
     table.set(wanted).ifPresent(exchange::warn);
     exchange.answer(200, wanted);
   }

@@ -6,7 +6,7 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.access.Role;
 import io.vicinal.protocol.backfill.BackfillRequest;
-import io.vicinal.protocol.cluster.JobDocument;
+import io.vicinal.protocol.cluster.JobResponse;
 import io.vicinal.server.access.Caller;
 import io.vicinal.server.backfill.Backfills;
 import java.util.List;
@@ -35,7 +35,7 @@ record BackfillRoutes(Function<Caller, VectorDatabase> database, Supplier<Backfi
       exchange.answer(200, backfills.get().estimate(name, request.field()));
       return;
     }
-    JobDocument job = backfills.get().start(name, request);
+    JobResponse job = backfills.get().start(name, request);
     if (waits) {
       exchange.answer(200, backfills.get().await(job));
     } else {

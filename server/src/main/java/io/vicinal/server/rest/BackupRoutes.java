@@ -8,9 +8,9 @@ import io.vicinal.cluster.job.Job;
 import io.vicinal.core.backup.Backup;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.backup.ShelvedBackup;
-import io.vicinal.protocol.backup.BackupDocument;
 import io.vicinal.protocol.backup.BackupList;
 import io.vicinal.protocol.backup.BackupReference;
+import io.vicinal.protocol.backup.BackupResponse;
 import io.vicinal.protocol.backup.RestoreTarget;
 import io.vicinal.protocol.backup.UnreadableBackup;
 import io.vicinal.server.access.Caller;
@@ -106,8 +106,8 @@ final class BackupRoutes {
             : "");
   }
 
-  private static BackupDocument document(Backup backup) {
-    return new BackupDocument(
+  private static BackupResponse document(Backup backup) {
+    return new BackupResponse(
         backup.address().toString(),
         backup.snapshot().createdAt().toString(),
         backup.snapshot().records(),

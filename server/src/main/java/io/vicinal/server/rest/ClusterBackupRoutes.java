@@ -7,11 +7,11 @@ import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.backup.ClusterBackup;
 import io.vicinal.core.backup.ClusterShelf;
 import io.vicinal.protocol.backup.BackupDetails;
-import io.vicinal.protocol.backup.ClusterBackupDocument;
-import io.vicinal.protocol.backup.ClusterBackupDocument.Listing;
-import io.vicinal.protocol.backup.ClusterBackupDocument.Reference;
-import io.vicinal.protocol.backup.ClusterBackupDocument.Restore;
-import io.vicinal.protocol.backup.ClusterBackupDocument.Restored;
+import io.vicinal.protocol.backup.ClusterBackupResponse;
+import io.vicinal.protocol.backup.ClusterBackupResponse.Listing;
+import io.vicinal.protocol.backup.ClusterBackupResponse.Reference;
+import io.vicinal.protocol.backup.ClusterBackupResponse.Restore;
+import io.vicinal.protocol.backup.ClusterBackupResponse.Restored;
 import io.vicinal.protocol.backup.UnreadableBackup;
 import io.vicinal.server.backup.BackupJobs;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ final class ClusterBackupRoutes {
     all.unreadable()
         .forEach((name, why) -> unreadable.add(new UnreadableBackup(name, "" + why.getMessage())));
     BackupDetails details = requests.details(exchange, names, SnapshotAddress::snapshot);
-    List<ClusterBackupDocument> backups = new ArrayList<>();
+    List<ClusterBackupResponse> backups = new ArrayList<>();
     for (ClusterBackup backup : all.whole()) {
       if (details == null && !backup.missing().isEmpty()) {
         // The command line of an earlier release would prune complete ones in its favour.
@@ -100,8 +100,8 @@ final class ClusterBackupRoutes {
     return new Restored(collections, skipped, keys, List.copyOf(backup.aliases().keySet()));
   }
 
-  private static ClusterBackupDocument document(ClusterBackup backup) {
-    return new ClusterBackupDocument(
+  private static ClusterBackupResponse document(ClusterBackup backup) {
+    return new ClusterBackupResponse(
         backup.name(),
         backup.createdAt().toString(),
         List.copyOf(backup.collections().keySet()),

@@ -8,14 +8,14 @@ import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.raft.LogMember;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.Role;
-import io.vicinal.protocol.cluster.ClusterDocument;
-import io.vicinal.protocol.cluster.MoveDocument;
-import io.vicinal.protocol.cluster.MovesDocument;
+import io.vicinal.protocol.cluster.ClusterResponse;
+import io.vicinal.protocol.cluster.MoveRequest;
+import io.vicinal.protocol.cluster.MovesResponse;
 import io.vicinal.protocol.cluster.NewNode;
 import io.vicinal.protocol.cluster.NodeReference;
-import io.vicinal.protocol.cluster.ReplicasDocument;
-import io.vicinal.protocol.cluster.SplitDocument;
-import io.vicinal.protocol.cluster.VersionsDocument;
+import io.vicinal.protocol.cluster.ReplicasRequest;
+import io.vicinal.protocol.cluster.SplitRequest;
+import io.vicinal.protocol.cluster.VersionsResponse;
 import io.vicinal.server.config.MemberList;
 import java.util.List;
 import java.util.Map;
@@ -31,10 +31,10 @@ final class ClusterRoutes {
   private static final String PARAMETER = "node";
   private static final String NODE = NODES + "/{" + PARAMETER + "}";
 
-  private final Function<ReadLevel, ClusterDocument> status;
+  private final Function<ReadLevel, ClusterResponse> status;
   private final Supplier<ClusterAdmin> changes;
 
-  ClusterRoutes(Function<ReadLevel, ClusterDocument> status, Supplier<ClusterAdmin> changes) {
+  ClusterRoutes(Function<ReadLevel, ClusterResponse> status, Supplier<ClusterAdmin> changes) {
     this.status = status;
     this.changes = changes;
   }
@@ -64,7 +64,7 @@ final class ClusterRoutes {
   private void move(Exchange exchange) {
     exchange.allowParameters();
     exchange.caller().requireEverything();
-    MoveDocument wanted = exchange.body(MoveDocument.class);
+    MoveRequest wanted = exchange.body(MoveRequest.class);
     changes(exchange)
         .moveShard(
             wanted.collection(),
@@ -76,21 +76,21 @@ final class ClusterRoutes {
 
   private void balance(Exchange exchange) {
     exchange.allowParameters();
-    exchange.answer(202, new MovesDocument(changes(exchange).balance()));
+    exchange.answer(202, new MovesResponse(changes(exchange).balance()));
   }
 
   private void setReplicas(Exchange exchange) {
     exchange.allowParameters();
     ClusterAdmin cluster = changes(exchange);
-    ReplicasDocument wanted = exchange.body(ReplicasDocument.class);
+    ReplicasRequest wanted = exchange.body(ReplicasRequest.class);
     exchange.answer(
-        202, new MovesDocument(cluster.setReplicas(wanted.collection(), wanted.replicas())));
+        202, new MovesResponse(cluster.setReplicas(wanted.collection(), wanted.replicas())));
   }
 
   private void split(Exchange exchange) {
     exchange.allowParameters();
     ClusterAdmin cluster = changes(exchange);
-    SplitDocument wanted = exchange.body(SplitDocument.class);
+    SplitRequest wanted = exchange.body(SplitRequest.class);
     cluster.split(wanted.collection(), wanted.shards());
     exchange.answer(200, wanted);
   }
@@ -103,7 +103,7 @@ final class ClusterRoutes {
         200,
         Objects.requireNonNullElse(
             status.apply(ReadLevel.ANY).versions(),
-            new VersionsDocument(Feature.NEWEST_VERSION, Map.of())));
+            new VersionsResponse(Feature.NEWEST_VERSION, Map.of())));
   }
 
   private void add(Exchange exchange) {
@@ -136,7 +136,7 @@ final class ClusterRoutes {
   private void drain(Exchange exchange) {
     exchange.allowParameters();
     exchange.answer(
-        202, new MovesDocument(changes(exchange).drain(exchange.pathParameter(PARAMETER))));
+        202, new MovesResponse(changes(exchange).drain(exchange.pathParameter(PARAMETER))));
   }
 
   private void beginMaintenance(Exchange exchange) {

@@ -10,14 +10,14 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.model.ModelChange;
 import io.vicinal.cluster.admission.Remedy;
-import io.vicinal.protocol.collection.AlterationDocument;
-import io.vicinal.protocol.collection.AttachDocument;
+import io.vicinal.protocol.collection.AlterationRequest;
+import io.vicinal.protocol.collection.AttachRequest;
 import io.vicinal.protocol.collection.CollectionDefinition;
 import io.vicinal.protocol.collection.CollectionDescription;
-import io.vicinal.protocol.collection.CollectionDocument;
+import io.vicinal.protocol.collection.CollectionJson;
 import io.vicinal.protocol.collection.CollectionList;
 import io.vicinal.protocol.collection.CollectionReference;
-import io.vicinal.protocol.collection.FederationDocument;
+import io.vicinal.protocol.collection.FederationRequest;
 import io.vicinal.protocol.collection.NewAttributes;
 import io.vicinal.protocol.collection.NewName;
 import io.vicinal.protocol.collection.SchemaUpdate;
@@ -65,19 +65,19 @@ final class CollectionRoutes {
   private void create(Exchange exchange) {
     exchange.advise(Remedy.SCHEMA);
     exchange.allowParameters();
-    CollectionSpec spec = exchange.body(CollectionDocument.class).toSpec(requireSharedStore);
+    CollectionSpec spec = exchange.body(CollectionJson.class).toSpec(requireSharedStore);
     exchange.answer(201, describe(database.apply(exchange.caller()).createCollection(spec)));
   }
 
   private void federate(Exchange exchange) {
     exchange.allowParameters();
     exchange.answer(
-        201, exchange.body(FederationDocument.class).createIn(database.apply(exchange.caller())));
+        201, exchange.body(FederationRequest.class).createIn(database.apply(exchange.caller())));
   }
 
   private void attach(Exchange exchange) {
     exchange.allowParameters();
-    AttachDocument wanted = exchange.body(AttachDocument.class);
+    AttachRequest wanted = exchange.body(AttachRequest.class);
     exchange.answer(201, describe(wanted.attachIn(database.apply(exchange.caller()))));
   }
 
@@ -116,7 +116,7 @@ final class CollectionRoutes {
       exchange.answer(200, describe(updated).withSchemaId(updated.schemaId()));
       return;
     }
-    AlterationDocument wanted = AlterationDocument.read(body);
+    AlterationRequest wanted = AlterationRequest.read(body);
     if (!wanted.to().name().equals(exchange.collectionName())) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,

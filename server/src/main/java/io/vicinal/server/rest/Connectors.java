@@ -26,13 +26,13 @@ final class Connectors {
   static final int MOST_LINGERING = 64;
 
   /** With longer pauses between its requests, a connection costs the node little anyway. */
-  private static final Duration PATIENCE = Duration.ofMillis(20);
+  private static final Duration LINGER_TIME = Duration.ofMillis(20);
 
   private Connectors() {}
 
   static ServerConnector of(
       NodeConfiguration.Rest address, Optional<TlsIdentity> tls, Server server) {
-    return of(address, tls, server, new Limits(new Semaphore(MOST_LINGERING), PATIENCE));
+    return of(address, tls, server, new Limits(new Semaphore(MOST_LINGERING), LINGER_TIME));
   }
 
   static ServerConnector of(

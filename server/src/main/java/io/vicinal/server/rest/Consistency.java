@@ -6,13 +6,13 @@ import io.vicinal.api.ReadOptions;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.json.TypeNames;
-import io.vicinal.protocol.search.ReadDocument;
+import io.vicinal.protocol.search.ReadOptionsJson;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The query parameters of searches and scans, which are the keys of {@link ReadDocument}. */
+/** The query parameters of searches and scans, which are the keys of {@link ReadOptionsJson}. */
 final class Consistency {
   private static final String LEVEL = "consistency";
   private static final String STALENESS = "maxStaleness";
@@ -47,7 +47,7 @@ final class Consistency {
       return UnaryOperator.identity();
     }
     ReadOptions options =
-        new ReadDocument(
+        new ReadOptionsJson(
                 value(
                         exchange,
                         LEVEL,

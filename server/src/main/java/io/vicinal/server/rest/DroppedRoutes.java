@@ -5,7 +5,7 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.access.Role;
-import io.vicinal.protocol.collection.DroppedDocument;
+import io.vicinal.protocol.collection.DroppedCollectionJson;
 import io.vicinal.server.access.Caller;
 import java.util.List;
 import java.util.function.Function;
@@ -24,12 +24,13 @@ record DroppedRoutes(Function<Caller, VectorDatabase> database) {
   private void list(Exchange exchange) {
     exchange.allowParameters();
     exchange.answer(
-        200, DroppedDocument.Listing.of(database.apply(exchange.caller()).droppedCollections()));
+        200,
+        DroppedCollectionJson.Listing.of(database.apply(exchange.caller()).droppedCollections()));
   }
 
   private void undrop(Exchange exchange) {
     exchange.allowParameters();
-    DroppedDocument.Undrop wanted = exchange.body(DroppedDocument.Undrop.class);
+    DroppedCollectionJson.Undrop wanted = exchange.body(DroppedCollectionJson.Undrop.class);
     VectorDatabase allowed = database.apply(exchange.caller());
     exchange.answer(
         200, CollectionRoutes.describe(wanted.applyTo(allowed, exchange.collectionName())));
@@ -47,6 +48,6 @@ record DroppedRoutes(Function<Caller, VectorDatabase> database) {
     }
     long id = Long.parseLong(text);
     database.apply(exchange.caller()).deleteDroppedCollection(name, id);
-    exchange.answer(200, new DroppedDocument.Reference(name, id));
+    exchange.answer(200, new DroppedCollectionJson.Reference(name, id));
   }
 }

@@ -8,9 +8,9 @@ import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.KeyLimits;
 import io.vicinal.core.access.Role;
 import io.vicinal.protocol.access.CreatedKey;
-import io.vicinal.protocol.access.KeyDocument;
 import io.vicinal.protocol.access.KeyList;
 import io.vicinal.protocol.access.KeyReference;
+import io.vicinal.protocol.access.KeyResponse;
 import io.vicinal.protocol.access.KeyRotation;
 import io.vicinal.protocol.access.KeyUpdate;
 import io.vicinal.protocol.access.NewKey;
@@ -125,8 +125,8 @@ final class KeyRoutes {
     return keys.get();
   }
 
-  private static KeyDocument document(ApiKey key) {
-    return new KeyDocument(
+  private static KeyResponse document(ApiKey key) {
+    return new KeyResponse(
         key.name(),
         key.role().text(),
         key.collections(),

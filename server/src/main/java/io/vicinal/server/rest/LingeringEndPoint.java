@@ -41,9 +41,9 @@ final class LingeringEndPoint extends SteadyTimerEndPoint {
    * What the connections of a listener share.
    *
    * @param permits one for each that may linger, which takes a thread and two file descriptors
-   * @param patience how long a thread waits for the next request; at least a millisecond
+   * @param lingerTime how long a thread waits for the next request; at least a millisecond
    */
-  record Limits(Semaphore permits, Duration patience) {}
+  record Limits(Semaphore permits, Duration lingerTime) {}
 
   LingeringEndPoint(
       SocketChannel channel,
@@ -78,7 +78,7 @@ final class LingeringEndPoint extends SteadyTimerEndPoint {
     int filled = super.fill(buffer);
     if (filled > 0 && awaitsRequest) {
       awaitsRequest = false;
-      isBusy = System.nanoTime() - answeredNanos < limits.patience().toNanos();
+      isBusy = System.nanoTime() - answeredNanos < limits.lingerTime().toNanos();
     }
     return filled;
   }
@@ -107,7 +107,7 @@ final class LingeringEndPoint extends SteadyTimerEndPoint {
         selector = open();
       }
       if (selector != null) {
-        selector.select(ready -> {}, limits.patience().toMillis());
+        selector.select(ready -> {}, limits.lingerTime().toMillis());
       }
     } catch (IOException | ClosedSelectorException e) {
       logger.debug("connection {} is closed, or has no file descriptor to wait with", this, e);

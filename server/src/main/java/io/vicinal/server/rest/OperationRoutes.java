@@ -2,7 +2,7 @@ package io.vicinal.server.rest;
 
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.Role;
-import io.vicinal.protocol.cluster.NodeDocument;
+import io.vicinal.protocol.cluster.NodeResponse;
 import io.vicinal.server.config.NodeVersion;
 import io.vicinal.server.health.Readiness;
 import io.vicinal.server.metrics.NodeMetrics;
@@ -63,7 +63,7 @@ final class OperationRoutes {
 
   private void introduce(Exchange exchange) {
     exchange.allowParameters();
-    exchange.answer(200, new NodeDocument(NodeVersion.current(), flightPort.getAsInt()));
+    exchange.answer(200, new NodeResponse(NodeVersion.current(), flightPort.getAsInt()));
   }
 
   /** It names all collections. */

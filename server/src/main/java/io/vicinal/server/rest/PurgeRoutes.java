@@ -3,8 +3,8 @@ package io.vicinal.server.rest;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.cluster.ClusterAdmin;
 import io.vicinal.core.access.Role;
-import io.vicinal.protocol.collection.CompactionDocument;
-import io.vicinal.protocol.collection.PurgeDocument;
+import io.vicinal.protocol.collection.CompactionResponse;
+import io.vicinal.protocol.collection.PurgeResponse;
 import io.vicinal.server.access.Caller;
 import io.vicinal.server.backup.PurgeJobs;
 import java.util.List;
@@ -27,7 +27,7 @@ record PurgeRoutes(
     exchange.allowParameters();
     String name = exchange.collectionIn(database.apply(exchange.caller())).name();
     exchange.caller().require(Role.WRITE, name);
-    exchange.answer(200, new CompactionDocument(admin.get().compact(name)));
+    exchange.answer(200, new CompactionResponse(admin.get().compact(name)));
   }
 
   private void purge(Exchange exchange) {
@@ -36,7 +36,7 @@ record PurgeRoutes(
     exchange.allowParameters(BackupRequests.WAIT);
     VectorDatabase allowed = database.apply(exchange.caller());
     String name =
-        PurgeDocument.target(
+        PurgeResponse.target(
                 allowed, exchange.collectionName(), () -> exchange.collectionIn(allowed))
             .name();
     PurgeJobs jobs = new PurgeJobs(admin.get(), backups.get().stores());

@@ -4,7 +4,7 @@ import static io.vicinal.server.rest.CollectionRoutes.COLLECTION;
 
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.core.engine.recall.CheckedRecall;
-import io.vicinal.protocol.collection.RecallDocument;
+import io.vicinal.protocol.collection.RecallResponse;
 import io.vicinal.server.access.Caller;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +42,6 @@ final class RecallRoutes {
               recalls.put(field, found.recall());
               times.put(field, found.checkedAt().toString());
             });
-    exchange.answer(200, new RecallDocument(recalls, times.isEmpty() ? null : times));
+    exchange.answer(200, new RecallResponse(recalls, times.isEmpty() ? null : times));
   }
 }

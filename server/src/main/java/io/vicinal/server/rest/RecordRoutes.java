@@ -18,19 +18,19 @@ import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.admission.Remedy;
 import io.vicinal.core.access.Role;
-import io.vicinal.protocol.CountDocument;
-import io.vicinal.protocol.FacetsDocument;
+import io.vicinal.protocol.CountRequest;
+import io.vicinal.protocol.FacetCountsRequest;
 import io.vicinal.protocol.ScanOptions;
-import io.vicinal.protocol.records.DeleteDocument;
+import io.vicinal.protocol.records.DeleteRequest;
+import io.vicinal.protocol.records.GetRequest;
 import io.vicinal.protocol.records.IdCodec;
-import io.vicinal.protocol.records.IdsDocument;
-import io.vicinal.protocol.records.PatchDocument;
+import io.vicinal.protocol.records.PatchRequest;
 import io.vicinal.protocol.records.RecordCodec;
 import io.vicinal.protocol.records.RecordList;
-import io.vicinal.protocol.records.UpsertDocument;
-import io.vicinal.protocol.records.WriteDocument;
-import io.vicinal.protocol.transaction.LastCommitDocument;
-import io.vicinal.protocol.transaction.TransactionDocument;
+import io.vicinal.protocol.records.UpsertRequest;
+import io.vicinal.protocol.records.WriteRequest;
+import io.vicinal.protocol.transaction.LastCommitResponse;
+import io.vicinal.protocol.transaction.TransactionReference;
 import io.vicinal.server.access.Caller;
 import io.vicinal.server.text.DocumentModels;
 import io.vicinal.server.text.TextInput;
@@ -84,7 +84,7 @@ final class RecordRoutes {
     exchange.advise(Remedy.WRITE);
     exchange.allowParameters();
     VectorCollection collection = collection(exchange);
-    UpsertDocument upsert = exchange.body(UpsertDocument.class);
+    UpsertRequest upsert = exchange.body(UpsertRequest.class);
     TextIntake intake =
         intake(exchange, collection, TextInput.of(false, upsert.embed(), upsert.models()));
     List<Mutation> changes =
@@ -101,12 +101,12 @@ final class RecordRoutes {
     exchange.advise(Remedy.WRITE);
     exchange.allowParameters();
     VectorCollection collection = collection(exchange);
-    WriteDocument write = exchange.body(WriteDocument.class);
+    WriteRequest write = exchange.body(WriteRequest.class);
     TextIntake intake =
         intake(exchange, collection, TextInput.of(ofDocuments, write.embed(), write.models()));
     List<Mutation> changes =
         intake.complete(write.decode(intake.schema()), DocumentBatch.MAX_DOCUMENT_BYTES);
-    TransactionDocument transaction = write.transaction();
+    TransactionReference transaction = write.transaction();
     answerWrite(
         exchange,
         intake,
@@ -137,12 +137,12 @@ final class RecordRoutes {
     exchange.allowParameters(WRITER);
     VectorCollection collection = collection(exchange);
     String writer = writer(exchange);
-    exchange.answer(200, new TransactionDocument(writer, collection.lastCommitted(writer)));
+    exchange.answer(200, new TransactionReference(writer, collection.lastCommitted(writer)));
   }
 
   private void lastCommit(Exchange exchange) {
     exchange.allowParameters(WRITER);
-    exchange.answer(200, LastCommitDocument.of(collection(exchange), writer(exchange)));
+    exchange.answer(200, LastCommitResponse.of(collection(exchange), writer(exchange)));
   }
 
   private static String writer(Exchange exchange) {
@@ -158,7 +158,7 @@ final class RecordRoutes {
   private void get(Exchange exchange) {
     exchange.advise(Remedy.GET);
     exchange.allowParameters();
-    IdsDocument wanted = exchange.body(IdsDocument.class);
+    GetRequest wanted = exchange.body(GetRequest.class);
     VectorCollection collection = collection(exchange);
     get(
         exchange,
@@ -185,7 +185,7 @@ final class RecordRoutes {
     exchange.advise(Remedy.WRITE);
     exchange.allowParameters();
     VectorCollection collection = collection(exchange);
-    exchange.answer(200, exchange.body(DeleteDocument.class).applyTo(collection));
+    exchange.answer(200, exchange.body(DeleteRequest.class).applyTo(collection));
   }
 
   private void patch(Exchange exchange) {
@@ -193,7 +193,7 @@ final class RecordRoutes {
     exchange.allowParameters();
     VectorCollection collection = collection(exchange);
     TextIntake intake = intake(exchange, collection, TextInput.NONE);
-    PatchDocument patch = exchange.body(PatchDocument.class);
+    PatchRequest patch = exchange.body(PatchRequest.class);
     answerWrite(
         exchange,
         intake,
@@ -232,13 +232,13 @@ final class RecordRoutes {
   private void count(Exchange exchange) {
     exchange.advise(Remedy.COUNT);
     VectorCollection collection = Consistency.ofScan(exchange).apply(collection(exchange));
-    exchange.answer(200, exchange.body(CountDocument.class).applyTo(collection));
+    exchange.answer(200, exchange.body(CountRequest.class).applyTo(collection));
   }
 
   private void facets(Exchange exchange) {
     exchange.advise(Remedy.FACETS);
     VectorCollection collection = Consistency.ofScan(exchange).apply(collection(exchange));
-    exchange.stream(exchange.body(FacetsDocument.class).applyTo(collection));
+    exchange.stream(exchange.body(FacetCountsRequest.class).applyTo(collection));
   }
 
   private VectorCollection collection(Exchange exchange) {

@@ -14,8 +14,8 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.cluster.admission.Remedy;
 import io.vicinal.protocol.records.IdCodec;
-import io.vicinal.protocol.records.SampleDocument;
-import io.vicinal.protocol.records.VectorsDocument;
+import io.vicinal.protocol.records.SampleRequest;
+import io.vicinal.protocol.records.VectorsRequest;
 import io.vicinal.server.access.Caller;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -50,7 +50,7 @@ final class SampleRoutes {
   /** Reservoir sampling (Algorithm R) over a scan of the ids. */
   private void sample(Exchange exchange) {
     exchange.allowParameters();
-    SampleDocument wanted = exchange.body(SampleDocument.class);
+    SampleRequest wanted = exchange.body(SampleRequest.class);
     VectorCollection collection = collection(exchange);
     SplittableRandom random = new SplittableRandom(SEED);
     List<RecordId> sample = new ArrayList<>();
@@ -67,13 +67,13 @@ final class SampleRoutes {
       }
     }
     IdCodec codec = new IdCodec(collection.schema());
-    exchange.stream(new SampleDocument.Answer(seen, sample.stream().map(codec::encode).toList()));
+    exchange.stream(new SampleRequest.Answer(seen, sample.stream().map(codec::encode).toList()));
   }
 
   private void vectors(Exchange exchange) {
     exchange.advise(Remedy.GET);
     exchange.allowParameters();
-    VectorsDocument wanted = exchange.body(VectorsDocument.class);
+    VectorsRequest wanted = exchange.body(VectorsRequest.class);
     VectorCollection collection = collection(exchange);
     int dimension = collection.schema().vectorField(wanted.field()).dimension();
     List<RecordId> ids = new IdCodec(collection.schema()).decode(wanted.ids());

@@ -3,7 +3,7 @@ package io.vicinal.server.rest;
 import io.vicinal.cluster.DatabaseStatus;
 import io.vicinal.cluster.collection.ReplicaDamage;
 import io.vicinal.cluster.scrub.ScrubPass;
-import io.vicinal.protocol.cluster.ScrubDocument;
+import io.vicinal.protocol.cluster.ScrubResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -29,15 +29,15 @@ record ScrubRoutes(Supplier<DatabaseStatus> status) {
     node.unopened().forEach(each -> damaged.add(String.valueOf(each.error().getMessage())));
     exchange.answer(
         200,
-        new ScrubDocument(
+        new ScrubResponse(
             damaged,
             replicas.stream().filter(ReplicaDamage::withdrawn).count(),
             node.repairs(),
             node.lastScrub().map(ScrubRoutes::document).orElse(null)));
   }
 
-  private static ScrubDocument.Pass document(ScrubPass pass) {
-    return new ScrubDocument.Pass(
+  private static ScrubResponse.Pass document(ScrubPass pass) {
+    return new ScrubResponse.Pass(
         pass.endedAt().toString(),
         pass.duration().toMillis(),
         pass.replicas(),

@@ -13,13 +13,13 @@ import io.vicinal.api.SearchResult;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.cluster.admission.Remedy;
-import io.vicinal.protocol.EmbedDocument;
-import io.vicinal.protocol.SearchDocument;
+import io.vicinal.protocol.EmbedRequest;
+import io.vicinal.protocol.RestSearchRequest;
 import io.vicinal.protocol.SearchOptions;
 import io.vicinal.protocol.json.LazyList;
 import io.vicinal.protocol.records.RecordCodec;
-import io.vicinal.protocol.search.FusedAnswer;
-import io.vicinal.protocol.search.FusedDocument;
+import io.vicinal.protocol.search.HybridAnswer;
+import io.vicinal.protocol.search.HybridSearchRequest;
 import io.vicinal.protocol.search.SearchAnswer;
 import io.vicinal.protocol.search.SearchAnswer.QueryAnswer;
 import io.vicinal.server.access.Caller;
@@ -48,7 +48,7 @@ final class SearchRoutes {
   private void search(Exchange exchange) {
     exchange.advise(Remedy.SEARCH);
     UnaryOperator<VectorCollection> reading = Consistency.ofSearch(exchange);
-    SearchDocument document = exchange.body(SearchDocument.class);
+    RestSearchRequest document = exchange.body(RestSearchRequest.class);
     VectorCollection collection =
         reading.apply(exchange.collectionIn(database.apply(exchange.caller())));
     CollectionSchema schema = collection.schema();
@@ -83,18 +83,18 @@ final class SearchRoutes {
   private void searchFused(Exchange exchange) {
     exchange.advise(Remedy.SEARCH);
     UnaryOperator<VectorCollection> reading = Consistency.ofSearch(exchange);
-    FusedDocument document = exchange.body(FusedDocument.class);
+    HybridSearchRequest document = exchange.body(HybridSearchRequest.class);
     VectorCollection collection =
         reading.apply(exchange.collectionIn(database.apply(exchange.caller())));
     CollectionSchema schema = collection.schema();
     FusedRequest request = document.toRequest(schema);
     FusedResult result = collection.searchFused(request);
-    exchange.stream(FusedAnswer.of(result, request.grouping(), new RecordCodec(schema)));
+    exchange.stream(HybridAnswer.of(result, request.grouping(), new RecordCodec(schema)));
   }
 
   private void embed(Exchange exchange) {
     exchange.allowParameters();
     VectorCollection collection = exchange.collectionIn(database.apply(exchange.caller()));
-    exchange.stream(exchange.body(EmbedDocument.class).applyTo(collection));
+    exchange.stream(exchange.body(EmbedRequest.class).applyTo(collection));
   }
 }

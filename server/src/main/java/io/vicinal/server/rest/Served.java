@@ -6,7 +6,7 @@ import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.ClusterAdmin;
 import io.vicinal.cluster.admission.Admission;
 import io.vicinal.cluster.metadata.ApiKeys;
-import io.vicinal.protocol.cluster.ClusterDocument;
+import io.vicinal.protocol.cluster.ClusterResponse;
 import io.vicinal.server.access.Caller;
 import io.vicinal.server.access.Gate;
 import io.vicinal.server.backfill.Backfills;
@@ -39,7 +39,7 @@ public record Served(
     Function<Caller, VectorDatabase> database,
     Supplier<BackupService> backups,
     Supplier<ApiKeys> keys,
-    Function<ReadLevel, ClusterDocument> cluster,
+    Function<ReadLevel, ClusterResponse> cluster,
     Supplier<ClusterAdmin> admin,
     IntSupplier flightPort,
     Admission admission,

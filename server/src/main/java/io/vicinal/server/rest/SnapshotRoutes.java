@@ -6,10 +6,10 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.internal.schema.RestoredExpiry;
 import io.vicinal.protocol.snapshot.NewSnapshot;
-import io.vicinal.protocol.snapshot.RestoreDocument;
-import io.vicinal.protocol.snapshot.SnapshotDocument;
+import io.vicinal.protocol.snapshot.RestoreRequest;
 import io.vicinal.protocol.snapshot.SnapshotList;
 import io.vicinal.protocol.snapshot.SnapshotReference;
+import io.vicinal.protocol.snapshot.SnapshotResponse;
 import io.vicinal.protocol.transport.ProtocolVersion;
 import io.vicinal.server.access.Caller;
 import java.util.List;
@@ -48,7 +48,7 @@ final class SnapshotRoutes {
     NewSnapshot wanted = exchange.body(NewSnapshot.class);
     exchange.answer(
         201,
-        SnapshotDocument.of(
+        SnapshotResponse.of(
             collection(exchange).createSnapshot(wanted.name(), wanted.duration()), KEYS));
   }
 
@@ -68,7 +68,7 @@ final class SnapshotRoutes {
 
   private void restore(Exchange exchange) {
     exchange.allowParameters();
-    RestoreDocument wanted = exchange.body(RestoreDocument.class);
+    RestoreRequest wanted = exchange.body(RestoreRequest.class);
     VectorCollection restored =
         database
             .apply(exchange.caller())

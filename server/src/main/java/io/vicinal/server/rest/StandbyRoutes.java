@@ -2,7 +2,7 @@ package io.vicinal.server.rest;
 
 import io.vicinal.cluster.ClusterAdmin;
 import io.vicinal.cluster.backup.Promotion;
-import io.vicinal.protocol.collection.PromotionDocument;
+import io.vicinal.protocol.collection.PromotionResponse;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -20,7 +20,7 @@ record StandbyRoutes(Supplier<ClusterAdmin> admin) {
     Promotion.Result promoted = admin.get().promote(name);
     exchange.answer(
         201,
-        new PromotionDocument(
+        new PromotionResponse(
             name, promoted.version(), promoted.createdAt().toString(), promoted.records()));
   }
 }

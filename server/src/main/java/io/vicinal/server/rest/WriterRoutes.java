@@ -8,7 +8,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.ClusterAdmin;
 import io.vicinal.core.access.Role;
 import io.vicinal.protocol.transaction.WriterSelection;
-import io.vicinal.protocol.transaction.WritersDocument;
+import io.vicinal.protocol.transaction.WritersResponse;
 import io.vicinal.server.access.Caller;
 import java.util.List;
 import java.util.function.Function;
@@ -44,7 +44,7 @@ final class WriterRoutes {
     WriterSelection selection =
         new WriterSelection(exchange.parameters("writer"), exchange.parameters("prefix"));
     List<String> deleted = ofCollection(name, () -> admin.get().deleteWriters(name, selection));
-    exchange.answer(200, new WritersDocument.Deleted(deleted));
+    exchange.answer(200, new WritersResponse.Deleted(deleted));
   }
 
   private static <T> T ofCollection(String name, Supplier<T> call) {

@@ -31,12 +31,12 @@ public final class EmbeddingCalls {
   private static final Duration LENIENT_WAIT = Duration.ofSeconds(10);
 
   private final DocumentModel model;
-  private final Patience patience;
+  private final WaitPolicy waitPolicy;
 
   /** The calls of a model, for a writer who waits that long. */
-  public EmbeddingCalls(DocumentModel model, Patience patience) {
+  public EmbeddingCalls(DocumentModel model, WaitPolicy waitPolicy) {
     this.model = model;
-    this.patience = patience;
+    this.waitPolicy = waitPolicy;
   }
 
   TokenCounter counter() {
@@ -98,7 +98,7 @@ public final class EmbeddingCalls {
       }
     }
     // A call also fails if its writer has gone, and then nothing is to be written.
-    patience.proceed();
+    waitPolicy.proceed();
     return result;
   }
 
@@ -128,7 +128,7 @@ public final class EmbeddingCalls {
     long graceEnd = System.nanoTime() + grace.toNanos();
     Duration waited = Duration.ZERO;
     while (true) {
-      patience.proceed();
+      waitPolicy.proceed();
       try {
         return TextVectors.of(texts, calls);
       } catch (VicinalException e) {
@@ -137,7 +137,8 @@ public final class EmbeddingCalls {
         waited = told.isPresent() ? waited : waited.plus(backoff);
         Duration pause = told.orElse(backoff);
         boolean isInGrace = pause.compareTo(Duration.ofNanos(graceEnd - System.nanoTime())) < 0;
-        if (!retried.contains(e.code()) || !(patience.bears(e, waited, embedded) || isInGrace)) {
+        if (!retried.contains(e.code())
+            || !(waitPolicy.shouldRetry(e, waited, embedded) || isInGrace)) {
           onFailure.accept(e);
           return new TextVectors();
         }
@@ -150,7 +151,7 @@ public final class EmbeddingCalls {
     long end = System.nanoTime() + pause.toNanos();
     for (long left = pause.toNanos(); left > 0; left = end - System.nanoTime()) {
       LockSupport.parkNanos(Math.min(left, LOOK_NANOS));
-      patience.proceed();
+      waitPolicy.proceed();
     }
   }
 }

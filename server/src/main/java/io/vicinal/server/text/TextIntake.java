@@ -20,7 +20,7 @@ import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.api.internal.rules.FieldSuccession;
 import io.vicinal.api.internal.rules.SourceProperties;
 import io.vicinal.api.internal.schema.SchemaHistory;
-import io.vicinal.protocol.backfill.FillDocument;
+import io.vicinal.protocol.backfill.FillRequest;
 import io.vicinal.protocol.records.SourceTexts;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -62,7 +62,7 @@ public final class TextIntake {
   private final List<EmbeddingSource> lenient;
   private final Map<String, String> lapsed = new TreeMap<>();
   private final Set<String> unfilled = new TreeSet<>();
-  private final Patience patience;
+  private final WaitPolicy waitPolicy;
   private final StoredVectors storedVectors;
   private final Map<String, EmbeddingCalls> calls = new HashMap<>();
 
@@ -84,7 +84,7 @@ public final class TextIntake {
       Supplier<Optional<SchemaHistory>> schemas,
       TextInput input,
       Function<String, DocumentModel> models,
-      Patience patience) {
+      WaitPolicy waitPolicy) {
     this.collection = collection;
     this.input = input;
     this.schema = input.schema(collection.schema());
@@ -94,7 +94,7 @@ public final class TextIntake {
         SourceProperties.lenient(collection.schema()).stream()
             .filter(source -> !input.embed().containsKey(source.field()))
             .toList();
-    this.patience = patience;
+    this.waitPolicy = waitPolicy;
     this.storedVectors = new StoredVectors(collection, schemas);
     input.embed().forEach((vector, text) -> columns.add(new EmbeddedColumn(schema, text, vector)));
   }
@@ -234,7 +234,7 @@ public final class TextIntake {
     RequestMeter.current().take(32L * field.dimension() * texts.records().size());
     List<Mutation> upserts = new ArrayList<>();
     for (SourceTexts.Text each : texts.records()) {
-      RecordId id = FillDocument.parseId(schema, each.id());
+      RecordId id = FillRequest.parseId(schema, each.id());
       upserts.add(
           new Mutation.Upsert(
               new VectorRecord(id, Map.of(), Map.of(source.column(), each.text()))));
@@ -442,7 +442,7 @@ public final class TextIntake {
         requireWithin(batch, mostBytes);
         meter.take(batch.bytes() - before);
         ofWrite.take(2 * (batch.bytes() - before));
-        patience.proceed();
+        waitPolicy.proceed();
       }
       List<String> texts = batch.missingTexts();
       meter.take(CHUNK_OVERHEAD * texts.size());
@@ -465,6 +465,6 @@ public final class TextIntake {
   }
 
   private EmbeddingCalls calls(String field) {
-    return calls.computeIfAbsent(field, any -> new EmbeddingCalls(models.apply(field), patience));
+    return calls.computeIfAbsent(field, any -> new EmbeddingCalls(models.apply(field), waitPolicy));
   }
 }

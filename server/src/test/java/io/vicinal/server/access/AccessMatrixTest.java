@@ -9,8 +9,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.vicinal.api.DenseVector;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.protocol.Actions;
+import io.vicinal.protocol.DoGetRequest;
 import io.vicinal.protocol.StageCommand;
-import io.vicinal.protocol.TicketDocument;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.search.PackedVectors;
 import io.vicinal.protocol.search.SearchMessage;
@@ -283,7 +283,7 @@ class AccessMatrixTest {
       case DO_EXCHANGE -> Map.of("", this::exchange);
       case DO_GET ->
           each(
-              Stream.of(TicketDocument.class.getRecordComponents())
+              Stream.of(DoGetRequest.class.getRecordComponents())
                   .filter(key -> key.getType().isRecord())
                   .map(RecordComponent::getName),
               kind -> this::get);

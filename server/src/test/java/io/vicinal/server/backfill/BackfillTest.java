@@ -29,7 +29,7 @@ import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.protocol.backfill.BackfillRequest;
 import io.vicinal.protocol.backfill.BackfillResult;
-import io.vicinal.protocol.backfill.FillDocument;
+import io.vicinal.protocol.backfill.FillRequest;
 import io.vicinal.server.TestNode;
 import io.vicinal.server.text.DocumentModels;
 import io.vicinal.testkit.FullRunSource;
@@ -117,11 +117,11 @@ class BackfillTest {
     assertThatThrownBy(
             () ->
                 earlier.fillVectors(
-                    FillDocument.of(new EmbeddingSource("w", "title", "other"), fills)))
+                    FillRequest.of(new EmbeddingSource("w", "title", "other"), fills)))
         .hasMessageContaining("the model 'other'");
     assertThat(
             earlier
-                .fillVectors(FillDocument.of(new EmbeddingSource("w", "title", model), fills))
+                .fillVectors(FillRequest.of(new EmbeddingSource("w", "title", model), fills))
                 .upserted())
         .isOne();
 
@@ -238,7 +238,7 @@ class BackfillTest {
     films.set("source", "title");
     List<VectorFill> stale =
         List.of(new VectorFill(RecordId.of(0), "Former", DenseVector.of(7, 8, 9)));
-    films.open().fillVectors(FillDocument.of(new EmbeddingSource("w", "title", model), stale));
+    films.open().fillVectors(FillRequest.of(new EmbeddingSource("w", "title", model), stale));
     assertThat(films.open().estimateBackfill("w").rows()).isEqualTo(3);
 
     endpoint.thenResponds(200, "{'data': []}", Map.of());

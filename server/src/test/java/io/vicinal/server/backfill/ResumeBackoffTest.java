@@ -2,7 +2,7 @@ package io.vicinal.server.backfill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vicinal.protocol.cluster.JobDocument;
+import io.vicinal.protocol.cluster.JobResponse;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -26,10 +26,10 @@ class ResumeBackoffTest {
     }
   }
 
-  private static Optional<JobDocument> failedAfter(long bytes) {
-    JobDocument.Progress progress = new JobDocument.Progress("", 10, bytes, 0);
+  private static Optional<JobResponse> failedAfter(long bytes) {
+    JobResponse.Progress progress = new JobResponse.Progress("", 10, bytes, 0);
     return Optional.of(
-        new JobDocument(
-            "1", "backfill", "films", "", JobDocument.FAILED, "", "", progress, null, null));
+        new JobResponse(
+            "1", "backfill", "films", "", JobResponse.FAILED, "", "", progress, null, null));
   }
 }

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.protocol.cluster.ScrubDocument;
+import io.vicinal.protocol.cluster.ScrubResponse;
 import io.vicinal.server.chaos.FileDamage.Target;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -188,8 +188,8 @@ final class DamageLedger {
     return reports.isEmpty() ? Outcome.DELETED_UNREAD : Outcome.FOUND_IN_USE;
   }
 
-  private static ScrubDocument scrub(ProcessMember node) throws IOException {
-    return node.get("/v1/cluster/scrub", ScrubDocument.class);
+  private static ScrubResponse scrub(ProcessMember node) throws IOException {
+    return node.get("/v1/cluster/scrub", ScrubResponse.class);
   }
 
   /**

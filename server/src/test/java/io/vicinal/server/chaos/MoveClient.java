@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.ErrorCode;
-import io.vicinal.protocol.cluster.ClusterDocument;
-import io.vicinal.protocol.cluster.ClusterDocument.ShardDocument;
-import io.vicinal.protocol.cluster.MoveDocument;
+import io.vicinal.protocol.cluster.ClusterResponse;
+import io.vicinal.protocol.cluster.ClusterResponse.ShardJson;
+import io.vicinal.protocol.cluster.MoveRequest;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.transport.ErrorHeader;
 import io.vicinal.protocol.transport.Problem;
@@ -95,7 +95,7 @@ final class MoveClient {
         .ifPresent(shard -> move(asked, shard));
   }
 
-  private void move(ProcessMember asked, ShardDocument shard) {
+  private void move(ProcessMember asked, ShardJson shard) {
     List<String> joining = Objects.requireNonNullElse(shard.joining(), List.of());
     List<String> wanted = wanted(shard);
     String from = any(joining.isEmpty() ? wanted : joining);
@@ -105,7 +105,7 @@ final class MoveClient {
                 .map(ProcessMember::toString)
                 .filter(node -> !wanted.contains(node))
                 .toList());
-    byte[] body = Json.write(new MoveDocument(shard.collection(), shard.shard(), from, to));
+    byte[] body = Json.write(new MoveRequest(shard.collection(), shard.shard(), from, to));
     if (send(
             HttpRequest.newBuilder(asked.rest("/v1/cluster/moves"))
                 .POST(BodyPublishers.ofByteArray(body)),
@@ -140,20 +140,20 @@ final class MoveClient {
   }
 
   /** The nodes that have a shard when its move ends. */
-  private static List<String> wanted(ShardDocument shard) {
+  private static List<String> wanted(ShardJson shard) {
     List<String> wanted = new ArrayList<>(shard.nodes());
     wanted.addAll(Objects.requireNonNullElse(shard.joining(), List.of()));
     wanted.removeAll(Objects.requireNonNullElse(shard.leaving(), List.of()));
     return wanted;
   }
 
-  private static boolean isSettled(ShardDocument shard) {
+  private static boolean isSettled(ShardJson shard) {
     return shard.joining() == null && shard.leaving() == null;
   }
 
-  private Optional<List<ShardDocument>> shards(ProcessMember asked) {
+  private Optional<List<ShardJson>> shards(ProcessMember asked) {
     return send(HttpRequest.newBuilder(asked.rest("/v1/cluster")), false)
-        .map(body -> Json.read(body, ClusterDocument.class, "answer").shards());
+        .map(body -> Json.read(body, ClusterResponse.class, "answer").shards());
   }
 
   /** The answer; empty where a fault explains that there is none. */

@@ -3,7 +3,7 @@ package io.vicinal.server.chaos;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.protocol.collection.AliasDocument;
+import io.vicinal.protocol.collection.AliasJson;
 import io.vicinal.server.chaos.NameHistory.Target;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -111,7 +111,7 @@ final class RenameClient {
     Map<String, Target> next = new HashMap<>(names);
     long began = System.nanoTime();
     try {
-      balancer.post("/v1/aliases", new AliasDocument(alias, collection));
+      balancer.post("/v1/aliases", new AliasJson(alias, collection));
       next.put(alias, Objects.requireNonNull(names.get(collection)));
       history.changed(next, began, System.nanoTime());
       switches++;

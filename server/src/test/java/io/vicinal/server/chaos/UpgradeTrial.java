@@ -10,7 +10,7 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.cluster.peer.Feature;
-import io.vicinal.protocol.cluster.ClusterDocument;
+import io.vicinal.protocol.cluster.ClusterResponse;
 import io.vicinal.testkit.Seed;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -167,7 +167,7 @@ final class UpgradeTrial {
   }
 
   private static int agreed(ProcessMember member) throws IOException {
-    return Objects.requireNonNull(member.get("/v1/cluster", ClusterDocument.class).versions())
+    return Objects.requireNonNull(member.get("/v1/cluster", ClusterResponse.class).versions())
         .agreed();
   }
 

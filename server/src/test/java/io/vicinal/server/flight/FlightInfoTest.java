@@ -10,7 +10,7 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
-import io.vicinal.protocol.TicketDocument;
+import io.vicinal.protocol.DoGetRequest;
 import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
 import io.vicinal.server.flight.scan.BatchSource;
@@ -104,7 +104,7 @@ class FlightInfoTest {
 
   private static List<Integer> shards(FlightInfo info) {
     return info.getEndpoints().stream()
-        .map(endpoint -> TicketDocument.parse(endpoint.getTicket().getBytes()))
+        .map(endpoint -> DoGetRequest.parse(endpoint.getTicket().getBytes()))
         .map(ticket -> Objects.requireNonNull(Objects.requireNonNull(ticket.scan()).shard()))
         .toList();
   }

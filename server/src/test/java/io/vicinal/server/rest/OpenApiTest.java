@@ -10,16 +10,16 @@ import io.vicinal.cluster.ClusterAdmin;
 import io.vicinal.cluster.admission.Admission;
 import io.vicinal.cluster.metadata.ApiKeys;
 import io.vicinal.core.memory.MemoryBudget;
-import io.vicinal.protocol.CountDocument;
-import io.vicinal.protocol.EmbedDocument;
-import io.vicinal.protocol.FacetsDocument;
+import io.vicinal.protocol.CountRequest;
+import io.vicinal.protocol.EmbedRequest;
+import io.vicinal.protocol.FacetCountsRequest;
+import io.vicinal.protocol.RestSearchRequest;
 import io.vicinal.protocol.ScanOptions;
-import io.vicinal.protocol.SearchDocument;
 import io.vicinal.protocol.SortKey;
 import io.vicinal.protocol.access.CreatedKey;
-import io.vicinal.protocol.access.KeyDocument;
 import io.vicinal.protocol.access.KeyList;
 import io.vicinal.protocol.access.KeyReference;
+import io.vicinal.protocol.access.KeyResponse;
 import io.vicinal.protocol.access.KeyRotation;
 import io.vicinal.protocol.access.KeyUpdate;
 import io.vicinal.protocol.access.NewKey;
@@ -27,63 +27,63 @@ import io.vicinal.protocol.backfill.BackfillEstimate;
 import io.vicinal.protocol.backfill.BackfillRequest;
 import io.vicinal.protocol.backfill.BackfillResult;
 import io.vicinal.protocol.backup.BackupDetails;
-import io.vicinal.protocol.backup.BackupDocument;
 import io.vicinal.protocol.backup.BackupList;
 import io.vicinal.protocol.backup.BackupReference;
-import io.vicinal.protocol.backup.ClusterBackupDocument;
+import io.vicinal.protocol.backup.BackupResponse;
+import io.vicinal.protocol.backup.ClusterBackupResponse;
 import io.vicinal.protocol.backup.RestoreTarget;
 import io.vicinal.protocol.backup.StoreReference;
 import io.vicinal.protocol.backup.UnreadableBackup;
-import io.vicinal.protocol.cluster.ClusterDocument;
-import io.vicinal.protocol.cluster.JobDocument;
-import io.vicinal.protocol.cluster.MoveDocument;
-import io.vicinal.protocol.cluster.MovesDocument;
+import io.vicinal.protocol.cluster.ClusterResponse;
+import io.vicinal.protocol.cluster.JobResponse;
+import io.vicinal.protocol.cluster.MoveRequest;
+import io.vicinal.protocol.cluster.MovesResponse;
 import io.vicinal.protocol.cluster.NewNode;
-import io.vicinal.protocol.cluster.NodeDocument;
 import io.vicinal.protocol.cluster.NodeReference;
-import io.vicinal.protocol.cluster.ReplicasDocument;
-import io.vicinal.protocol.cluster.ScrubDocument;
-import io.vicinal.protocol.cluster.SplitDocument;
-import io.vicinal.protocol.cluster.VersionsDocument;
-import io.vicinal.protocol.collection.AliasDocument;
-import io.vicinal.protocol.collection.AlterationDocument;
-import io.vicinal.protocol.collection.AttachDocument;
-import io.vicinal.protocol.collection.AttachmentDocument;
+import io.vicinal.protocol.cluster.NodeResponse;
+import io.vicinal.protocol.cluster.ReplicasRequest;
+import io.vicinal.protocol.cluster.ScrubResponse;
+import io.vicinal.protocol.cluster.SplitRequest;
+import io.vicinal.protocol.cluster.VersionsResponse;
+import io.vicinal.protocol.collection.AliasJson;
+import io.vicinal.protocol.collection.AlterationRequest;
+import io.vicinal.protocol.collection.AttachRequest;
+import io.vicinal.protocol.collection.AttachmentJson;
 import io.vicinal.protocol.collection.CollectionDefinition;
 import io.vicinal.protocol.collection.CollectionDescription;
-import io.vicinal.protocol.collection.CollectionDocument;
-import io.vicinal.protocol.collection.CompactionDocument;
-import io.vicinal.protocol.collection.DroppedDocument;
-import io.vicinal.protocol.collection.FederationDocument;
-import io.vicinal.protocol.collection.FederationMemberDocument;
+import io.vicinal.protocol.collection.CollectionJson;
+import io.vicinal.protocol.collection.CompactionResponse;
+import io.vicinal.protocol.collection.DroppedCollectionJson;
+import io.vicinal.protocol.collection.FederationMemberJson;
+import io.vicinal.protocol.collection.FederationRequest;
 import io.vicinal.protocol.collection.ModelChangeReport;
 import io.vicinal.protocol.collection.ModelChangeRequest;
-import io.vicinal.protocol.collection.PurgeDocument;
-import io.vicinal.protocol.collection.SplitterDocument;
+import io.vicinal.protocol.collection.PurgeResponse;
+import io.vicinal.protocol.collection.SplitterJson;
 import io.vicinal.protocol.json.Json;
-import io.vicinal.protocol.records.ChangeDocument;
-import io.vicinal.protocol.records.DeleteDocument;
-import io.vicinal.protocol.records.IdsDocument;
-import io.vicinal.protocol.records.PatchDocument;
-import io.vicinal.protocol.records.ReplaceDocument;
-import io.vicinal.protocol.records.SampleDocument;
-import io.vicinal.protocol.records.SparseDocument;
-import io.vicinal.protocol.records.UpsertDocument;
-import io.vicinal.protocol.records.VectorsDocument;
-import io.vicinal.protocol.records.WriteDocument;
-import io.vicinal.protocol.search.ExamplesDocument;
-import io.vicinal.protocol.search.FusedAnswer;
-import io.vicinal.protocol.search.FusedDocument;
-import io.vicinal.protocol.search.MmrDocument;
-import io.vicinal.protocol.search.ReportDocument;
+import io.vicinal.protocol.records.ChangeJson;
+import io.vicinal.protocol.records.DeleteRequest;
+import io.vicinal.protocol.records.GetRequest;
+import io.vicinal.protocol.records.PatchRequest;
+import io.vicinal.protocol.records.ReplaceRequest;
+import io.vicinal.protocol.records.SampleRequest;
+import io.vicinal.protocol.records.SparseVectorJson;
+import io.vicinal.protocol.records.UpsertRequest;
+import io.vicinal.protocol.records.VectorsRequest;
+import io.vicinal.protocol.records.WriteRequest;
+import io.vicinal.protocol.search.ExamplesJson;
+import io.vicinal.protocol.search.HybridAnswer;
+import io.vicinal.protocol.search.HybridSearchRequest;
+import io.vicinal.protocol.search.MmrJson;
+import io.vicinal.protocol.search.ReadReportJson;
 import io.vicinal.protocol.search.SearchAnswer;
 import io.vicinal.protocol.snapshot.NewSnapshot;
-import io.vicinal.protocol.snapshot.RestoreDocument;
-import io.vicinal.protocol.snapshot.SnapshotDocument;
+import io.vicinal.protocol.snapshot.RestoreRequest;
 import io.vicinal.protocol.snapshot.SnapshotList;
-import io.vicinal.protocol.transaction.LastCommitDocument;
-import io.vicinal.protocol.transaction.TransactionDocument;
-import io.vicinal.protocol.transaction.WritersDocument;
+import io.vicinal.protocol.snapshot.SnapshotResponse;
+import io.vicinal.protocol.transaction.LastCommitResponse;
+import io.vicinal.protocol.transaction.TransactionReference;
+import io.vicinal.protocol.transaction.WritersResponse;
 import io.vicinal.protocol.transport.Problem;
 import io.vicinal.server.access.Caller;
 import io.vicinal.server.config.NodeConfiguration;
@@ -105,79 +105,79 @@ import org.junit.jupiter.api.Test;
 class OpenApiTest {
   private static final Map<String, Class<? extends Record>> DOCUMENTS =
       Map.ofEntries(
-          Map.entry("Collection", CollectionDocument.class),
-          Map.entry("Alteration", AlterationDocument.class),
-          Map.entry("VectorField", CollectionDocument.VectorDocument.class),
-          Map.entry("Splitter", SplitterDocument.class),
-          Map.entry("Hnsw", CollectionDocument.HnswDocument.class),
+          Map.entry("Collection", CollectionJson.class),
+          Map.entry("Alteration", AlterationRequest.class),
+          Map.entry("VectorField", CollectionJson.VectorFieldJson.class),
+          Map.entry("Splitter", SplitterJson.class),
+          Map.entry("Hnsw", CollectionJson.HnswJson.class),
           Map.entry("CollectionDescription", CollectionDescription.class),
-          Map.entry("Federation", FederationDocument.class),
-          Map.entry("FederationMember", FederationMemberDocument.class),
-          Map.entry("Attach", AttachDocument.class),
-          Map.entry("Attachment", AttachmentDocument.class),
+          Map.entry("Federation", FederationRequest.class),
+          Map.entry("FederationMember", FederationMemberJson.class),
+          Map.entry("Attach", AttachRequest.class),
+          Map.entry("Attachment", AttachmentJson.class),
           Map.entry("CollectionDefinition", CollectionDefinition.class),
-          Map.entry("Upsert", UpsertDocument.class),
-          Map.entry("Ids", IdsDocument.class),
-          Map.entry("Delete", DeleteDocument.class),
-          Map.entry("Write", WriteDocument.class),
-          Map.entry("Transaction", TransactionDocument.class),
-          Map.entry("LastCommit", LastCommitDocument.class),
-          Map.entry("Change", ChangeDocument.class),
-          Map.entry("Replace", ReplaceDocument.class),
-          Map.entry("Versions", VersionsDocument.class),
-          Map.entry("Node", NodeDocument.class),
-          Map.entry("Cluster", ClusterDocument.class),
-          Map.entry("Move", MoveDocument.class),
-          Map.entry("Moves", MovesDocument.class),
-          Map.entry("Split", SplitDocument.class),
-          Map.entry("Replicas", ReplicasDocument.class),
+          Map.entry("Upsert", UpsertRequest.class),
+          Map.entry("Ids", GetRequest.class),
+          Map.entry("Delete", DeleteRequest.class),
+          Map.entry("Write", WriteRequest.class),
+          Map.entry("Transaction", TransactionReference.class),
+          Map.entry("LastCommit", LastCommitResponse.class),
+          Map.entry("Change", ChangeJson.class),
+          Map.entry("Replace", ReplaceRequest.class),
+          Map.entry("Versions", VersionsResponse.class),
+          Map.entry("Node", NodeResponse.class),
+          Map.entry("Cluster", ClusterResponse.class),
+          Map.entry("Move", MoveRequest.class),
+          Map.entry("Moves", MovesResponse.class),
+          Map.entry("Split", SplitRequest.class),
+          Map.entry("Replicas", ReplicasRequest.class),
           Map.entry("NewNode", NewNode.class),
           Map.entry("NodeReference", NodeReference.class),
-          Map.entry("ClusterMember", ClusterDocument.MemberDocument.class),
-          Map.entry("ClusterLog", ClusterDocument.LogDocument.class),
-          Map.entry("ClusterShard", ClusterDocument.ShardDocument.class),
+          Map.entry("ClusterMember", ClusterResponse.MemberJson.class),
+          Map.entry("ClusterLog", ClusterResponse.LogJson.class),
+          Map.entry("ClusterShard", ClusterResponse.ShardJson.class),
           Map.entry("NewSnapshot", NewSnapshot.class),
-          Map.entry("Snapshot", SnapshotDocument.class),
+          Map.entry("Snapshot", SnapshotResponse.class),
           Map.entry("SnapshotList", SnapshotList.class),
-          Map.entry("Restore", RestoreDocument.class),
-          Map.entry("Backup", BackupDocument.class),
-          Map.entry("ClusterBackup", ClusterBackupDocument.class),
-          Map.entry("ClusterBackupReference", ClusterBackupDocument.Reference.class),
-          Map.entry("ClusterBackupListing", ClusterBackupDocument.Listing.class),
-          Map.entry("ClusterBackupRestore", ClusterBackupDocument.Restore.class),
-          Map.entry("ClusterBackupRestored", ClusterBackupDocument.Restored.class),
-          Map.entry("Compaction", CompactionDocument.class),
+          Map.entry("Restore", RestoreRequest.class),
+          Map.entry("Backup", BackupResponse.class),
+          Map.entry("ClusterBackup", ClusterBackupResponse.class),
+          Map.entry("ClusterBackupReference", ClusterBackupResponse.Reference.class),
+          Map.entry("ClusterBackupListing", ClusterBackupResponse.Listing.class),
+          Map.entry("ClusterBackupRestore", ClusterBackupResponse.Restore.class),
+          Map.entry("ClusterBackupRestored", ClusterBackupResponse.Restored.class),
+          Map.entry("Compaction", CompactionResponse.class),
           Map.entry("BackfillRequest", BackfillRequest.class),
           Map.entry("BackfillEstimate", BackfillEstimate.class),
           Map.entry("BackfillResult", BackfillResult.class),
-          Map.entry("Purge", PurgeDocument.class),
-          Map.entry("StoredBackup", PurgeDocument.StoredBackup.class),
+          Map.entry("Purge", PurgeResponse.class),
+          Map.entry("StoredBackup", PurgeResponse.StoredBackup.class),
           Map.entry("ModelChangeRequest", ModelChangeRequest.class),
           Map.entry("ModelChangeReport", ModelChangeReport.class),
-          Map.entry("Dropped", DroppedDocument.class),
-          Map.entry("DroppedListing", DroppedDocument.Listing.class),
-          Map.entry("DroppedReference", DroppedDocument.Reference.class),
-          Map.entry("Undrop", DroppedDocument.Undrop.class),
-          Map.entry("Scrub", ScrubDocument.class),
-          Map.entry("ScrubPass", ScrubDocument.Pass.class),
-          Map.entry("Job", JobDocument.class),
-          Map.entry("JobProgress", JobDocument.Progress.class),
-          Map.entry("JobFailure", JobDocument.Failure.class),
-          Map.entry("JobListing", JobDocument.Listing.class),
+          Map.entry("Dropped", DroppedCollectionJson.class),
+          Map.entry("DroppedListing", DroppedCollectionJson.Listing.class),
+          Map.entry("DroppedReference", DroppedCollectionJson.Reference.class),
+          Map.entry("Undrop", DroppedCollectionJson.Undrop.class),
+          Map.entry("Scrub", ScrubResponse.class),
+          Map.entry("ScrubPass", ScrubResponse.Pass.class),
+          Map.entry("Job", JobResponse.class),
+          Map.entry("JobProgress", JobResponse.Progress.class),
+          Map.entry("JobFailure", JobResponse.Failure.class),
+          Map.entry("JobListing", JobResponse.Listing.class),
           Map.entry("StoreReference", StoreReference.class),
           Map.entry("BackupList", BackupList.class),
           Map.entry("BackupDetails", BackupDetails.class),
           Map.entry("UnreadableBackup", UnreadableBackup.class),
           Map.entry("BackupReference", BackupReference.class),
           Map.entry("RestoreTarget", RestoreTarget.class),
-          Map.entry("Sample", SampleDocument.class),
-          Map.entry("SampleAnswer", SampleDocument.Answer.class),
-          Map.entry("Vectors", VectorsDocument.class),
-          Map.entry("Writers", WritersDocument.class),
-          Map.entry("DeletedWriters", WritersDocument.Deleted.class),
-          Map.entry("Key", KeyDocument.class),
-          Map.entry("Alias", AliasDocument.class),
-          Map.entry("AliasListing", AliasDocument.Listing.class),
+          Map.entry("Sample", SampleRequest.class),
+          Map.entry("SampleAnswer", SampleRequest.Answer.class),
+          Map.entry("Vectors", VectorsRequest.class),
+          Map.entry("Writers", WritersResponse.class),
+          Map.entry("DeletedWriters", WritersResponse.Deleted.class),
+          Map.entry("Key", KeyResponse.class),
+          Map.entry("Alias", AliasJson.class),
+          Map.entry("AliasListing", AliasJson.Listing.class),
           Map.entry("KeyList", KeyList.class),
           Map.entry("KeyReference", KeyReference.class),
           Map.entry("NewKey", NewKey.class),
@@ -185,28 +185,28 @@ class OpenApiTest {
           Map.entry("KeyUpdate", KeyUpdate.class),
           Map.entry("CreatedKey", CreatedKey.class),
           Map.entry("SortKey", SortKey.class),
-          Map.entry("Patch", PatchDocument.class),
-          Map.entry("Count", CountDocument.class),
-          Map.entry("CountAnswer", CountDocument.Answer.class),
-          Map.entry("Facets", FacetsDocument.class),
-          Map.entry("FacetsAnswer", FacetsDocument.Answer.class),
-          Map.entry("Facet", FacetsDocument.FacetPart.class),
+          Map.entry("Patch", PatchRequest.class),
+          Map.entry("Count", CountRequest.class),
+          Map.entry("CountAnswer", CountRequest.Answer.class),
+          Map.entry("Facets", FacetCountsRequest.class),
+          Map.entry("FacetsAnswer", FacetCountsRequest.Answer.class),
+          Map.entry("Facet", FacetCountsRequest.FacetPart.class),
           Map.entry("Scan", ScanOptions.class),
-          Map.entry("Search", SearchDocument.class),
-          Map.entry("Embed", EmbedDocument.class),
-          Map.entry("EmbedAnswer", EmbedDocument.Answer.class),
-          Map.entry("Mmr", MmrDocument.class),
-          Map.entry("Examples", ExamplesDocument.class),
+          Map.entry("Search", RestSearchRequest.class),
+          Map.entry("Embed", EmbedRequest.class),
+          Map.entry("EmbedAnswer", EmbedRequest.Answer.class),
+          Map.entry("Mmr", MmrJson.class),
+          Map.entry("Examples", ExamplesJson.class),
           Map.entry("SearchAnswer", SearchAnswer.class),
           Map.entry("QueryAnswer", SearchAnswer.QueryAnswer.class),
-          Map.entry("ReadReport", ReportDocument.class),
-          Map.entry("ShardReport", ReportDocument.ShardPart.class),
-          Map.entry("FusedSearch", FusedDocument.class),
-          Map.entry("FusedBranch", FusedDocument.BranchDocument.class),
-          Map.entry("FusedAnswer", FusedAnswer.class),
-          Map.entry("FusedGroup", FusedAnswer.GroupAnswer.class),
-          Map.entry("SparseField", CollectionDocument.SparseFieldDocument.class),
-          Map.entry("SparseVector", SparseDocument.class),
+          Map.entry("ReadReport", ReadReportJson.class),
+          Map.entry("ShardReport", ReadReportJson.ShardPart.class),
+          Map.entry("FusedSearch", HybridSearchRequest.class),
+          Map.entry("FusedBranch", HybridSearchRequest.BranchJson.class),
+          Map.entry("HybridAnswer", HybridAnswer.class),
+          Map.entry("FusedGroup", HybridAnswer.GroupAnswer.class),
+          Map.entry("SparseField", CollectionJson.SparseFieldJson.class),
+          Map.entry("SparseVector", SparseVectorJson.class),
           Map.entry("Problem", Problem.class));
 
   private final JsonNode description = Json.readTree(OpenApi.document(), "description");
@@ -233,7 +233,7 @@ class OpenApiTest {
                     caller -> noDatabase(),
                     OpenApiTest::noBackups,
                     OpenApiTest::noKeys,
-                    level -> new ClusterDocument(null, List.of(), List.of()),
+                    level -> new ClusterResponse(null, List.of(), List.of()),
                     OpenApiTest::noCluster,
                     () -> 1,
                     new Admission(MemoryBudget.shared()),

@@ -12,7 +12,7 @@ import io.vicinal.cluster.admission.Admission;
 import io.vicinal.cluster.health.NodeHealth;
 import io.vicinal.cluster.metadata.ApiKeys;
 import io.vicinal.core.memory.MemoryBudget;
-import io.vicinal.protocol.cluster.ClusterDocument;
+import io.vicinal.protocol.cluster.ClusterResponse;
 import io.vicinal.server.access.Caller;
 import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.health.Readiness;
@@ -50,7 +50,7 @@ class RestServiceTest {
               caller -> database(),
               RestServiceTest::noBackups,
               RestServiceTest::noKeys,
-              level -> new ClusterDocument(null, List.of(), List.of()),
+              level -> new ClusterResponse(null, List.of(), List.of()),
               RestServiceTest::noCluster,
               () -> 1,
               new Admission(MemoryBudget.shared()),

@@ -67,7 +67,7 @@ class LenientCallsTest {
 
   @Test
   void failsIfTheWriterHasGone() {
-    Patience leaving =
+    WaitPolicy leaving =
         () -> {
           if (sent.contains("b")) {
             throw new VicinalException(ErrorCode.UNAVAILABLE, "cancelled");

@@ -16,7 +16,7 @@ import io.vicinal.client.BatchStream;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.Retries;
 import io.vicinal.client.ScanEndpoint;
-import io.vicinal.protocol.backfill.FillDocument;
+import io.vicinal.protocol.backfill.FillRequest;
 import io.vicinal.spark.connection.PinnedCollection;
 import io.vicinal.spark.functions.FolderModel;
 import io.vicinal.spark.neighbors.FlatIterator;
@@ -83,7 +83,7 @@ record BackfillTask(
                 idsByText,
                 text -> {
                   List<RecordId> ids = new ArrayList<>();
-                  text._2().forEach(id -> ids.add(FillDocument.parseId(schema, id)));
+                  text._2().forEach(id -> ids.add(FillRequest.parseId(schema, id)));
                   return List.of(ids).iterator();
                 }));
     return calls.filled;
@@ -126,7 +126,7 @@ record BackfillTask(
 
     @Override
     public void write(List<VectorFill> fills) {
-      filled += retried(() -> collection.fillVectors(FillDocument.of(source, fills))).upserted();
+      filled += retried(() -> collection.fillVectors(FillRequest.of(source, fills))).upserted();
       nextStep += fills.size() * task.nanosPerRecord();
     }
 

@@ -14,7 +14,7 @@ import io.vicinal.api.internal.model.EmbeddingCache;
 import io.vicinal.api.internal.rules.PurgeRules;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
-import io.vicinal.protocol.collection.EmbeddingCheckpointDocument;
+import io.vicinal.protocol.collection.EmbeddingCheckpointRequest;
 import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.connection.Connections;
 import java.nio.ByteBuffer;
@@ -81,7 +81,7 @@ public record CheckpointCollection(ConnectionSettings connection, String collect
       for (int first = 0; first < ids.size(); first += VECTORS_PER_SAVE) {
         List<RecordId> some = ids.subList(first, Math.min(ids.size(), first + VECTORS_PER_SAVE));
         for (VectorRecord record : call(open -> open.reading(latest).get(some, Projection.ALL))) {
-          if (record.attributes().get(EmbeddingCheckpointDocument.COLUMN)
+          if (record.attributes().get(EmbeddingCheckpointRequest.COLUMN)
               instanceof ByteBuffer bytes) {
             FloatBuffer components = bytes.duplicate().asFloatBuffer();
             float[] vector = new float[components.remaining()];
@@ -108,7 +108,7 @@ public record CheckpointCollection(ConnectionSettings connection, String collect
               RecordId.of(key),
               Map.of(),
               Map.of(),
-              Map.of(EmbeddingCheckpointDocument.COLUMN, bytes)));
+              Map.of(EmbeddingCheckpointRequest.COLUMN, bytes)));
     }
 
     /** Replaces a checkpoint that has expired, but not one that was dropped with its collection. */

@@ -9,7 +9,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.address.PresentAddress;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.ScanEndpoint;
-import io.vicinal.protocol.TicketDocument;
+import io.vicinal.protocol.DoGetRequest;
 import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.protocol.json.Json;
 import java.io.Serializable;
@@ -128,8 +128,7 @@ public record PinnedCollection(
     if (uuid == null || isReadByName()) {
       return endpoint;
     }
-    TicketDocument ticket =
-        TicketDocument.parse(endpoint.ticket().getBytes(StandardCharsets.UTF_8));
+    DoGetRequest ticket = DoGetRequest.parse(endpoint.ticket().getBytes(StandardCharsets.UTF_8));
     return new ScanEndpoint(
         endpoint.uri(), Json.writeString(ticket.in(new SchemaKey(uuid, schemaId))));
   }

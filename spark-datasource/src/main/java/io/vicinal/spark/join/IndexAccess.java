@@ -4,7 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.internal.rules.TextProperties;
 import io.vicinal.protocol.KeywordOptions;
-import io.vicinal.protocol.search.RerankDocument;
+import io.vicinal.protocol.search.RerankJson;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.interop.Substitution;
 import io.vicinal.spark.neighbors.JoinParts;
@@ -69,7 +69,7 @@ sealed interface IndexAccess {
     if (keywords != null) {
       spec = spec.matching(keywords.in(((Attribute) parts.targetText()).name()));
     }
-    RerankDocument rerank = spec.rerank();
+    RerankJson rerank = spec.rerank();
     if (rerank != null) {
       if (!(parts.rerankedText() instanceof Attribute column)) {
         return new Closed(parts.rerankedText().sql() + " is no column of the collection");

@@ -6,9 +6,9 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.Selection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.KeywordOptions;
-import io.vicinal.protocol.search.FusedDocument.FusionName;
 import io.vicinal.protocol.search.FusionOptions;
-import io.vicinal.protocol.search.RerankDocument;
+import io.vicinal.protocol.search.HybridSearchRequest.FusionName;
+import io.vicinal.protocol.search.RerankJson;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.StoredTypes;
 import io.vicinal.spark.functions.VectorType;
@@ -141,15 +141,15 @@ final class SearchArguments {
                         .formatted(name, texts.stream().map(Attribute::name).toList())));
   }
 
-  private RerankDocument rerank(String model, Attribute column, NearestSpec spec) {
+  private RerankJson rerank(String model, Attribute column, NearestSpec spec) {
     if (spec.isHybrid() && spec.hasMaxDistance()) {
       throw arguments.invalid(
           "max_distance",
           "is given with 'rerank_model'; expected 'rerank_min_score', 'text_max_distance' or"
               + " 'vector_max_distance'");
     }
-    RerankDocument stage =
-        new RerankDocument(
+    RerankJson stage =
+        new RerankJson(
             model,
             column.name(),
             null,

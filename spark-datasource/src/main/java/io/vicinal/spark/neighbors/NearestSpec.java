@@ -8,7 +8,7 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.KeywordOptions;
 import io.vicinal.protocol.json.Json;
-import io.vicinal.protocol.search.RerankDocument;
+import io.vicinal.protocol.search.RerankJson;
 import java.io.Serializable;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +57,7 @@ public record NearestSpec(
   }
 
   /** Says how the text of a query is used. A join by vectors alone has neither part. */
-  public record Texts(@Nullable KeywordOptions keywords, @Nullable RerankDocument rerank)
+  public record Texts(@Nullable KeywordOptions keywords, @Nullable RerankJson rerank)
       implements Serializable {
     private static final long serialVersionUID = 1L;
   }
@@ -118,7 +118,7 @@ public record NearestSpec(
   }
 
   /** How the nodes rerank the neighbors against each query's text; null if they do not. */
-  public @Nullable RerankDocument rerank() {
+  public @Nullable RerankJson rerank() {
     return texts.rerank;
   }
 
@@ -172,7 +172,7 @@ public record NearestSpec(
   }
 
   /** With a model on the nodes that chooses among the best neighbors. */
-  public NearestSpec rerankedBy(RerankDocument stage) {
+  public NearestSpec rerankedBy(RerankJson stage) {
     return new NearestSpec(
         metric, k, mode, effort, maxDistance, output, new Texts(keywords(), stage));
   }

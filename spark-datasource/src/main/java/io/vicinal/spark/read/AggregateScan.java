@@ -1,9 +1,9 @@
 package io.vicinal.spark.read;
 
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.protocol.AggregateDocument;
-import io.vicinal.protocol.AggregateDocument.Kind;
-import io.vicinal.protocol.ScanDocument;
+import io.vicinal.protocol.AggregateJson;
+import io.vicinal.protocol.AggregateJson.Kind;
+import io.vicinal.protocol.FlightScanRequest;
 import io.vicinal.spark.columns.SparkTypes;
 import java.util.Arrays;
 import java.util.List;
@@ -21,29 +21,29 @@ import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 
 /** Counts, least and greatest values: a row of each shard, and Spark combines these. */
-record AggregateScan(VicinalScan records, List<AggregateDocument> aggregates) implements NodeScan {
+record AggregateScan(VicinalScan records, List<AggregateJson> aggregates) implements NodeScan {
   /** The aggregates as the store's, if it computes all of them. */
-  static Optional<List<AggregateDocument>> translate(Aggregation wanted, CollectionSchema schema) {
+  static Optional<List<AggregateJson>> translate(Aggregation wanted, CollectionSchema schema) {
     AggregateFunc[] functions = wanted.aggregateExpressions();
-    List<AggregateDocument> translated =
+    List<AggregateJson> translated =
         Arrays.stream(functions).flatMap(each -> translate(each, schema).stream()).toList();
     return wanted.groupByExpressions().length == 0
             && !translated.isEmpty()
-            && translated.size() <= ScanDocument.MAX_TERMS
+            && translated.size() <= FlightScanRequest.MAX_TERMS
             && translated.size() == functions.length
         ? Optional.of(translated)
         : Optional.empty();
   }
 
-  private static Optional<AggregateDocument> translate(
+  private static Optional<AggregateJson> translate(
       AggregateFunc function, CollectionSchema schema) {
     PredicateTranslation fields = new PredicateTranslation(schema);
     if (function instanceof CountStar) {
-      return Optional.of(new AggregateDocument(Kind.COUNT, null));
+      return Optional.of(new AggregateJson(Kind.COUNT, null));
     }
     if (function instanceof Count count && !count.isDistinct()) {
       return fields.isNeverNull(count.column())
-          ? Optional.of(new AggregateDocument(Kind.COUNT, null))
+          ? Optional.of(new AggregateJson(Kind.COUNT, null))
           : of(
               Kind.COUNT,
               StoredField.of(count.column(), schema)
@@ -60,20 +60,20 @@ record AggregateScan(VicinalScan records, List<AggregateDocument> aggregates) im
         : Optional.empty();
   }
 
-  private static Optional<AggregateDocument> of(Kind function, Optional<String> column) {
-    return column.map(name -> new AggregateDocument(function, name));
+  private static Optional<AggregateJson> of(Kind function, Optional<String> column) {
+    return column.map(name -> new AggregateJson(function, name));
   }
 
   @Override
   public StructType readSchema() {
     StructType columns = new StructType();
-    for (AggregateDocument aggregate : aggregates) {
+    for (AggregateJson aggregate : aggregates) {
       columns = columns.add(aggregate.column(), type(aggregate));
     }
     return CharVarcharUtils.replaceCharVarcharWithStringInSchema(columns);
   }
 
-  private DataType type(AggregateDocument aggregate) {
+  private DataType type(AggregateJson aggregate) {
     return aggregate.function() == Kind.COUNT
         ? DataTypes.LongType
         : SparkTypes.table(records.collection().schema()).apply(aggregate.field()).dataType();
@@ -89,6 +89,6 @@ record AggregateScan(VicinalScan records, List<AggregateDocument> aggregates) im
   public String description() {
     return records.description()
         + ", aggregates of each shard: "
-        + aggregates.stream().map(AggregateDocument::column).toList();
+        + aggregates.stream().map(AggregateJson::column).toList();
   }
 }

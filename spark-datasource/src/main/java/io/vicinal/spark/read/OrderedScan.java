@@ -1,6 +1,6 @@
 package io.vicinal.spark.read;
 
-import io.vicinal.protocol.ScanDocument;
+import io.vicinal.protocol.FlightScanRequest;
 import io.vicinal.protocol.SortKey;
 import java.util.List;
 import java.util.Optional;
@@ -31,8 +31,8 @@ record OrderedScan(VicinalScan records, List<SortKey> order)
                 each -> fields.orderedColumn(each.expression()).map(at -> key(at, each)).stream())
             .toList();
     return keys.size() == orders.size()
-            && keys.size() <= ScanDocument.MAX_TERMS
-            && records.limit().orElseThrow() <= ScanDocument.MAX_ORDERED
+            && keys.size() <= FlightScanRequest.MAX_TERMS
+            && records.limit().orElseThrow() <= FlightScanRequest.MAX_ORDERED
             && records.mostComponents() <= MAX_COMPONENTS
         ? Optional.of(new OrderedScan(records, keys))
         : Optional.empty();

@@ -1,6 +1,6 @@
 package io.vicinal.spark.read;
 
-import io.vicinal.protocol.AggregateDocument;
+import io.vicinal.protocol.AggregateJson;
 import io.vicinal.spark.columns.DistanceColumn;
 import io.vicinal.spark.connection.CollectionHandle;
 import java.util.List;
@@ -36,7 +36,7 @@ public final class VicinalScanBuilder
 
   private OptionalLong limit = OptionalLong.empty();
   private List<SortOrder> order = List.of();
-  private Optional<List<AggregateDocument>> aggregates = Optional.empty();
+  private Optional<List<AggregateJson>> aggregates = Optional.empty();
 
   public VicinalScanBuilder(
       CollectionHandle collection,

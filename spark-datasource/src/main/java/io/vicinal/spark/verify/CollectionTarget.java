@@ -11,7 +11,7 @@ import io.vicinal.client.verify.ComparedColumns;
 import io.vicinal.client.verify.ComparedState;
 import io.vicinal.client.verify.RepairPlan;
 import io.vicinal.client.verify.RequiredVectorCheck;
-import io.vicinal.protocol.DigestDocument;
+import io.vicinal.protocol.DigestJson;
 import io.vicinal.spark.connection.CachedReads;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.connection.ConnectionSettings;
@@ -74,7 +74,7 @@ record CollectionTarget(CollectionHandle collection, ComparedState state) implem
   }
 
   /** The endpoints travel in the closure, because Kryo would get the elements of an RDD. */
-  private JavaRDD<ScanEndpoint> endpoints(DigestDocument wanted) {
+  private JavaRDD<ScanEndpoint> endpoints(DigestJson wanted) {
     List<ScanEndpoint> endpoints = state.plan(Connections.to(collection.connection()), wanted);
     int count = endpoints.size();
     return JavaSparkContext.fromSparkContext(SparkSession.active().sparkContext())

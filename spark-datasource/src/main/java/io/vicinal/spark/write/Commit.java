@@ -9,7 +9,7 @@ import io.vicinal.api.WriterClaim;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.SharedWriters;
 import io.vicinal.client.internal.WriterSession;
-import io.vicinal.protocol.transaction.CommitDocument;
+import io.vicinal.protocol.transaction.CommitRequest;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +27,7 @@ public record Commit(RemoteCollection collection, List<StagedPart> parts, Commit
   private static final Logger logger = LoggerFactory.getLogger(Commit.class);
 
   private static final SharedWriters JOBS = new SharedWriters("spark-");
-  private static final SharedWriters DELETES = new SharedWriters(CommitDocument.DELETING_WRITER);
+  private static final SharedWriters DELETES = new SharedWriters(CommitRequest.DELETING_WRITER);
 
   /**
    * Commits the parts of a batch job.

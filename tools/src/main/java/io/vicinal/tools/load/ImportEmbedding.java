@@ -16,9 +16,9 @@ import io.vicinal.arrow.ColumnNames;
 import io.vicinal.embedding.FieldEmbedder;
 import io.vicinal.embedding.SentenceEmbedder;
 import io.vicinal.server.text.DocumentModel;
-import io.vicinal.server.text.Patience;
 import io.vicinal.server.text.TextInput;
 import io.vicinal.server.text.TextIntake;
+import io.vicinal.server.text.WaitPolicy;
 import io.vicinal.tools.files.DataSet;
 import java.time.Duration;
 import java.util.HashMap;
@@ -142,13 +142,13 @@ public final class ImportEmbedding implements AutoCloseable {
    * @param notes is told why it waits, and that texts are truncated
    */
   TextIntake intake(VectorCollection collection, TextInput input, Consumer<String> notes) {
-    Patience endless =
-        new Patience() {
+    WaitPolicy endless =
+        new WaitPolicy() {
           @Override
           public void proceed() {}
 
           @Override
-          public boolean bears(VicinalException outage, Duration waited, int embedded) {
+          public boolean shouldRetry(VicinalException outage, Duration waited, int embedded) {
             notes.accept("the import waits, and tries again: " + outage.getMessage());
             return true;
           }

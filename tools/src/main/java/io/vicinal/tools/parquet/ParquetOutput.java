@@ -1,7 +1,7 @@
 package io.vicinal.tools.parquet;
 
 import io.vicinal.api.VectorRecord;
-import io.vicinal.protocol.collection.CollectionDocument;
+import io.vicinal.protocol.collection.CollectionJson;
 import io.vicinal.protocol.json.Json;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -69,7 +69,7 @@ public final class ParquetOutput {
       Map<String, String> metadata =
           table
               .collection()
-              .map(spec -> Json.writeString(CollectionDocument.of(spec)))
+              .map(spec -> Json.writeString(CollectionJson.of(spec)))
               .map(document -> Map.of(RecordColumns.COLLECTION, document))
               .orElse(Map.of());
       return new RecordWriting(table, metadata);

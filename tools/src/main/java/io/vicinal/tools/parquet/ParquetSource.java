@@ -5,7 +5,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.ValueConversion;
-import io.vicinal.protocol.collection.CollectionDocument;
+import io.vicinal.protocol.collection.CollectionJson;
 import io.vicinal.protocol.json.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -97,8 +97,8 @@ public final class ParquetSource implements AutoCloseable {
   public Optional<CollectionSpec> collection() {
     return Optional.ofNullable(metadata().get(RecordColumns.COLLECTION))
         .map(text -> text.getBytes(StandardCharsets.UTF_8))
-        .map(document -> Json.read(document, CollectionDocument.class, "collection in " + path))
-        .map(CollectionDocument::toSpec);
+        .map(document -> Json.read(document, CollectionJson.class, "collection in " + path))
+        .map(CollectionJson::toSpec);
   }
 
   /** Reads only the columns of these names; before the first row. */

@@ -22,7 +22,7 @@ import io.vicinal.client.verify.RepairVectors;
 import io.vicinal.client.verify.RepairWriter;
 import io.vicinal.client.verify.RequiredVectorCheck;
 import io.vicinal.core.key.KeyShards;
-import io.vicinal.protocol.DigestDocument;
+import io.vicinal.protocol.DigestJson;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -75,7 +75,7 @@ public final class FileVerification {
       ComparedState state,
       FileSource source) {
     FileVerification verification = new FileVerification(collection, source);
-    DigestDocument wanted = source.columns().ofStored();
+    DigestJson wanted = source.columns().ofStored();
     for (BitSet ranges : verification.compareRanges(state.plan(database, wanted))) {
       verification.compareRecords(ranges, state.plan(database, wanted.ofRecordsIn(ranges)));
     }

@@ -8,7 +8,7 @@ import io.vicinal.arrow.digest.RangeDigests;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.collection.ShardReader;
 import io.vicinal.core.engine.scan.IdPartition;
-import io.vicinal.protocol.DigestDocument;
+import io.vicinal.protocol.DigestJson;
 import java.util.BitSet;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -24,7 +24,7 @@ public final class DigestScan implements BatchScan {
 
   private final BatchScan records;
   private final CollectionSchema schema;
-  private final DigestDocument wanted;
+  private final DigestJson wanted;
   private final VectorSchemaRoot root;
   private final BitSet chosen = new BitSet();
   private final RangeDigests sums = new RangeDigests();
@@ -32,10 +32,7 @@ public final class DigestScan implements BatchScan {
 
   /** Takes over a scan of the wanted columns and the version field. */
   public DigestScan(
-      BatchScan records,
-      CollectionSchema schema,
-      DigestDocument wanted,
-      BufferAllocator allocator) {
+      BatchScan records, CollectionSchema schema, DigestJson wanted, BufferAllocator allocator) {
     this.records = records;
     this.schema = schema;
     this.wanted = wanted;
@@ -51,7 +48,7 @@ public final class DigestScan implements BatchScan {
       CollectionSchema schema,
       ScanRequest request,
       IdPartition ids,
-      DigestDocument wanted,
+      DigestJson wanted,
       BufferAllocator allocator) {
     return shard instanceof RemoteReader remote && remote.servesDigests()
         ? remote.scanDigests(request, ids, wanted, allocator)
@@ -59,7 +56,7 @@ public final class DigestScan implements BatchScan {
   }
 
   /** The columns of its batches. */
-  public static Schema columns(CollectionSchema schema, DigestDocument wanted) {
+  public static Schema columns(CollectionSchema schema, DigestJson wanted) {
     return wanted.ranges() == null
         ? DigestBatches.rangeColumns()
         : DigestBatches.recordColumns(schema);

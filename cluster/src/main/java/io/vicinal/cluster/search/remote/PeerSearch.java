@@ -16,7 +16,7 @@ import io.vicinal.core.text.TextStatistics;
 import io.vicinal.protocol.SearchOptions;
 import io.vicinal.protocol.records.RecordCodec;
 import io.vicinal.protocol.search.PackedVectors;
-import io.vicinal.protocol.snapshot.SnapshotDocument;
+import io.vicinal.protocol.snapshot.SnapshotResponse;
 import io.vicinal.protocol.transport.ProtocolVersion;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -61,7 +61,7 @@ record PeerSearch(
       int number,
       UUID group,
       long atLeast,
-      @Nullable SnapshotDocument snapshot,
+      @Nullable SnapshotResponse snapshot,
       @Nullable Long commit) {}
 
   /** A {@link QueryBatch}, with the number of its queries in their place. */

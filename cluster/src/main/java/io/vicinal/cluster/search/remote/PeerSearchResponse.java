@@ -10,8 +10,8 @@ import io.vicinal.core.engine.search.RecordHit;
 import io.vicinal.core.engine.search.ResultMerge;
 import io.vicinal.core.engine.search.ShardPlan;
 import io.vicinal.core.text.TextStatistics;
-import io.vicinal.protocol.json.RecurringDocuments;
-import io.vicinal.protocol.search.ExplanationDocument;
+import io.vicinal.protocol.json.RecurringJson;
+import io.vicinal.protocol.search.ExplanationJson;
 import io.vicinal.protocol.search.PackedNeighbors;
 import io.vicinal.protocol.transport.ProtocolVersion;
 import java.nio.ByteBuffer;
@@ -41,19 +41,19 @@ import org.jspecify.annotations.Nullable;
 record PeerSearchResponse(
     List<Shard> shards, List<List<Plan>> plans, @Nullable List<TextStatistics> statistics) {
   private static final int QUERY_BYTES = 2 * Integer.BYTES + Float.BYTES + Long.BYTES;
-  private static final RecurringDocuments<PeerSearchResponse> PARSED =
+  private static final RecurringJson<PeerSearchResponse> PARSED =
       ShardMessage.recurring(PeerSearchResponse.class);
 
   /** The commit number at which a shard was read, and by which replica. */
   record Shard(long commit, ShardResponse.@Nullable Origin origin) {}
 
   /** A {@link ShardPlan}. */
-  record Plan(int shard, String text, @Nullable ExplanationDocument explanation) {
+  record Plan(int shard, String text, @Nullable ExplanationJson explanation) {
     static Plan of(ShardPlan plan, ProtocolVersion version) {
       if (plan.segments().isEmpty()) {
         return new Plan(plan.shard(), plan.text(), null);
       }
-      ExplanationDocument all = ExplanationDocument.of(new SearchExplanation(1, plan.segments()));
+      ExplanationJson all = ExplanationJson.of(new SearchExplanation(1, plan.segments()));
       return new Plan(plan.shard(), plan.text(), all.readableIn(version));
     }
 

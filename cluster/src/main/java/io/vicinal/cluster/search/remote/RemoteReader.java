@@ -36,10 +36,10 @@ import io.vicinal.core.engine.scan.IdPartition;
 import io.vicinal.core.transaction.PendingCommit;
 import io.vicinal.core.transaction.ReadOvertakenException;
 import io.vicinal.core.transaction.WriterListing;
-import io.vicinal.protocol.CountDocument;
-import io.vicinal.protocol.DigestDocument;
-import io.vicinal.protocol.ScanDocument;
-import io.vicinal.protocol.snapshot.SnapshotDocument;
+import io.vicinal.protocol.CountRequest;
+import io.vicinal.protocol.DigestJson;
+import io.vicinal.protocol.FlightScanRequest;
+import io.vicinal.protocol.snapshot.SnapshotResponse;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -170,15 +170,15 @@ final class RemoteReader implements ShardReader {
       return Counting.records(filter, this::scan);
     }
     checkFilter(filter);
-    ScanDocument scan = ScanDocument.of("", ScanRequest.ALL.where(filter.get()));
-    return askNow(Operation.COUNT, scan).message().as(CountDocument.Answer.class).count();
+    FlightScanRequest scan = FlightScanRequest.of("", ScanRequest.ALL.where(filter.get()));
+    return askNow(Operation.COUNT, scan).message().as(CountRequest.Answer.class).count();
   }
 
   @Override
   public BatchScan scanBatches(ScanRequest request, IdPartition ids, BufferAllocator allocator) {
     checkFilter(request.filter());
     Schema columns = ArrowSchemas.records(schema, request.projection());
-    ScanDocument scan = ScanDocument.of("", request);
+    FlightScanRequest scan = FlightScanRequest.of("", request);
     return open(
         ids.equals(IdPartition.ALL)
             ? call(Operation.SCAN, scan)
@@ -192,10 +192,10 @@ final class RemoteReader implements ShardReader {
   }
 
   BatchScan scanDigests(
-      ScanRequest request, IdPartition ids, DigestDocument wanted, BufferAllocator allocator) {
+      ScanRequest request, IdPartition ids, DigestJson wanted, BufferAllocator allocator) {
     checkFilter(request.filter());
     ShardRequest.Digests digests =
-        new ShardRequest.Digests(ScanDocument.of("", request), ids, wanted);
+        new ShardRequest.Digests(FlightScanRequest.of("", request), ids, wanted);
     return open(
         call(Operation.SCAN_DIGESTS, digests), DigestScan.columns(schema, wanted), allocator);
   }
@@ -212,7 +212,7 @@ final class RemoteReader implements ShardReader {
       BufferAllocator allocator) {
     ShardRequest.Changes changes =
         new ShardRequest.Changes(
-            since.map(SnapshotDocument::of).orElse(null), SnapshotDocument.of(end), selection);
+            since.map(SnapshotResponse::of).orElse(null), SnapshotResponse.of(end), selection);
     Schema columns = ChangeColumns.of(schema, selection.projection());
     return open(call(Operation.CHANGES, changes), columns, allocator);
   }

@@ -12,7 +12,7 @@ import io.vicinal.core.engine.collection.ShardReader;
 import io.vicinal.core.engine.memory.DatabaseMemory;
 import io.vicinal.core.transaction.CommitRange;
 import io.vicinal.core.transaction.PendingCommit;
-import io.vicinal.protocol.snapshot.SnapshotDocument;
+import io.vicinal.protocol.snapshot.SnapshotResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -113,7 +113,7 @@ public final class RemoteShardReads {
 
   /** The snapshots that can be read. */
   public List<Snapshot> snapshots() {
-    return known().readable().stream().map(SnapshotDocument::toSnapshot).toList();
+    return known().readable().stream().map(SnapshotResponse::toSnapshot).toList();
   }
 
   /** The names of the others. */

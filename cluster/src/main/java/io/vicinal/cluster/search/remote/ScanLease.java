@@ -15,7 +15,7 @@ final class ScanLease {
 
   private static final Logger logger = LoggerFactory.getLogger(ScanLease.class);
 
-  /** Renewals within the other node's patience: when so many fail in a row, the lease is over. */
+  /** Renewals within the other node's timeout: when so many fail in a row, the lease is over. */
   private static final int RENEWALS = 10;
 
   private final ReplicaClient replicas;

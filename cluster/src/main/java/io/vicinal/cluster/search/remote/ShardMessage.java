@@ -1,7 +1,7 @@
 package io.vicinal.cluster.search.remote;
 
 import io.vicinal.protocol.json.Json;
-import io.vicinal.protocol.json.RecurringDocuments;
+import io.vicinal.protocol.json.RecurringJson;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
@@ -30,8 +30,8 @@ final class ShardMessage {
   }
 
   /** For the documents of a type that often recur. */
-  static <T> RecurringDocuments<T> recurring(Class<T> type) {
-    return new RecurringDocuments<>(json -> read(json, type));
+  static <T> RecurringJson<T> recurring(Class<T> type) {
+    return new RecurringJson<>(json -> read(json, type));
   }
 
   /** The same answer, saying at which commit number it was read. */
@@ -75,7 +75,7 @@ final class ShardMessage {
     return read(document, type);
   }
 
-  <T> T as(RecurringDocuments<T> known) {
+  <T> T as(RecurringJson<T> known) {
     return known.parse(document);
   }
 

@@ -14,13 +14,13 @@ import io.vicinal.api.internal.schema.SchemaRef;
 import io.vicinal.core.engine.scan.IdPartition;
 import io.vicinal.core.engine.search.OpenGroups;
 import io.vicinal.core.transaction.CommitRange;
-import io.vicinal.protocol.DigestDocument;
-import io.vicinal.protocol.ScanDocument;
+import io.vicinal.protocol.DigestJson;
+import io.vicinal.protocol.FlightScanRequest;
 import io.vicinal.protocol.SearchOptions;
 import io.vicinal.protocol.SortKey;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.records.RecordCodec;
-import io.vicinal.protocol.snapshot.SnapshotDocument;
+import io.vicinal.protocol.snapshot.SnapshotResponse;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 record ShardRequest(
     Operation operation,
     long atLeast,
-    @Nullable SnapshotDocument snapshot,
+    @Nullable SnapshotResponse snapshot,
     @Nullable JsonNode arguments,
     @Nullable Long commit,
     @Nullable SchemaRef schema) {
@@ -50,7 +50,7 @@ record ShardRequest(
     NEAREST,
     /** For {@link Records} by their ids. */
     RECORDS,
-    /** For records that pass a filter, {@code ScanDocument}: the first of them. */
+    /** For records that pass a filter, {@code FlightScanRequest}: the first of them. */
     SCAN,
     /**
      * For the first records of a {@link PartScan}; only with a mutable partition key, as the next.
@@ -60,7 +60,7 @@ record ShardRequest(
     SCAN_ORDERED,
     /** For the first of some {@link Digests}, which go on as a scan. Older releases refuse it. */
     SCAN_DIGESTS,
-    /** For the number of records of a {@code ScanDocument}. Older releases refuse it. */
+    /** For the number of records of a {@code FlightScanRequest}. Older releases refuse it. */
     COUNT,
     /** For the first records that a {@code PendingCommit} displaces, which go on as a scan. */
     DISPLACED,
@@ -163,19 +163,19 @@ record ShardRequest(
 
   /** For how the records differ from those of a snapshot; from none if it is absent. */
   record Changes(
-      @Nullable SnapshotDocument since, SnapshotDocument end, ChangeSelection selection) {}
+      @Nullable SnapshotResponse since, SnapshotResponse end, ChangeSelection selection) {}
 
   /** For those records of a scan that have some ids. */
-  record PartScan(ScanDocument scan, IdPartition ids) {}
+  record PartScan(FlightScanRequest scan, IdPartition ids) {}
 
   /** For the digests of such records. */
-  record Digests(ScanDocument scan, IdPartition ids, DigestDocument wanted) {}
+  record Digests(FlightScanRequest scan, IdPartition ids, DigestJson wanted) {}
 
   /** An {@link OrderedScan}, with its position in Base64. */
-  record Ordered(ScanDocument scan, List<SortKey> orderBy, String from) {
+  record Ordered(FlightScanRequest scan, List<SortKey> orderBy, String from) {
     static Ordered of(OrderedScan scan) {
       return new Ordered(
-          ScanDocument.of("", scan.request()),
+          FlightScanRequest.of("", scan.request()),
           scan.order().fields().stream().map(SortKey::of).toList(),
           Base64.getEncoder().encodeToString(scan.from()));
     }
@@ -199,7 +199,7 @@ record ShardRequest(
     return new ShardRequest(
         operation,
         atLeast,
-        snapshot.map(SnapshotDocument::of).orElse(null),
+        snapshot.map(SnapshotResponse::of).orElse(null),
         arguments == null ? null : Json.writeTree(arguments),
         null,
         null);

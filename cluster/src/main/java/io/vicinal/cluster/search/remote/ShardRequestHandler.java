@@ -29,10 +29,10 @@ import io.vicinal.core.engine.search.ShardSearcher;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.text.TextStatistics;
 import io.vicinal.core.transaction.PendingCommit;
-import io.vicinal.protocol.CountDocument;
-import io.vicinal.protocol.ScanDocument;
-import io.vicinal.protocol.json.RecurringDocuments;
-import io.vicinal.protocol.snapshot.SnapshotDocument;
+import io.vicinal.protocol.CountRequest;
+import io.vicinal.protocol.FlightScanRequest;
+import io.vicinal.protocol.json.RecurringJson;
+import io.vicinal.protocol.snapshot.SnapshotResponse;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +63,7 @@ public final class ShardRequestHandler implements AutoCloseable {
   private final Admission admission;
   private final OpenScans scans;
   private final Executor searchers;
-  private final RecurringDocuments<PeerSearch> searches = ShardMessage.recurring(PeerSearch.class);
+  private final RecurringJson<PeerSearch> searches = ShardMessage.recurring(PeerSearch.class);
 
   /**
    * Answers.
@@ -162,7 +162,7 @@ public final class ShardRequestHandler implements AutoCloseable {
 
   private static State state(
       ServedShard shard,
-      @Nullable SnapshotDocument snapshot,
+      @Nullable SnapshotResponse snapshot,
       @Nullable Long commit,
       @Nullable SchemaRef ref) {
     SchemaVersion version = schema(shard, ref);
@@ -222,7 +222,7 @@ public final class ShardRequestHandler implements AutoCloseable {
           scans.begin(
               () ->
                   reader.scanBatches(
-                      call.arguments(ScanDocument.class).toRequest(), memory.allocator()));
+                      call.arguments(FlightScanRequest.class).toRequest(), memory.allocator()));
       case SCAN_PART -> {
         ShardRequest.PartScan part = call.arguments(ShardRequest.PartScan.class);
         yield scans.begin(
@@ -233,8 +233,8 @@ public final class ShardRequestHandler implements AutoCloseable {
       case SCAN_DIGESTS ->
           scans.begin(() -> digests(call.arguments(ShardRequest.Digests.class), schema, reader));
       case COUNT -> {
-        long count = reader.count(call.arguments(ScanDocument.class).toRequest().filter());
-        yield ShardMessage.of(new CountDocument.Answer(count), ShardMessage.NOTHING);
+        long count = reader.count(call.arguments(FlightScanRequest.class).toRequest().filter());
+        yield ShardMessage.of(new CountRequest.Answer(count), ShardMessage.NOTHING);
       }
       case DISPLACED ->
           scans.begin(
@@ -297,7 +297,7 @@ public final class ShardRequestHandler implements AutoCloseable {
   }
 
   /** The asker may have heard of a snapshot from a replica that is ahead of this one. */
-  private static Snapshot awaitPart(ServedShard shard, SnapshotDocument document) {
+  private static Snapshot awaitPart(ServedShard shard, SnapshotResponse document) {
     Snapshot wanted = document.toSnapshot();
     if (shard.snapshots().list().stream().noneMatch(part -> isPartOf(wanted, part))) {
       ShardAccess.awaitLatest(List.of(shard));
@@ -311,7 +311,7 @@ public final class ShardRequestHandler implements AutoCloseable {
 
   private BatchScan changes(ShardRequest.Changes call, ServedShard shard, ShardReader reader) {
     return reader.scanChanges(
-        Optional.ofNullable(call.since()).map(SnapshotDocument::toSnapshot),
+        Optional.ofNullable(call.since()).map(SnapshotResponse::toSnapshot),
         awaitPart(shard, call.end()),
         call.selection(),
         memory.allocator());
@@ -320,7 +320,7 @@ public final class ShardRequestHandler implements AutoCloseable {
   private static ShardMessage snapshots(ServedShard shard) {
     return ShardMessage.of(
         new ShardSnapshots(
-            shard.snapshots().list().stream().map(SnapshotDocument::withProperties).toList(),
+            shard.snapshots().list().stream().map(SnapshotResponse::withProperties).toList(),
             List.copyOf(shard.snapshots().unreadable())),
         ShardMessage.NOTHING);
   }

@@ -6,7 +6,7 @@ import io.vicinal.api.Timestamps;
 import io.vicinal.cluster.shard.ReplicaState;
 import io.vicinal.cluster.shard.SearchTrace;
 import io.vicinal.core.transaction.Writers;
-import io.vicinal.protocol.search.ExplanationDocument;
+import io.vicinal.protocol.search.ExplanationJson;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,7 @@ final class ShardResponse {
       int rows,
       long distanceComputations,
       String plan,
-      @Nullable ExplanationDocument explanation,
+      @Nullable ExplanationJson explanation,
       @Nullable Origin origin) {}
 
   /** The replica that answers, and whether it had to search; for those who ask for it. */

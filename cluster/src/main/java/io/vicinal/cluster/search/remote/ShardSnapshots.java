@@ -1,6 +1,6 @@
 package io.vicinal.cluster.search.remote;
 
-import io.vicinal.protocol.snapshot.SnapshotDocument;
+import io.vicinal.protocol.snapshot.SnapshotResponse;
 import java.util.List;
 
 /**
@@ -9,4 +9,4 @@ import java.util.List;
  * @param readable those that can be read
  * @param unreadable the names of the others
  */
-record ShardSnapshots(List<SnapshotDocument> readable, List<String> unreadable) {}
+record ShardSnapshots(List<SnapshotResponse> readable, List<String> unreadable) {}

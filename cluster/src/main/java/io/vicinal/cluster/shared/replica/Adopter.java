@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  */
 public final class Adopter {
   /** For how long a segment that the ledger lacks waits for the leader's. */
-  public static final Duration PATIENCE = Duration.ofMinutes(1);
+  public static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /** A download counts as stalled after so long without a byte. */
   private static final Duration DOWNLOADING = Duration.ofSeconds(5);
@@ -69,7 +69,7 @@ public final class Adopter {
     Set<UUID> before = overdue;
     overdue =
         privateSince.entrySet().stream()
-            .filter(each -> now - each.getValue() >= PATIENCE.toNanos())
+            .filter(each -> now - each.getValue() >= TIMEOUT.toNanos())
             .map(Map.Entry::getKey)
             .collect(Collectors.toSet());
     if (!before.containsAll(overdue)) {

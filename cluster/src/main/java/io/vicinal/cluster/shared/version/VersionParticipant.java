@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class VersionParticipant {
   /** For how long captured records wait for their export, in case the asking node has died. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration EXPORT_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Duration POLL = Duration.ofMillis(20);
 
@@ -160,7 +160,7 @@ final class VersionParticipant {
                 });
     if (!cut.isCaptured().join()
         || !cut.isWanted()
-            .completeOnTimeout(false, PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+            .completeOnTimeout(false, EXPORT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
             .join()) {
       throw abandoned("has given up a version that was not continued");
     }

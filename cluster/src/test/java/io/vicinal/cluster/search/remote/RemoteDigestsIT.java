@@ -17,7 +17,7 @@ import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.TestCluster;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.core.engine.BatchScan;
-import io.vicinal.protocol.DigestDocument;
+import io.vicinal.protocol.DigestJson;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -46,7 +46,7 @@ class RemoteDigestsIT {
           IntStream.range(0, 40)
               .mapToObj(i -> VectorRecord.of(RecordId.of(i), "v", DenseVector.of(i)))
               .toList());
-      DigestDocument wanted = new DigestDocument(List.of("v"), new TreeMap<>(), null);
+      DigestJson wanted = new DigestJson(List.of("v"), new TreeMap<>(), null);
 
       BufferAllocator first = nodes.node("a").allocator();
       RangeDigests expected =

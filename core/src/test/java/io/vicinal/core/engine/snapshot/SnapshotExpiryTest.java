@@ -75,7 +75,7 @@ class SnapshotExpiryTest {
     for (int jump = 0; jump < 2; jump++) {
       clock.jump(Duration.ofDays(365));
       engine.snapshots().forgetExpired();
-      clock.advance(ExpiryClock.PATIENCE.minusMillis(1));
+      clock.advance(ExpiryClock.GRACE_PERIOD.minusMillis(1));
       engine.checkpoint();
       assertThat(engine.snapshots().list()).containsExactly(week);
       clock.jump(Duration.ofDays(-365));
@@ -90,7 +90,7 @@ class SnapshotExpiryTest {
     clock.jump(Duration.ofDays(2));
     assertThat(engine.snapshots().expired()).isEmpty();
 
-    clock.advance(ExpiryClock.PATIENCE);
+    clock.advance(ExpiryClock.GRACE_PERIOD);
     clock.jump(Duration.ofDays(365));
     engine.snapshots().forgetExpired();
 

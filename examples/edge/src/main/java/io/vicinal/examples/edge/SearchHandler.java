@@ -11,7 +11,7 @@ import io.vicinal.api.SearchResult;
 import io.vicinal.api.Selection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.IndexDirectory;
-import io.vicinal.protocol.SearchDocument;
+import io.vicinal.protocol.RestSearchRequest;
 import io.vicinal.protocol.SearchOptions;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.records.RecordCodec;
@@ -39,13 +39,13 @@ record SearchHandler(IndexDirectory index) implements HttpHandler {
     }
   }
 
-  private static SearchDocument read(HttpExchange exchange) throws IOException {
+  private static RestSearchRequest read(HttpExchange exchange) throws IOException {
     byte[] body = exchange.getRequestBody().readNBytes(MAX_BODY_BYTES + 1);
     requireAtMost(MAX_BODY_BYTES, body.length, "bytes");
-    return Json.readRequest(body, SearchDocument.class, "the request");
+    return Json.readRequest(body, RestSearchRequest.class, "the request");
   }
 
-  private SearchAnswer search(SearchDocument document) {
+  private SearchAnswer search(RestSearchRequest document) {
     CollectionSchema schema = index.schema();
     SearchOptions options = document.options();
     List<? extends SearchQuery> queries = document.queries(schema);

@@ -7,9 +7,9 @@ import java.time.Duration;
 
 /**
  * When a batch is embedded: at the latest when it holds {@code size} changes or its first change
- * has waited {@code patience}.
+ * has waited {@code maxWait}.
  */
-record BatchLimits(int size, Duration patience) implements Serializable {
+record BatchLimits(int size, Duration maxWait) implements Serializable {
   /** 32 glosses take some 80 ms on one thread, and larger batches are hardly faster. */
   static final BatchLimits DEFAULT = new BatchLimits(32, Duration.ofMillis(10));
 
@@ -21,10 +21,10 @@ record BatchLimits(int size, Duration patience) implements Serializable {
           ErrorCode.INVALID_ARGUMENT,
           "size of an embedding batch: expected 1 to " + MAX_SIZE + ", found " + size);
     }
-    if (patience.isNegative()) {
+    if (maxWait.isNegative()) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          "patience of an embedding batch: expected 0 or more, found " + patience);
+          "longest wait of an embedding batch: expected 0 or more, found " + maxWait);
     }
   }
 }

@@ -84,7 +84,7 @@ final class EmbedBatches extends AbstractStreamOperator<EmbeddedChange>
     long now = getProcessingTimeService().getCurrentProcessingTime();
     timer =
         getProcessingTimeService()
-            .registerTimer(now + limits.patience().toMillis(), time -> embedBatch());
+            .registerTimer(now + limits.maxWait().toMillis(), time -> embedBatch());
   }
 
   private void embedBatch() {

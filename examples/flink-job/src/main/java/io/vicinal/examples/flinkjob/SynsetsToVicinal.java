@@ -122,7 +122,7 @@ public final class SynsetsToVicinal implements Callable<Integer> {
             deadLetters,
             group,
             bounded ? Extent.BOUNDED : Extent.UNBOUNDED,
-            new BatchLimits(batch, BatchLimits.DEFAULT.patience()));
+            new BatchLimits(batch, BatchLimits.DEFAULT.maxWait()));
     VicinalSink<EmbeddedChange> sink =
         VicinalSink.<EmbeddedChange>builder()
             .setUri(uri)

@@ -2,9 +2,9 @@ package io.vicinal.server.cli.backup;
 
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.protocol.backup.BackupDetails;
-import io.vicinal.protocol.backup.BackupDocument;
 import io.vicinal.protocol.backup.BackupList;
 import io.vicinal.protocol.backup.BackupReference;
+import io.vicinal.protocol.backup.BackupResponse;
 import io.vicinal.protocol.backup.RestoreTarget;
 import io.vicinal.protocol.backup.StoreReference;
 import io.vicinal.protocol.backup.UnreadableBackup;
@@ -70,7 +70,7 @@ public final class BackupCommand extends CommandGroup {
                         .formatted(text, target.commandLine().getCommandName(), text)));
   }
 
-  private static String line(BackupDocument backup) {
+  private static String line(BackupResponse backup) {
     return backup.snapshot()
         + "  "
         + backup.createdAt()
@@ -112,7 +112,7 @@ public final class BackupCommand extends CommandGroup {
     public void run() {
       BackupReference document = new BackupReference(address(target, address).toString());
       store
-          .post(target, detach, BACKUPS, document, BackupDocument.class)
+          .post(target, detach, BACKUPS, document, BackupResponse.class)
           .ifPresent(backup -> target.print(line(backup)));
     }
   }
@@ -243,7 +243,7 @@ public final class BackupCommand extends CommandGroup {
       pruning.prune(target, store, candidates, known(all.details()), Set.of());
     }
 
-    private Candidate candidate(BackupDocument backup) {
+    private Candidate candidate(BackupResponse backup) {
       String address = backup.snapshot();
       Retention.Copy copy =
           new Retention.Copy(

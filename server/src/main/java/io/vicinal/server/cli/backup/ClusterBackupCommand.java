@@ -2,11 +2,11 @@ package io.vicinal.server.cli.backup;
 
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.backup.BackupDetails;
-import io.vicinal.protocol.backup.ClusterBackupDocument;
-import io.vicinal.protocol.backup.ClusterBackupDocument.Listing;
-import io.vicinal.protocol.backup.ClusterBackupDocument.Reference;
-import io.vicinal.protocol.backup.ClusterBackupDocument.Restore;
-import io.vicinal.protocol.backup.ClusterBackupDocument.Restored;
+import io.vicinal.protocol.backup.ClusterBackupResponse;
+import io.vicinal.protocol.backup.ClusterBackupResponse.Listing;
+import io.vicinal.protocol.backup.ClusterBackupResponse.Reference;
+import io.vicinal.protocol.backup.ClusterBackupResponse.Restore;
+import io.vicinal.protocol.backup.ClusterBackupResponse.Restored;
 import io.vicinal.server.cli.backup.BackupPruning.Candidate;
 import io.vicinal.server.cli.connection.NodeCommand;
 import io.vicinal.server.cli.connection.NodeTarget;
@@ -47,7 +47,7 @@ final class ClusterBackupCommand extends CommandGroup {
     return BACKUPS + "/" + NodeTarget.encode(name);
   }
 
-  private static String line(ClusterBackupDocument backup) {
+  private static String line(ClusterBackupResponse backup) {
     return String.join(
             "  ",
             backup.name(),
@@ -74,7 +74,7 @@ final class ClusterBackupCommand extends CommandGroup {
         target, store, candidates, new BackupDetails(uncounted, details.foreign()), verified);
   }
 
-  private static Candidate candidate(ClusterBackupDocument backup) {
+  private static Candidate candidate(ClusterBackupResponse backup) {
     Retention.Copy copy = new Retention.Copy(backup.name(), Instant.parse(backup.createdAt()));
     return new Candidate(backup.name(), path(backup.name()), copy, backup.collections().isEmpty());
   }
@@ -120,7 +120,7 @@ final class ClusterBackupCommand extends CommandGroup {
       }
       String chosen = name != null ? name : retention.prefix() + TIME.format(Instant.now());
       store
-          .post(target, detach, BACKUPS, new Reference(chosen), ClusterBackupDocument.class)
+          .post(target, detach, BACKUPS, new Reference(chosen), ClusterBackupResponse.class)
           .ifPresent(backup -> target.print(line(backup)));
       if (verify) {
         store.post(target, path(chosen) + "/verify", Map.of(), Reference.class);

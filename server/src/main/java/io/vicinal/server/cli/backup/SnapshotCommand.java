@@ -5,10 +5,10 @@ import io.vicinal.api.SnapshotAddress;
 import io.vicinal.protocol.collection.CollectionDescription;
 import io.vicinal.protocol.json.Durations;
 import io.vicinal.protocol.snapshot.NewSnapshot;
-import io.vicinal.protocol.snapshot.RestoreDocument;
-import io.vicinal.protocol.snapshot.SnapshotDocument;
+import io.vicinal.protocol.snapshot.RestoreRequest;
 import io.vicinal.protocol.snapshot.SnapshotList;
 import io.vicinal.protocol.snapshot.SnapshotReference;
+import io.vicinal.protocol.snapshot.SnapshotResponse;
 import io.vicinal.server.cli.connection.NodeCommand;
 import io.vicinal.server.cli.connection.NodeTarget;
 import io.vicinal.server.cli.convention.CommandGroup;
@@ -92,11 +92,11 @@ public final class SnapshotCommand extends CommandGroup {
           target.usage(
               () -> Optional.ofNullable(keepFor).map(text -> Durations.parse("--keep-for", text)));
       NewSnapshot document = NewSnapshot.of(wanted.snapshot(), kept);
-      SnapshotDocument created =
+      SnapshotResponse created =
           target
               .client()
               .patient()
-              .post(path(target, wanted.collection()), document, SnapshotDocument.class);
+              .post(path(target, wanted.collection()), document, SnapshotResponse.class);
       target.print(line(created.toSnapshot()));
     }
   }
@@ -169,7 +169,7 @@ public final class SnapshotCommand extends CommandGroup {
       SnapshotList answer = target.client().get(path(target, collection), SnapshotList.class);
       List<Retention.Copy> copies =
           answer.snapshots().stream()
-              .map(SnapshotDocument::toSnapshot)
+              .map(SnapshotResponse::toSnapshot)
               .map(each -> new Retention.Copy(each.name(), each.createdAt()))
               .toList();
       retention.check(target, copies, "snapshots of '" + collection + "'", "");
@@ -216,8 +216,7 @@ public final class SnapshotCommand extends CommandGroup {
     @Override
     public void run() {
       SnapshotAddress wanted = target.usage(() -> SnapshotAddress.of(address));
-      RestoreDocument document =
-          new RestoreDocument(wanted.toString(), name, replace, expiry.key());
+      RestoreRequest document = new RestoreRequest(wanted.toString(), name, replace, expiry.key());
       CollectionDescription answer =
           target.client().patient().post("/v1/restore", document, CollectionDescription.class);
       target.print("restored " + name + " with " + answer.statistics().records() + " records");

@@ -2,7 +2,7 @@ package io.vicinal.server.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.protocol.cluster.JobDocument;
+import io.vicinal.protocol.cluster.JobResponse;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.server.cli.connection.NodeClient;
 import io.vicinal.server.cli.connection.NodeTarget;
@@ -63,7 +63,7 @@ final class StoreOption {
     if (!detach.isWanted()) {
       return Optional.of(post(target, path, body, answer));
     }
-    target.print(target.client().post(detached(path), body, JobDocument.class).id());
+    target.print(target.client().post(detached(path), body, JobResponse.class).id());
     return Optional.empty();
   }
 
@@ -76,9 +76,9 @@ final class StoreOption {
   private JsonNode run(
       NodeTarget target, String path, BiFunction<NodeClient, String, JsonNode> request) {
     NodeClient client = target.client();
-    JobDocument job;
+    JobResponse job;
     try {
-      job = Json.readResponse(request.apply(client, detached(path)), JobDocument.class);
+      job = Json.readResponse(request.apply(client, detached(path)), JobResponse.class);
     } catch (VicinalException e) {
       if (String.valueOf(e.getMessage()).startsWith("unknown query parameter 'wait'")) {
         // A node of release 0.1, which has no jobs.

@@ -1,16 +1,16 @@
 package io.vicinal.server.cli.cluster;
 
-import io.vicinal.protocol.cluster.ClusterDocument;
-import io.vicinal.protocol.cluster.ClusterDocument.LogDocument;
-import io.vicinal.protocol.cluster.ClusterDocument.MemberDocument;
-import io.vicinal.protocol.cluster.ClusterDocument.ShardDocument;
-import io.vicinal.protocol.cluster.MoveDocument;
-import io.vicinal.protocol.cluster.MovesDocument;
+import io.vicinal.protocol.cluster.ClusterResponse;
+import io.vicinal.protocol.cluster.ClusterResponse.LogJson;
+import io.vicinal.protocol.cluster.ClusterResponse.MemberJson;
+import io.vicinal.protocol.cluster.ClusterResponse.ShardJson;
+import io.vicinal.protocol.cluster.MoveRequest;
+import io.vicinal.protocol.cluster.MovesResponse;
 import io.vicinal.protocol.cluster.NewNode;
 import io.vicinal.protocol.cluster.NodeReference;
-import io.vicinal.protocol.cluster.ReplicasDocument;
-import io.vicinal.protocol.cluster.SplitDocument;
-import io.vicinal.protocol.cluster.VersionsDocument;
+import io.vicinal.protocol.cluster.ReplicasRequest;
+import io.vicinal.protocol.cluster.SplitRequest;
+import io.vicinal.protocol.cluster.VersionsResponse;
 import io.vicinal.server.cli.connection.AnswerFormat;
 import io.vicinal.server.cli.connection.NodeCommand;
 import io.vicinal.server.cli.connection.NodeTarget;
@@ -81,7 +81,7 @@ public final class ClusterCommand extends CommandGroup {
 
     @Override
     public void run() {
-      ClusterDocument cluster = target.client().get(CLUSTER, ClusterDocument.class);
+      ClusterResponse cluster = target.client().get(CLUSTER, ClusterResponse.class);
       format.print(target, cluster, lines(cluster));
     }
   }
@@ -116,8 +116,8 @@ public final class ClusterCommand extends CommandGroup {
 
     @Override
     public void run() {
-      MoveDocument wanted = new MoveDocument(collection, shard, from, to);
-      MoveDocument begun = target.client().post(CLUSTER + "/moves", wanted, MoveDocument.class);
+      MoveRequest wanted = new MoveRequest(collection, shard, from, to);
+      MoveRequest begun = target.client().post(CLUSTER + "/moves", wanted, MoveRequest.class);
       format.print(target, begun, "shard " + shard + " of '" + collection + "' is on its way");
       wait.run(target);
     }
@@ -146,9 +146,9 @@ public final class ClusterCommand extends CommandGroup {
 
     @Override
     public void run() {
-      SplitDocument wanted = new SplitDocument(collection, shards);
-      SplitDocument done =
-          target.client().patient().post(CLUSTER + "/splits", wanted, SplitDocument.class);
+      SplitRequest wanted = new SplitRequest(collection, shards);
+      SplitRequest done =
+          target.client().patient().post(CLUSTER + "/splits", wanted, SplitRequest.class);
       format.print(target, done, "collection '" + collection + "' has " + shards + " shards");
     }
   }
@@ -173,9 +173,9 @@ public final class ClusterCommand extends CommandGroup {
 
     @Override
     public void run() {
-      ReplicasDocument wanted = new ReplicasDocument(collection, count);
-      MovesDocument moves =
-          target.client().patient().post(CLUSTER + "/replicas", wanted, MovesDocument.class);
+      ReplicasRequest wanted = new ReplicasRequest(collection, count);
+      MovesResponse moves =
+          target.client().patient().post(CLUSTER + "/replicas", wanted, MovesResponse.class);
       format.print(target, moves, "replicas that are added or removed: " + moves.shards());
       wait.run(target);
     }
@@ -327,8 +327,8 @@ public final class ClusterCommand extends CommandGroup {
 
     @Override
     public void run() {
-      VersionsDocument versions =
-          target.client().post(CLUSTER + "/finalize-upgrade", Map.of(), VersionsDocument.class);
+      VersionsResponse versions =
+          target.client().post(CLUSTER + "/finalize-upgrade", Map.of(), VersionsResponse.class);
       format.print(target, versions, line(versions));
     }
   }
@@ -338,11 +338,11 @@ public final class ClusterCommand extends CommandGroup {
   }
 
   private static void begin(NodeTarget target, AnswerFormat format, String path) {
-    MovesDocument moves = target.client().patient().post(path, Map.of(), MovesDocument.class);
+    MovesResponse moves = target.client().patient().post(path, Map.of(), MovesResponse.class);
     format.print(target, moves, "shard moves started: " + moves.shards());
   }
 
-  static List<String> lines(ClusterDocument cluster) {
+  static List<String> lines(ClusterResponse cluster) {
     List<String> lines = new ArrayList<>();
     lines.add(cluster.name() == null ? "standalone node" : "cluster " + cluster.name());
     cluster.nodes().forEach(node -> lines.add(line(node)));
@@ -359,7 +359,7 @@ public final class ClusterCommand extends CommandGroup {
     return lines;
   }
 
-  private static String line(MemberDocument node) {
+  private static String line(MemberJson node) {
     String line =
         "node "
             + node.name()
@@ -376,12 +376,12 @@ public final class ClusterCommand extends CommandGroup {
         : line + "  heard from " + node.heardSecondsAgo() + " s ago";
   }
 
-  private static String line(SplitDocument split) {
+  private static String line(SplitRequest split) {
     return "collection '%s'  is being split into %d shards"
         .formatted(split.collection(), split.shards());
   }
 
-  private static String line(ShardDocument shard) {
+  private static String line(ShardJson shard) {
     return "collection '%s', shard %d  on %s%s%s"
         .formatted(
             shard.collection(),
@@ -395,7 +395,7 @@ public final class ClusterCommand extends CommandGroup {
     return nodes == null ? "" : "  goes " + where + " " + String.join(", ", nodes);
   }
 
-  private static String line(LogDocument log) {
+  private static String line(LogJson log) {
     return String.join(
         "  ",
         "log of " + log.name(),
@@ -404,7 +404,7 @@ public final class ClusterCommand extends CommandGroup {
         "applied " + log.applied() + (log.failure() == null ? "" : "  failed: " + log.failure()));
   }
 
-  private static String line(VersionsDocument versions) {
+  private static String line(VersionsResponse versions) {
     StringBuilder line = new StringBuilder("format version " + versions.agreed() + " in use");
     versions.nodes().forEach((node, version) -> line.append("  " + node + " reads " + version));
     return line.toString();

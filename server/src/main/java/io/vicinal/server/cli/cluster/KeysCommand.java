@@ -1,9 +1,9 @@
 package io.vicinal.server.cli.cluster;
 
 import io.vicinal.protocol.access.CreatedKey;
-import io.vicinal.protocol.access.KeyDocument;
 import io.vicinal.protocol.access.KeyList;
 import io.vicinal.protocol.access.KeyReference;
+import io.vicinal.protocol.access.KeyResponse;
 import io.vicinal.protocol.access.KeyRotation;
 import io.vicinal.protocol.access.KeyUpdate;
 import io.vicinal.protocol.access.NewKey;
@@ -90,7 +90,7 @@ public final class KeysCommand extends CommandGroup {
           target.client().get(KEYS, KeyList.class).keys().stream().map(ListAll::line).toList());
     }
 
-    private static String line(KeyDocument key) {
+    private static String line(KeyResponse key) {
       List<String> columns =
           new ArrayList<>(
               List.of(
@@ -198,7 +198,7 @@ public final class KeysCommand extends CommandGroup {
     @Override
     public void run() {
       KeyUpdate wanted = target.usage(() -> new KeyUpdate(lifetime.checked(), rate.perSecond));
-      KeyDocument key = target.client().post(path() + "/limits", wanted, KeyDocument.class);
+      KeyResponse key = target.client().post(path() + "/limits", wanted, KeyResponse.class);
       target.print(ListAll.line(key));
     }
   }

@@ -1,8 +1,8 @@
 package io.vicinal.server.cli.cluster;
 
 import io.vicinal.api.internal.Pause;
-import io.vicinal.protocol.cluster.ClusterDocument;
-import io.vicinal.protocol.cluster.ClusterDocument.ShardDocument;
+import io.vicinal.protocol.cluster.ClusterResponse;
+import io.vicinal.protocol.cluster.ClusterResponse.ShardJson;
 import io.vicinal.server.cli.connection.NodeTarget;
 import java.util.List;
 import java.util.Objects;
@@ -21,7 +21,7 @@ final class MoveWait {
   /** Returns when it is so, if that is wanted. */
   void run(NodeTarget target) {
     for (int looks = 1; wanted; looks++) {
-      List<ShardDocument> moving = moving(target);
+      List<ShardJson> moving = moving(target);
       if (moving.isEmpty()) {
         return;
       }
@@ -32,15 +32,15 @@ final class MoveWait {
     }
   }
 
-  private static List<ShardDocument> moving(NodeTarget target) {
-    ClusterDocument cluster = target.client().get(ClusterCommand.CLUSTER, ClusterDocument.class);
-    return Objects.requireNonNullElse(cluster.shards(), List.<ShardDocument>of()).stream()
+  private static List<ShardJson> moving(NodeTarget target) {
+    ClusterResponse cluster = target.client().get(ClusterCommand.CLUSTER, ClusterResponse.class);
+    return Objects.requireNonNullElse(cluster.shards(), List.<ShardJson>of()).stream()
         .filter(each -> each.joining() != null || each.leaving() != null)
         .toList();
   }
 
   /** The first few moves, from which a node that is away stands out. */
-  static String report(List<ShardDocument> moving) {
+  static String report(List<ShardJson> moving) {
     String first =
         moving.stream()
             .limit(MOVES_NAMED)

@@ -1,6 +1,6 @@
 package io.vicinal.server.cli.cluster;
 
-import io.vicinal.protocol.cluster.ScrubDocument;
+import io.vicinal.protocol.cluster.ScrubResponse;
 import io.vicinal.server.cli.connection.AnswerFormat;
 import io.vicinal.server.cli.connection.NodeCommand;
 import io.vicinal.server.cli.convention.SizeFormat;
@@ -20,14 +20,14 @@ final class ScrubCommand extends NodeCommand {
 
   @Override
   public void run() {
-    ScrubDocument scrub =
-        target.client().get(ClusterCommand.CLUSTER + "/scrub", ScrubDocument.class);
+    ScrubResponse scrub =
+        target.client().get(ClusterCommand.CLUSTER + "/scrub", ScrubResponse.class);
     List<String> lines = new ArrayList<>();
     lines.add("withdrawn now: " + scrub.withdrawn());
     lines.add("damaged now: " + scrub.damaged().size());
     scrub.damaged().forEach(each -> lines.add("  " + each));
     lines.add("repaired since the start: " + scrub.repaired());
-    ScrubDocument.Pass pass = scrub.lastPass();
+    ScrubResponse.Pass pass = scrub.lastPass();
     if (pass == null) {
       lines.add("last pass: none since the start");
     } else {

@@ -1,6 +1,6 @@
 package io.vicinal.server.cli.collection;
 
-import io.vicinal.protocol.collection.AliasDocument;
+import io.vicinal.protocol.collection.AliasJson;
 import io.vicinal.server.cli.connection.NodeCommand;
 import io.vicinal.server.cli.connection.NodeTarget;
 import io.vicinal.server.cli.convention.CommandGroup;
@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 public final class AliasCommand extends CommandGroup {
   private static final String ALIASES = "/v1/aliases";
 
-  private static String line(AliasDocument alias) {
+  private static String line(AliasJson alias) {
     return alias.alias() + " -> " + alias.collection();
   }
 
@@ -27,7 +27,7 @@ public final class AliasCommand extends CommandGroup {
     @Override
     public void run() {
       target.print(
-          target.client().get(ALIASES, AliasDocument.Listing.class).aliases().stream()
+          target.client().get(ALIASES, AliasJson.Listing.class).aliases().stream()
               .map(AliasCommand::line)
               .toList());
     }
@@ -51,10 +51,7 @@ public final class AliasCommand extends CommandGroup {
     @Override
     public void run() {
       target.print(
-          line(
-              target
-                  .client()
-                  .post(ALIASES, new AliasDocument(alias, collection), AliasDocument.class)));
+          line(target.client().post(ALIASES, new AliasJson(alias, collection), AliasJson.class)));
     }
   }
 
@@ -69,7 +66,7 @@ public final class AliasCommand extends CommandGroup {
 
     @Override
     public void run() {
-      target.client().delete(ALIASES + "/" + NodeTarget.encode(alias), AliasDocument.Listing.class);
+      target.client().delete(ALIASES + "/" + NodeTarget.encode(alias), AliasJson.Listing.class);
       target.print("dropped " + alias);
     }
   }

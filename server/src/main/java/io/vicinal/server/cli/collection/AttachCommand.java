@@ -1,6 +1,6 @@
 package io.vicinal.server.cli.collection;
 
-import io.vicinal.protocol.collection.AttachDocument;
+import io.vicinal.protocol.collection.AttachRequest;
 import io.vicinal.protocol.collection.CollectionDescription;
 import io.vicinal.server.cli.connection.NodeCommand;
 import picocli.CommandLine.Command;
@@ -31,7 +31,7 @@ final class AttachCommand extends NodeCommand {
         target
             .client()
             .post(
-                "/v1/attachments", new AttachDocument(name, location), CollectionDescription.class);
+                "/v1/attachments", new AttachRequest(name, location), CollectionDescription.class);
     target.print("attached " + name + " with " + attached.statistics().records() + " records");
   }
 }

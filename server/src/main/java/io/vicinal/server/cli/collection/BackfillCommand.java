@@ -5,7 +5,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.backfill.BackfillEstimate;
 import io.vicinal.protocol.backfill.BackfillRequest;
 import io.vicinal.protocol.backfill.BackfillResult;
-import io.vicinal.protocol.cluster.JobDocument;
+import io.vicinal.protocol.cluster.JobResponse;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.server.cli.connection.NodeClient;
 import io.vicinal.server.cli.connection.NodeTarget;
@@ -50,12 +50,12 @@ final class BackfillCommand extends NamedCollectionCommand {
       target.print("%d records to embed, about %d tokens".formatted(left.rows(), left.tokens()));
       return;
     }
-    JobDocument job = client.post(path, request, JobDocument.class);
+    JobResponse job = client.post(path, request, JobResponse.class);
     if (detach.isWanted()) {
       target.print(job.id());
       return;
     }
-    JobDocument ended =
+    JobResponse ended =
         JobWatch.awaitEnd(client, job, NodeTarget.isTerminal() ? target::warn : line -> {});
     BackfillResult result = Json.readResponse(ended.resultOrThrow(), BackfillResult.class);
     target.print("filled %d records from %d texts".formatted(result.filled(), result.embedded()));

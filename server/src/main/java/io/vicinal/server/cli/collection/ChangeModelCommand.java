@@ -3,7 +3,7 @@ package io.vicinal.server.cli.collection;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
-import io.vicinal.protocol.cluster.JobDocument;
+import io.vicinal.protocol.cluster.JobResponse;
 import io.vicinal.protocol.collection.ModelChangeReport;
 import io.vicinal.protocol.collection.ModelChangeRequest;
 import io.vicinal.protocol.collection.ModelChangeRequest.Mode;
@@ -89,13 +89,13 @@ final class ChangeModelCommand extends NamedCollectionCommand {
         new ModelChangeRequest(
             model, mode(), field, newField, source, queries, neighbors, minOverlap);
     NodeClient client = target.client();
-    JobDocument job =
-        client.post(target.path(name) + "/change-model?wait=false", request, JobDocument.class);
+    JobResponse job =
+        client.post(target.path(name) + "/change-model?wait=false", request, JobResponse.class);
     if (detach.isWanted()) {
       target.print(job.id());
       return;
     }
-    JobDocument ended =
+    JobResponse ended =
         JobWatch.awaitEnd(client, job, NodeTarget.isTerminal() ? target::warn : line -> {});
     print(Json.readResponse(ended.resultOrThrow(), ModelChangeReport.class));
   }

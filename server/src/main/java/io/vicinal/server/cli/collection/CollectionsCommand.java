@@ -9,9 +9,9 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.error.Invalid;
-import io.vicinal.protocol.collection.AttachmentDocument;
+import io.vicinal.protocol.collection.AttachmentJson;
 import io.vicinal.protocol.collection.CollectionDescription;
-import io.vicinal.protocol.collection.CollectionDocument;
+import io.vicinal.protocol.collection.CollectionJson;
 import io.vicinal.protocol.collection.CollectionList;
 import io.vicinal.protocol.collection.CollectionReference;
 import io.vicinal.protocol.collection.NewName;
@@ -189,12 +189,12 @@ public final class CollectionsCommand extends CommandGroup {
 
     @Override
     public void run() {
-      CollectionDocument document = target.usage(this::document);
+      CollectionJson document = target.usage(this::document);
       target.client().post(COLLECTIONS, document, CollectionDescription.class);
       target.print("created " + name);
     }
 
-    private CollectionDocument document() {
+    private CollectionJson document() {
       Map<String, TableColumn> columns = new LinkedHashMap<>();
       if (key.isEmpty()) {
         IdType type =
@@ -228,7 +228,7 @@ public final class CollectionsCommand extends CommandGroup {
       }
       schema = versionField == null ? schema : schema.withVersionField(versionField);
       schema = partitionKey == null ? schema : schema.withPartitionKey(partitionKey);
-      return CollectionDocument.of(new CollectionSpec(name, schema, shards));
+      return CollectionJson.of(new CollectionSpec(name, schema, shards));
     }
 
     private static void requireKind(
@@ -301,7 +301,7 @@ public final class CollectionsCommand extends CommandGroup {
       try {
         CollectionDescription described =
             client.get(target.path(name), CollectionDescription.class);
-        AttachmentDocument attached = described.attachment();
+        AttachmentJson attached = described.attachment();
         if (attached != null) {
           return "detaches it, and leaves " + attached.location() + " as it is; confirm with --yes";
         }

@@ -1,6 +1,6 @@
 package io.vicinal.server.cli.collection;
 
-import io.vicinal.protocol.collection.CompactionDocument;
+import io.vicinal.protocol.collection.CompactionResponse;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
@@ -14,11 +14,11 @@ import picocli.CommandLine.Command;
 final class CompactCommand extends NamedCollectionCommand {
   @Override
   public void run() {
-    CompactionDocument done =
+    CompactionResponse done =
         target
             .client()
             .patient()
-            .post(target.path(name) + "/compact", Map.of(), CompactionDocument.class);
+            .post(target.path(name) + "/compact", Map.of(), CompactionResponse.class);
     target.print("compacted " + name + "; merges: " + done.merges());
   }
 }

@@ -3,7 +3,7 @@ package io.vicinal.server.cli.collection;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
-import io.vicinal.protocol.collection.DroppedDocument;
+import io.vicinal.protocol.collection.DroppedCollectionJson;
 import io.vicinal.server.cli.connection.NodeCommand;
 import io.vicinal.server.cli.connection.NodeTarget;
 import io.vicinal.server.cli.convention.CommandGroup;
@@ -34,11 +34,12 @@ final class DroppedCommand extends CommandGroup {
   static final class ListAll extends NodeCommand {
     @Override
     public void run() {
-      DroppedDocument.Listing all = target.client().get(DROPPED, DroppedDocument.Listing.class);
+      DroppedCollectionJson.Listing all =
+          target.client().get(DROPPED, DroppedCollectionJson.Listing.class);
       target.print(all.dropped().stream().map(ListAll::line).toList());
     }
 
-    private static String line(DroppedDocument dropped) {
+    private static String line(DroppedCollectionJson dropped) {
       return String.join(
           "  ",
           dropped.name(),
@@ -77,7 +78,7 @@ final class DroppedCommand extends CommandGroup {
             "deleting '%s' removes its records and snapshots for ever; confirm with --yes"
                 .formatted(Printable.of(name)));
       }
-      target.client().delete(path(name) + "/" + id, DroppedDocument.Reference.class);
+      target.client().delete(path(name) + "/" + id, DroppedCollectionJson.Reference.class);
       target.print("deleted " + name + " with id " + id);
     }
   }

@@ -3,8 +3,8 @@ package io.vicinal.server.cli.collection;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.collection.CollectionDefinition;
-import io.vicinal.protocol.collection.FederationDocument;
-import io.vicinal.protocol.collection.FederationMemberDocument;
+import io.vicinal.protocol.collection.FederationMemberJson;
+import io.vicinal.protocol.collection.FederationRequest;
 import io.vicinal.server.cli.connection.NodeCommand;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -39,16 +39,16 @@ final class FederateCommand extends NodeCommand {
 
   @Override
   public void run() {
-    FederationDocument document =
+    FederationRequest document =
         target.usage(
             () ->
-                new FederationDocument(
+                new FederationRequest(
                     name, members.stream().map(FederateCommand::member).toList()));
     target.client().post("/v1/federations", document, CollectionDefinition.class);
     target.print("created " + name);
   }
 
-  private static FederationMemberDocument member(String text) {
+  private static FederationMemberJson member(String text) {
     Matcher parts = MEMBER.matcher(text);
     if (!parts.matches()) {
       throw new VicinalException(
@@ -57,6 +57,6 @@ final class FederateCommand extends NodeCommand {
               + text
               + "; expected CLUSTER/COLLECTION[:TIMEOUT], as in east/books:PT2S");
     }
-    return new FederationMemberDocument(parts.group(1), parts.group(2), parts.group(3));
+    return new FederationMemberJson(parts.group(1), parts.group(2), parts.group(3));
   }
 }

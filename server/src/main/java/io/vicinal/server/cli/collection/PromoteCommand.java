@@ -2,7 +2,7 @@ package io.vicinal.server.cli.collection;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.protocol.collection.PromotionDocument;
+import io.vicinal.protocol.collection.PromotionResponse;
 import io.vicinal.server.cli.connection.NodeCommand;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -33,11 +33,11 @@ final class PromoteCommand extends NodeCommand {
               + "' takes shared.location from the cluster that owns it, whose shared collections"
               + " may then lose their objects. Stop that cluster for good, and confirm with --yes");
     }
-    PromotionDocument promoted =
+    PromotionResponse promoted =
         target
             .client()
             .patient()
-            .post(target.path(name) + "/promote", Map.of(), PromotionDocument.class);
+            .post(target.path(name) + "/promote", Map.of(), PromotionResponse.class);
     target.print(
         "promoted %s with %d records, from version %d of %s"
             .formatted(name, promoted.records(), promoted.version(), promoted.createdAt()));

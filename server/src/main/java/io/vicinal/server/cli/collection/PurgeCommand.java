@@ -1,8 +1,8 @@
 package io.vicinal.server.cli.collection;
 
 import io.vicinal.api.Printable;
-import io.vicinal.protocol.cluster.JobDocument;
-import io.vicinal.protocol.collection.PurgeDocument;
+import io.vicinal.protocol.cluster.JobResponse;
+import io.vicinal.protocol.collection.PurgeResponse;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.server.cli.connection.NodeClient;
 import io.vicinal.server.cli.connection.NodeTarget;
@@ -25,15 +25,15 @@ final class PurgeCommand extends NamedCollectionCommand {
   @Override
   public void run() {
     NodeClient client = target.client();
-    JobDocument job =
-        client.post(target.path(name) + "/purge?wait=false", Map.of(), JobDocument.class);
+    JobResponse job =
+        client.post(target.path(name) + "/purge?wait=false", Map.of(), JobResponse.class);
     if (detach.isWanted()) {
       target.print(job.id());
       return;
     }
-    JobDocument ended =
+    JobResponse ended =
         JobWatch.awaitEnd(client, job, NodeTarget.isTerminal() ? target::warn : line -> {});
-    PurgeDocument result = Json.readResponse(ended.resultOrThrow(), PurgeDocument.class);
+    PurgeResponse result = Json.readResponse(ended.resultOrThrow(), PurgeResponse.class);
     target.print("purged " + result.collection());
     target.print(
         result.holders().stream()

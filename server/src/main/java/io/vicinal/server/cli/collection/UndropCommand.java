@@ -1,7 +1,7 @@
 package io.vicinal.server.cli.collection;
 
 import io.vicinal.protocol.collection.CollectionDescription;
-import io.vicinal.protocol.collection.DroppedDocument;
+import io.vicinal.protocol.collection.DroppedCollectionJson;
 import io.vicinal.server.cli.connection.NodeCommand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -46,7 +46,7 @@ final class UndropCommand extends NodeCommand {
             .client()
             .post(
                 DroppedCommand.path(name) + "/undrop",
-                new DroppedDocument.Undrop(id, newName),
+                new DroppedCollectionJson.Undrop(id, newName),
                 CollectionDescription.class);
     target.print(
         back.collection().name() + " is back with " + back.statistics().records() + " records");

@@ -4,7 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.transaction.WriterSelection;
-import io.vicinal.protocol.transaction.WritersDocument;
+import io.vicinal.protocol.transaction.WritersResponse;
 import io.vicinal.server.cli.connection.NodeTarget;
 import io.vicinal.server.cli.convention.CommandGroup;
 import java.util.List;
@@ -24,11 +24,11 @@ import picocli.CommandLine.Option;
 final class WritersCommand extends CommandGroup {
   private static final String WRITERS = "/writers";
 
-  private static List<WritersDocument.Writer> fetch(NodeTarget target, String collection) {
-    return target.client().get(target.path(collection) + WRITERS, WritersDocument.class).writers();
+  private static List<WritersResponse.Writer> fetch(NodeTarget target, String collection) {
+    return target.client().get(target.path(collection) + WRITERS, WritersResponse.class).writers();
   }
 
-  private static String line(WritersDocument.Writer writer) {
+  private static String line(WritersResponse.Writer writer) {
     Long idle = writer.idleMillis();
     Map<String, String> properties = writer.properties();
     StringJoiner line = new StringJoiner("  ");
@@ -98,7 +98,7 @@ final class WritersCommand extends CommandGroup {
       writers.forEach(writer -> path.add("writer=" + NodeTarget.encode(writer)));
       prefixes.forEach(prefix -> path.add("prefix=" + NodeTarget.encode(prefix)));
       List<String> deleted =
-          target.client().delete(path.toString(), WritersDocument.Deleted.class).deleted();
+          target.client().delete(path.toString(), WritersResponse.Deleted.class).deleted();
       target.print(deleted.stream().map(writer -> "deleted " + writer).toList());
       Stream.concat(
               writers.stream().filter(writer -> !deleted.contains(writer)),

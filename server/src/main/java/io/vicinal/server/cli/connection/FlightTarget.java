@@ -4,7 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteDatabase;
-import io.vicinal.protocol.cluster.NodeDocument;
+import io.vicinal.protocol.cluster.NodeResponse;
 import io.vicinal.server.config.LogFormat;
 import io.vicinal.server.config.LogLevel;
 import io.vicinal.server.config.NodeConfiguration;
@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 /** Connects a command over Arrow Flight, for whole collections (decision 0041). */
 public final class FlightTarget {
   /** A snapshot is made, or a batch indexed, within this time. */
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(5);
 
   @Option(
       names = "--uri",
@@ -35,7 +35,7 @@ public final class FlightTarget {
       return RemoteDatabase.connect(node.usage(() -> options(given, node)));
     }
     NodeClient rest = node.client();
-    String reported = rest.flightUri(rest.get("/v1/node", NodeDocument.class).flightPort());
+    String reported = rest.flightUri(rest.get("/v1/node", NodeResponse.class).flightPort());
     try {
       return RemoteDatabase.connect(options(reported, node));
     } catch (VicinalException e) {
@@ -48,7 +48,7 @@ public final class FlightTarget {
   }
 
   private static ConnectionOptions options(String address, NodeTarget node) {
-    ConnectionOptions options = ConnectionOptions.of(address).withRequestTimeout(PATIENCE);
+    ConnectionOptions options = ConnectionOptions.of(address).withRequestTimeout(REQUEST_TIMEOUT);
     return node.apiKey().map(options::withApiKey).orElse(options);
   }
 }

@@ -37,7 +37,7 @@ public final class NodeClient {
   private static final String RETRY =
       "try again, and check that this is the REST port, not Flight's";
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration PATIENCE = Duration.ofDays(7);
+  private static final Duration LONG_TIMEOUT = Duration.ofDays(7);
   private static final String SECURE = "https";
 
   private final URI node;
@@ -91,7 +91,7 @@ public final class NodeClient {
 
   /** The same for what reads or writes all of a collection: it takes as long as it takes. */
   public NodeClient patient() {
-    return new NodeClient(node, apiKey, PATIENCE, http, warnings);
+    return new NodeClient(node, apiKey, LONG_TIMEOUT, http, warnings);
   }
 
   /** The address of Arrow Flight on the same node. */

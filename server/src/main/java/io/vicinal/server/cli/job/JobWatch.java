@@ -3,7 +3,7 @@ package io.vicinal.server.cli.job;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.Pause;
-import io.vicinal.protocol.cluster.JobDocument;
+import io.vicinal.protocol.cluster.JobResponse;
 import io.vicinal.server.cli.connection.NodeClient;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -18,9 +18,9 @@ public final class JobWatch {
   private JobWatch() {}
 
   /** Waits for the end of a job, and reports it now and then until that. */
-  public static JobDocument awaitEnd(
-      NodeClient client, JobDocument first, Consumer<String> report) {
-    JobDocument job = first;
+  public static JobResponse awaitEnd(
+      NodeClient client, JobResponse first, Consumer<String> report) {
+    JobResponse job = first;
     long reportedAt = System.nanoTime();
     for (long pause = FIRST_PAUSE_MILLIS;
         !job.hasEnded();
@@ -35,11 +35,11 @@ public final class JobWatch {
     return job;
   }
 
-  private static JobDocument poll(NodeClient client, String id) {
+  private static JobResponse poll(NodeClient client, String id) {
     long start = System.nanoTime();
     while (true) {
       try {
-        return client.get(JobsCommand.path(id), JobDocument.class);
+        return client.get(JobsCommand.path(id), JobResponse.class);
       } catch (VicinalException e) {
         if (e.code().category() != ErrorCategory.UNAVAILABLE
             || System.nanoTime() - start > OUTAGE_NANOS) {

@@ -1,7 +1,7 @@
 package io.vicinal.server.cli.job;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.vicinal.protocol.cluster.JobDocument;
+import io.vicinal.protocol.cluster.JobResponse;
 import io.vicinal.server.cli.connection.NodeClient;
 import io.vicinal.server.cli.connection.NodeCommand;
 import io.vicinal.server.cli.connection.NodeTarget;
@@ -31,8 +31,8 @@ public final class JobsCommand extends CommandGroup {
     return JOBS + "/" + NodeTarget.encode(id);
   }
 
-  static String line(JobDocument job) {
-    JobDocument.Progress progress = job.progress();
+  static String line(JobResponse job) {
+    JobResponse.Progress progress = job.progress();
     List<String> words =
         new ArrayList<>(
             List.of(
@@ -48,8 +48,8 @@ public final class JobsCommand extends CommandGroup {
     if (progress.sentBytes() > 0) {
       words.add(SizeFormat.of(progress.sentBytes()) + " sent");
     }
-    JobDocument.Failure failure = job.error();
-    if (failure != null && job.state().equals(JobDocument.FAILED)) {
+    JobResponse.Failure failure = job.error();
+    if (failure != null && job.state().equals(JobResponse.FAILED)) {
       words.add(failure.detail());
     } else if (!job.hasEnded()) {
       words.add(progress.step());
@@ -71,7 +71,7 @@ public final class JobsCommand extends CommandGroup {
   static final class ListAll extends NodeCommand {
     @Override
     public void run() {
-      JobDocument.Listing all = target.client().get(JOBS, JobDocument.Listing.class);
+      JobResponse.Listing all = target.client().get(JOBS, JobResponse.Listing.class);
       target.print(all.jobs().stream().map(JobsCommand::line).toList());
       all.unavailable()
           .forEach(
@@ -100,8 +100,8 @@ public final class JobsCommand extends CommandGroup {
     @Override
     public void run() {
       NodeClient client = target.client();
-      JobDocument job =
-          JobWatch.awaitEnd(client, client.get(path(id), JobDocument.class), target::warn);
+      JobResponse job =
+          JobWatch.awaitEnd(client, client.get(path(id), JobResponse.class), target::warn);
       job.resultOrThrow();
       target.print(line(job));
     }
@@ -117,7 +117,7 @@ public final class JobsCommand extends CommandGroup {
     @Override
     public void run() {
       NodeClient client = target.client();
-      JobDocument job = client.post(path(id) + "/cancel", Map.of(), JobDocument.class);
+      JobResponse job = client.post(path(id) + "/cancel", Map.of(), JobResponse.class);
       target.print(line(JobWatch.awaitEnd(client, job, target::warn)));
     }
   }

@@ -2,8 +2,8 @@ package io.vicinal.server.cli.read;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vicinal.api.FacetRequest;
-import io.vicinal.protocol.CountDocument;
-import io.vicinal.protocol.FacetsDocument;
+import io.vicinal.protocol.CountRequest;
+import io.vicinal.protocol.FacetCountsRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -34,13 +34,13 @@ public final class CountCommand extends ReadCommand {
   @Override
   public void run() {
     if (by == null) {
-      show("/count", new CountDocument(filter), answer -> List.of(answer.path("count").asText()));
+      show("/count", new CountRequest(filter), answer -> List.of(answer.path("count").asText()));
       return;
     }
     JsonNode facet =
         show(
                 "/facets",
-                new FacetsDocument(List.of(by), filter, limit),
+                new FacetCountsRequest(List.of(by), filter, limit),
                 answer -> TextTable.ofFacet(answer.at("/facets/0")))
             .at("/facets/0");
     if (facet.path("distinct").asLong() > limit) {

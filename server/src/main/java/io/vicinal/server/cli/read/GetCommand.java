@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.vicinal.protocol.ScanOptions;
 import io.vicinal.protocol.SortKey;
-import io.vicinal.protocol.records.IdsDocument;
+import io.vicinal.protocol.records.GetRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -85,9 +85,8 @@ public final class GetCommand extends ReadCommand {
   }
 
   private void showRecords() {
-    IdsDocument wanted =
-        new IdsDocument(
-            ids.stream().<JsonNode>map(TextNode::valueOf).toList(), fields.projection());
+    GetRequest wanted =
+        new GetRequest(ids.stream().<JsonNode>map(TextNode::valueOf).toList(), fields.projection());
     int found = show("/records/get", wanted, this::records).path("records").size();
     if (found < ids.size()) {
       target.warn("found " + found + " of " + ids.size() + " ids");

@@ -9,7 +9,7 @@ import io.vicinal.arrow.TableView;
 import io.vicinal.protocol.Actions;
 import io.vicinal.protocol.collection.ReadColumns;
 import io.vicinal.protocol.collection.SchemaKey;
-import io.vicinal.protocol.json.RecurringDocuments;
+import io.vicinal.protocol.json.RecurringJson;
 import io.vicinal.protocol.transport.LayoutHeader;
 import io.vicinal.protocol.transport.ProtocolVersion;
 import io.vicinal.protocol.transport.RateLimitHeaders;
@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 public final class CallOrigin implements FlightServerMiddleware {
   private static final Key<CallOrigin> KEY = Key.of(RequestIds.HEADER);
   private static final String AUTHORIZATION = "authorization";
-  private static final RecurringDocuments<ReadColumns> COLUMNS =
-      new RecurringDocuments<>(header -> ReadColumns.parse(new String(header, UTF_8)));
+  private static final RecurringJson<ReadColumns> COLUMNS =
+      new RecurringJson<>(header -> ReadColumns.parse(new String(header, UTF_8)));
 
   private final FlightMethod method;
   private final TraceContext trace;

@@ -1,15 +1,15 @@
 package io.vicinal.server.flight.collection;
 
-import io.vicinal.protocol.collection.AliasDocument;
+import io.vicinal.protocol.collection.AliasJson;
 import java.util.Optional;
 
 /** Lists and changes the aliases of a database. Thread safe. */
 public interface AliasTable {
   /** The aliases, sorted. */
-  AliasDocument.Listing list();
+  AliasJson.Listing list();
 
   /** Creates or switches an alias, and returns a warning if there is one. */
-  Optional<String> set(AliasDocument alias);
+  Optional<String> set(AliasJson alias);
 
   /** Drops an alias, and keeps its collection. */
   void drop(String alias);

@@ -14,16 +14,16 @@ import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.search.remote.DigestScan;
 import io.vicinal.cluster.transaction.ShardedStaging;
-import io.vicinal.protocol.DigestDocument;
+import io.vicinal.protocol.DigestJson;
 import io.vicinal.protocol.ShardList;
 import io.vicinal.protocol.backfill.BackfillRequest;
-import io.vicinal.protocol.backfill.FillDocument;
+import io.vicinal.protocol.backfill.FillRequest;
 import io.vicinal.protocol.collection.ModelChangeReport;
 import io.vicinal.protocol.collection.ModelChangeRequest;
-import io.vicinal.protocol.collection.PurgeDocument;
+import io.vicinal.protocol.collection.PurgeResponse;
 import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.protocol.collection.VersionLease;
-import io.vicinal.protocol.transaction.CommitDocument;
+import io.vicinal.protocol.transaction.CommitRequest;
 import io.vicinal.protocol.transaction.UploadRequest;
 import io.vicinal.protocol.transaction.UploadTicket;
 import io.vicinal.server.flight.scan.BatchSource;
@@ -188,7 +188,7 @@ public interface BatchCollection {
    *
    * @throws VicinalException as {@link #staging} does
    */
-  default PurgeDocument purge() {
+  default PurgeResponse purge() {
     throw withoutShards("has no files to purge");
   }
 
@@ -213,7 +213,7 @@ public interface BatchCollection {
   }
 
   /** Writes the vectors of a backfill that runs elsewhere. */
-  default WriteResult fillVectors(FillDocument vectors) {
+  default WriteResult fillVectors(FillRequest vectors) {
     throw withoutShards("cannot be backfilled");
   }
 
@@ -229,7 +229,7 @@ public interface BatchCollection {
   }
 
   /** Commits staged parts. */
-  default WriteResult commitParts(CommitDocument commit) {
+  default WriteResult commitParts(CommitRequest commit) {
     List<StagedPart> parts = commit.parts().stream().map(StagedPart::new).toList();
     return staging()
         .commit(commit.toClaim(), commit.number(), parts, commit.toMode(), commit.toProperties());
@@ -248,11 +248,7 @@ public interface BatchCollection {
 
   /** The digests of what {@link #scan} returns, or {@link #scanSplit} after a split. */
   default BatchSource scanDigests(
-      int shard,
-      int before,
-      ScanRequest request,
-      DigestDocument wanted,
-      BufferAllocator allocator) {
+      int shard, int before, ScanRequest request, DigestJson wanted, BufferAllocator allocator) {
     BatchSource records =
         before < shards()
             ? scanSplit(shard, before, request, allocator)

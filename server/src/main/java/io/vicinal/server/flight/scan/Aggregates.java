@@ -8,7 +8,7 @@ import io.vicinal.api.SortField;
 import io.vicinal.api.internal.scan.RecordOrder;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.ColumnValues;
-import io.vicinal.protocol.AggregateDocument;
+import io.vicinal.protocol.AggregateJson;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 final class Aggregates implements Reduction.Blocking {
   private final List<Aggregate> aggregates;
 
-  Aggregates(CollectionSchema schema, List<AggregateDocument> wanted) {
+  Aggregates(CollectionSchema schema, List<AggregateJson> wanted) {
     this.aggregates = wanted.stream().map(each -> aggregate(schema, each)).toList();
     fields().check(schema);
   }
 
-  private static Aggregate aggregate(CollectionSchema schema, AggregateDocument wanted) {
+  private static Aggregate aggregate(CollectionSchema schema, AggregateJson wanted) {
     // Every record has an id.
     String field =
         RecordOrder.storedName(

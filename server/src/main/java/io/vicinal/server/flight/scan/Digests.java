@@ -6,7 +6,7 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.Projection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.search.remote.DigestScan;
-import io.vicinal.protocol.DigestDocument;
+import io.vicinal.protocol.DigestJson;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.arrow.memory.BufferAllocator;
@@ -18,9 +18,9 @@ import org.apache.arrow.vector.types.pojo.Schema;
  */
 final class Digests implements Reduction {
   private final CollectionSchema schema;
-  private final DigestDocument wanted;
+  private final DigestJson wanted;
 
-  Digests(CollectionSchema schema, DigestDocument wanted) {
+  Digests(CollectionSchema schema, DigestJson wanted) {
     this.schema = schema;
     this.wanted = wanted;
     for (String name : fields().names()) {

@@ -6,7 +6,7 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.arrow.ColumnWidth;
 import io.vicinal.arrow.RecordBatches;
-import io.vicinal.protocol.PageDocument;
+import io.vicinal.protocol.FlightPageRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -66,7 +66,7 @@ public final class RecordSource implements BatchSource {
     Map<String, String> metadata = new HashMap<>(layout.schema().getCustomMetadata());
     try (RecordPage page = collection.page(request)) {
       page.forEachRemaining(records::add);
-      page.nextCursor().ifPresent(next -> metadata.put(PageDocument.NEXT, next));
+      page.nextCursor().ifPresent(next -> metadata.put(FlightPageRequest.NEXT, next));
     }
     Schema columns = new Schema(layout.schema().getFields(), metadata);
     return new RecordSource(

@@ -3,7 +3,7 @@ package io.vicinal.server.flight.scan;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Projection;
 import io.vicinal.api.ScanRequest;
-import io.vicinal.protocol.ScanDocument;
+import io.vicinal.protocol.FlightScanRequest;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.arrow.memory.BufferAllocator;
@@ -19,7 +19,7 @@ public interface Reduction {
    *
    * @throws io.vicinal.api.VicinalException if it does not fit the schema
    */
-  static Optional<Reduction> of(ScanDocument scan, CollectionSchema schema) {
+  static Optional<Reduction> of(FlightScanRequest scan, CollectionSchema schema) {
     if (scan.digests() != null) {
       return Optional.of(new Digests(schema, scan.digests()));
     }

@@ -14,7 +14,7 @@ import io.vicinal.api.internal.request.RequestMeter;
 import io.vicinal.arrow.ColumnWidth;
 import io.vicinal.cluster.admission.Admission;
 import io.vicinal.cluster.admission.RequestAccount;
-import io.vicinal.protocol.FlightCommand.NearestDocument;
+import io.vicinal.protocol.FlightCommand.NearestRequest;
 import io.vicinal.protocol.KeywordOptions;
 import io.vicinal.protocol.NearestProgress;
 import io.vicinal.protocol.NearestQuery;
@@ -61,7 +61,7 @@ public final class NearestStream {
   private final VectorCollection collection;
   private final SearchOptions options;
   private final @Nullable KeywordOptions keywords;
-  private final NearestDocument command;
+  private final NearestRequest command;
   private final ProtocolVersion version;
   private final ClientBatches queries;
   private final RunningCalls.Call call;
@@ -81,7 +81,7 @@ public final class NearestStream {
 
   private NearestStream(
       VectorCollection collection,
-      NearestDocument command,
+      NearestRequest command,
       RunningCalls.Call call,
       ClientBatches queries,
       ServerStreamListener client,
@@ -110,7 +110,7 @@ public final class NearestStream {
   /** Answers a stream of queries on the calling thread; returns when the call is over. */
   public static void answer(
       VectorCollection collection,
-      NearestDocument command,
+      NearestRequest command,
       RunningCalls.Call call,
       ClientBatches queries,
       ServerStreamListener client,

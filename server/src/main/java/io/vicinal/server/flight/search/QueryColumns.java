@@ -11,7 +11,7 @@ import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.ColumnConversion;
 import io.vicinal.arrow.ColumnNames;
 import io.vicinal.arrow.ColumnValues;
-import io.vicinal.protocol.FlightCommand.NearestDocument;
+import io.vicinal.protocol.FlightCommand.NearestRequest;
 import io.vicinal.protocol.NearestColumns;
 import io.vicinal.protocol.NearestQuery;
 import io.vicinal.server.flight.call.ClientBatches;
@@ -39,7 +39,7 @@ final class QueryColumns {
   static List<NearestQuery> read(
       ClientBatches sent,
       @Nullable VectorField field,
-      NearestDocument command,
+      NearestRequest command,
       long first,
       BufferAllocator allocator) {
     VectorSchemaRoot batch = sent.root();

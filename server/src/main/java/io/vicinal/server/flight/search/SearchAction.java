@@ -8,11 +8,11 @@ import io.vicinal.api.SearchResult;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.admission.Remedy;
-import io.vicinal.protocol.FlightCommand.NearestDocument;
+import io.vicinal.protocol.FlightCommand.NearestRequest;
 import io.vicinal.protocol.NearestProgress;
 import io.vicinal.protocol.SearchOptions;
 import io.vicinal.protocol.json.Json;
-import io.vicinal.protocol.json.RecurringDocuments;
+import io.vicinal.protocol.json.RecurringJson;
 import io.vicinal.protocol.search.PackedNeighbors;
 import io.vicinal.protocol.search.PackedVectors;
 import io.vicinal.protocol.search.SearchMessage;
@@ -26,8 +26,8 @@ import org.apache.arrow.memory.BufferAllocator;
 
 /** Serves one search as a unary call, which saves a stream's threads, schemas and messages. */
 public final class SearchAction {
-  private static final RecurringDocuments<NearestDocument> COMMANDS =
-      new RecurringDocuments<>(json -> Json.readRequest(json, NearestDocument.class, "search"));
+  private static final RecurringJson<NearestRequest> COMMANDS =
+      new RecurringJson<>(json -> Json.readRequest(json, NearestRequest.class, "search"));
 
   private SearchAction() {}
 
@@ -36,7 +36,7 @@ public final class SearchAction {
       BatchDatabase database, byte[] body, ProtocolVersion version, BufferAllocator allocator) {
     CallMemory.current().account().advise(Remedy.SEARCH);
     SearchMessage message = SearchMessage.of(body);
-    NearestDocument command = COMMANDS.parse(message.document());
+    NearestRequest command = COMMANDS.parse(message.document());
     if (command.filterColumn() != null
         || command.keywords() != null
         || command.search().groupBy() != null
@@ -56,7 +56,7 @@ public final class SearchAction {
         PackedNeighbors.encode(result.neighbors(), schema, request.projection(), allocator));
   }
 
-  static VectorCollection collection(BatchDatabase database, NearestDocument command) {
+  static VectorCollection collection(BatchDatabase database, NearestRequest command) {
     VectorCollection collection = database.records(command.collection());
     return command.read() == null ? collection : collection.reading(command.read().toOptions());
   }

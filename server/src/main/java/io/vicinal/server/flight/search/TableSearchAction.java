@@ -11,10 +11,10 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.admission.Remedy;
 import io.vicinal.protocol.FlightCommand;
-import io.vicinal.protocol.FlightCommand.NearestDocument;
+import io.vicinal.protocol.FlightCommand.NearestRequest;
 import io.vicinal.protocol.NearestProgress;
 import io.vicinal.protocol.SearchOptions;
-import io.vicinal.protocol.json.RecurringDocuments;
+import io.vicinal.protocol.json.RecurringJson;
 import io.vicinal.protocol.search.PackedVectors;
 import io.vicinal.protocol.search.SearchMessage;
 import io.vicinal.protocol.transport.ProtocolVersion;
@@ -39,14 +39,14 @@ public record TableSearchAction(
     ProtocolVersion version,
     Runnable awaitTurn,
     BufferAllocator allocator) {
-  private static final RecurringDocuments<FlightCommand> COMMANDS =
-      new RecurringDocuments<>(FlightCommand::parse);
+  private static final RecurringJson<FlightCommand> COMMANDS =
+      new RecurringJson<>(FlightCommand::parse);
 
   /** The result for a body; both are {@link SearchMessage}s. */
   public byte[] run(byte[] body) {
     CallMemory.current().account().advise(Remedy.SEARCH);
     SearchMessage message = SearchMessage.of(body);
-    NearestDocument command = COMMANDS.parse(message.document()).nearest();
+    NearestRequest command = COMMANDS.parse(message.document()).nearest();
     if (command == null || command.filterColumn() != null || command.keywords() != null) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,

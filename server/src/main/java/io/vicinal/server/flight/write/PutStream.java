@@ -7,7 +7,7 @@ import io.vicinal.cluster.admission.Admission;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.records.PutAcknowledgement;
 import io.vicinal.protocol.transaction.StageAcknowledgement;
-import io.vicinal.protocol.transaction.TransactionDocument;
+import io.vicinal.protocol.transaction.TransactionReference;
 import io.vicinal.server.flight.call.ClientBatches;
 import io.vicinal.server.flight.call.FlightLimits;
 import io.vicinal.server.flight.call.Metadata;
@@ -133,7 +133,7 @@ final class PutStream implements Runnable {
   }
 
   private static TransactionId transaction(byte[] metadata) {
-    return Json.readRequest(metadata, TransactionDocument.class, "transaction").toId();
+    return Json.readRequest(metadata, TransactionReference.class, "transaction").toId();
   }
 
   private void acknowledge(Record acknowledgement) {

@@ -17,12 +17,12 @@ import io.vicinal.client.ScanEndpoint;
 import io.vicinal.cluster.peer.Feature;
 import io.vicinal.cluster.upgrade.MembersFile;
 import io.vicinal.core.io.FileSystemDirectory;
-import io.vicinal.protocol.cluster.ClusterDocument;
-import io.vicinal.protocol.cluster.ClusterDocument.LogDocument;
-import io.vicinal.protocol.cluster.ClusterDocument.MemberDocument;
-import io.vicinal.protocol.cluster.ClusterDocument.ShardDocument;
-import io.vicinal.protocol.cluster.SplitDocument;
-import io.vicinal.protocol.cluster.VersionsDocument;
+import io.vicinal.protocol.cluster.ClusterResponse;
+import io.vicinal.protocol.cluster.ClusterResponse.LogJson;
+import io.vicinal.protocol.cluster.ClusterResponse.MemberJson;
+import io.vicinal.protocol.cluster.ClusterResponse.ShardJson;
+import io.vicinal.protocol.cluster.SplitRequest;
+import io.vicinal.protocol.cluster.VersionsResponse;
 import io.vicinal.server.TestNode;
 import io.vicinal.server.cli.Outcome;
 import io.vicinal.testkit.TestPorts;
@@ -147,17 +147,17 @@ class ClusterCommandTest {
 
   @Test
   void showsWhoWasNotHeardOfAndWhichLogsDoNotGoOn() {
-    ClusterDocument cluster =
-        new ClusterDocument(
+    ClusterResponse cluster =
+        new ClusterResponse(
             "test",
             List.of(
-                new MemberDocument("a", "127.0.0.1:1", true, null, null, null, null),
-                new MemberDocument("b", "127.0.0.1:2", false, 12L, null, "west", null),
-                new MemberDocument("c", "127.0.0.1:3", false, null, true, null, null)),
-            List.of(new LogDocument("x", "a", 7, 6, null), new LogDocument("y", null, 7, 5, "no")),
-            List.of(new ShardDocument("books", 1, List.of("b", "c"), List.of("a"), null)),
-            List.of(new SplitDocument("films", 4)),
-            new VersionsDocument(8, Map.of("a", 12, "b", 8)),
+                new MemberJson("a", "127.0.0.1:1", true, null, null, null, null),
+                new MemberJson("b", "127.0.0.1:2", false, 12L, null, "west", null),
+                new MemberJson("c", "127.0.0.1:3", false, null, true, null, null)),
+            List.of(new LogJson("x", "a", 7, 6, null), new LogJson("y", null, 7, 5, "no")),
+            List.of(new ShardJson("books", 1, List.of("b", "c"), List.of("a"), null)),
+            List.of(new SplitRequest("films", 4)),
+            new VersionsResponse(8, Map.of("a", 12, "b", 8)),
             null);
 
     assertThat(ClusterCommand.lines(cluster))

@@ -23,9 +23,9 @@ import io.vicinal.client.verify.ComparedState;
 import io.vicinal.cluster.admission.Admission;
 import io.vicinal.cluster.admission.RequestAccount;
 import io.vicinal.core.memory.MemoryBudget;
-import io.vicinal.protocol.AggregateDocument;
-import io.vicinal.protocol.AggregateDocument.Kind;
-import io.vicinal.protocol.DigestDocument;
+import io.vicinal.protocol.AggregateJson;
+import io.vicinal.protocol.AggregateJson.Kind;
+import io.vicinal.protocol.DigestJson;
 import io.vicinal.protocol.SortKey;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.server.flight.FlightFixture;
@@ -75,7 +75,7 @@ final class ReducedScanTest {
 
   @Test
   void digestsLocateAChangeAndCarryOnlyNumbers() {
-    DigestDocument wanted = new DigestDocument(points.schema().fieldNames(), new TreeMap<>(), null);
+    DigestJson wanted = new DigestJson(points.schema().fieldNames(), new TreeMap<>(), null);
     ScanEndpoint ranges = points.planDigests(wanted).get(0);
     points.delete(List.of(RecordId.of(7)));
     RangeDigests before = ComparedState.readRanges(points, ranges);
@@ -112,19 +112,18 @@ final class ReducedScanTest {
                 assertThatThrownBy(
                         () ->
                             points.planDigests(
-                                Json.read(
-                                    json.replace('\'', '"'), DigestDocument.class, "digests")))
+                                Json.read(json.replace('\'', '"'), DigestJson.class, "digests")))
                     .isInstanceOf(VicinalException.class)
                     .hasMessageContaining(message));
   }
 
   @Test
   void aggregatesComeAsOneRowAfterSignsOfWork() {
-    List<AggregateDocument> wanted =
+    List<AggregateJson> wanted =
         List.of(
-            new AggregateDocument(Kind.COUNT, null),
-            new AggregateDocument(Kind.MIN, "id"),
-            new AggregateDocument(Kind.MAX, "title"));
+            new AggregateJson(Kind.COUNT, null),
+            new AggregateJson(Kind.MIN, "id"),
+            new AggregateJson(Kind.MAX, "title"));
 
     assertThat(
             read(
@@ -155,7 +154,7 @@ final class ReducedScanTest {
   @Test
   void refusesWhatHasNoOrderOrNoLimitWhenItIsPlanned() {
     List<SortKey> byTags = List.of(new SortKey("tags", null, null));
-    List<AggregateDocument> ofNothing = List.of(new AggregateDocument(Kind.COUNT, "year"));
+    List<AggregateJson> ofNothing = List.of(new AggregateJson(Kind.COUNT, "year"));
 
     assertThatThrownBy(() -> points.planScan(ScanRequest.ALL.limit(1), byTags))
         .hasMessageContaining("the values of attribute 'tags' have no order");

@@ -30,7 +30,7 @@ import io.vicinal.cluster.admission.Admission;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.Reservation;
 import io.vicinal.protocol.FlightCommand;
-import io.vicinal.protocol.FlightCommand.NearestDocument;
+import io.vicinal.protocol.FlightCommand.NearestRequest;
 import io.vicinal.protocol.NearestColumns;
 import io.vicinal.protocol.SearchOptions;
 import io.vicinal.protocol.json.Json;
@@ -219,7 +219,7 @@ class ResponseWindowTest {
 
     Searches(int k) {
       SearchOptions search = SearchOptions.nearest(k).returning(Projection.ALL);
-      byte[] command = Json.write(FlightCommand.of(NearestDocument.of("points", search, null)));
+      byte[] command = Json.write(FlightCommand.of(NearestRequest.of("points", search, null)));
       call =
           client.doExchange(
               FlightDescriptor.command(command), CallOptions.timeout(2, TimeUnit.MINUTES));

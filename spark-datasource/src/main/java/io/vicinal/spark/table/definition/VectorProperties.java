@@ -9,8 +9,8 @@ import io.vicinal.api.Quantization.Scheme;
 import io.vicinal.api.SearchEffort.RecallTarget;
 import io.vicinal.api.Storage;
 import io.vicinal.api.VectorField;
-import io.vicinal.protocol.collection.CollectionDocument.HnswDocument;
-import io.vicinal.protocol.collection.CollectionDocument.VectorDocument;
+import io.vicinal.protocol.collection.CollectionJson.HnswJson;
+import io.vicinal.protocol.collection.CollectionJson.VectorFieldJson;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -180,12 +180,12 @@ record VectorProperties(String column) {
     boolean isDeclared =
         settings.unread().keySet().stream().anyMatch(key(DIMENSION)::equalsIgnoreCase);
     Integer dimension = isDeclared ? settings.integer(key(DIMENSION)) : infer(settings, found);
-    VectorDocument document =
-        new VectorDocument(
+    VectorFieldJson document =
+        new VectorFieldJson(
             Objects.requireNonNullElse(dimension, 1),
             Objects.requireNonNullElse(
                 settings.choice(key(METRIC), Metric.values(), Metric::named), Metric.COSINE),
-            new HnswDocument(
+            new HnswJson(
                 settings.integer(key(M)),
                 settings.integer(key(EF_CONSTRUCTION)),
                 settings.integer(key(EF_SEARCH)),

@@ -1,8 +1,0 @@
-package io.vicinal.protocol.cluster;
-
-/**
- * How many shards go from a node to another: {@code {"shards": 3}}.
- *
- * @param shards 0 if all is well as it is
- */
-public record MovesDocument(int shards) {}
