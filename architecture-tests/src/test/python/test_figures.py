@@ -12,7 +12,7 @@ FIGURES = re.compile(r"<!-- figures: (\S+) -->(.*?)<!-- (end of figures|figures:
 # For each row of the README's table, the cells that it quotes: a row's first cells, and a column.
 QUOTED = {
     "k-NN join in Spark": [
-        (f"rectified | 1,000,000 | {way}", "CPU, s") for way in ("APPROX 0.95", "hnswlib")
+        (f"rectified | 1,000,000 | {way}", "CPU, s") for way in ("APPROX 0.95", "fastscan")
     ],
     "search beyond memory": [("CPU of a warm search", system) for system in ("Vicinal", "LanceDB")],
     "embedded search": [("no filter, idle", system) for system in ("Vicinal", "Qdrant Edge")],
