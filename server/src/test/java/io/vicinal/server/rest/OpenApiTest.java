@@ -203,7 +203,7 @@ class OpenApiTest {
           Map.entry("ShardReport", ReadReportJson.ShardPart.class),
           Map.entry("FusedSearch", HybridSearchRequest.class),
           Map.entry("FusedBranch", HybridSearchRequest.BranchJson.class),
-          Map.entry("HybridAnswer", HybridAnswer.class),
+          Map.entry("FusedAnswer", HybridAnswer.class),
           Map.entry("FusedGroup", HybridAnswer.GroupAnswer.class),
           Map.entry("SparseField", CollectionJson.SparseFieldJson.class),
           Map.entry("SparseVector", SparseVectorJson.class),
