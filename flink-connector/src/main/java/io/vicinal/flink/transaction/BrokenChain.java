@@ -28,7 +28,8 @@ final class BrokenChain {
             .formatted(writer, target, found, expected, cause));
   }
 
-  private static String resumption(CommitSummary last) {
+  /** The advice to restore the checkpoint of a commit; empty if the commit names none. */
+  static String resumption(CommitSummary last) {
     String checkpoint = last.properties().get(Transaction.CHECKPOINT_PROPERTY);
     return checkpoint == null
         ? ""

@@ -108,7 +108,7 @@ public final class TransactionCommitter implements Committer<Transaction> {
     }
     return apply(
             transaction, transaction.number(), transaction.properties(), own, collection.staging())
-        .orElseThrow(() -> expired(transaction));
+        .orElseThrow(() -> expired(transaction, lastCommit));
   }
 
   /** One that is the last already is sent again: that returns when every shard has it. */
@@ -175,13 +175,19 @@ public final class TransactionCommitter implements Committer<Transaction> {
     }
   }
 
-  private VicinalException expired(Transaction transaction) {
+  private VicinalException expired(Transaction transaction, CommitSummary last) {
+    // A collection that has only a part of this checkpoint matches no checkpoint of the job.
+    boolean hasPart =
+        Long.toString(transaction.checkpoint())
+            .equals(last.properties().get(Transaction.CHECKPOINT_PROPERTY));
+    String resumption = hasPart ? "" : BrokenChain.resumption(last);
+    String remedy = resumption.isEmpty() ? "Give" : resumption + "Otherwise give";
     return new VicinalException(
         ErrorCode.CONDITION_FAILED,
         ("%d changes of checkpoint %d are no longer staged in %s; expected their commit within the"
-                + " transaction timeout. Give the sink a new transactional id: from an earlier"
+                + " transaction timeout. %s the sink a new transactional id: from an earlier"
                 + " savepoint it writes them again, from this state it goes on without them")
-            .formatted(transaction.changes(), transaction.checkpoint(), target));
+            .formatted(transaction.changes(), transaction.checkpoint(), target, remedy));
   }
 
   @Override

@@ -127,6 +127,35 @@ final class TransactionCommitterTest {
   }
 
   @Test
+  void lostPartsNameTheCheckpointThatTheCollectionHasInFull() throws Exception {
+    Transaction first = stage(Link.of(0), 6, 1, 3);
+    commit(committer(NOT_RESTORED), first);
+    Transaction lost = stage(first.link(), 7, 4, 6);
+    points.staging().discard(lost.parts());
+
+    assertThatThrownBy(() -> commit(committer(7), lost))
+        .hasMessageContaining("3 changes of checkpoint 7 are no longer staged")
+        .hasMessageContaining("restore the job from checkpoint 6,");
+
+    TransactionCommitter restored = committer(6);
+    commit(restored, first);
+    commit(restored, stage(first.link(), 7, 4, 6));
+    assertHolds(6);
+  }
+
+  @Test
+  void lostPartsNameNoCheckpointThatTheCollectionHasInPart() throws Exception {
+    Transaction first = stage(Link.of(0), 7, 1, 3);
+    commit(committer(NOT_RESTORED), first);
+    Transaction lost = stage(first.link(), 7, 4, 6);
+    points.staging().discard(lost.parts());
+
+    assertThatThrownBy(() -> commit(committer(7), first, lost))
+        .hasMessageContaining("Give the sink a new transactional id")
+        .hasMessageNotContaining("restore the job from checkpoint");
+  }
+
+  @Test
   void underANewIdItCommitsJustWhatTheFormerLeftStaged() throws Exception {
     Transaction first = stage(Link.of(0), 1, 1, 3);
     Transaction inSavepoint = stage(first.link(), 2, 4, 9);
