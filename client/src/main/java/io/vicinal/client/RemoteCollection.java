@@ -83,7 +83,7 @@ import io.vicinal.protocol.collection.FederationMemberJson;
 import io.vicinal.protocol.collection.ModelChangeReport;
 import io.vicinal.protocol.collection.ModelChangeRequest;
 import io.vicinal.protocol.collection.NewAttributes;
-import io.vicinal.protocol.collection.PurgeResponse;
+import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.collection.ReadColumns;
 import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.protocol.collection.VersionLease;
@@ -639,11 +639,11 @@ public final class RemoteCollection implements VectorCollection {
    * @return what may still hold such values
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} of a snapshot or a federation
    */
-  public PurgeResponse purge() {
+  public PurgeDocument purge() {
     byte[] body = Json.write(new CollectionReference(name()));
     byte[] answer =
         connection.attempt(Effect.NONE, () -> connection.longAction(Actions.PURGE, body));
-    return Json.readResponse(answer, PurgeResponse.class);
+    return Json.readResponse(answer, PurgeDocument.class);
   }
 
   /**

@@ -23,7 +23,7 @@ import io.vicinal.protocol.collection.FederationRequest;
 import io.vicinal.protocol.collection.ModelChangeReport;
 import io.vicinal.protocol.collection.ModelChangeRequest;
 import io.vicinal.protocol.collection.NewName;
-import io.vicinal.protocol.collection.PurgeResponse;
+import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.collection.SchemaUpdate;
 import io.vicinal.protocol.collection.VersionLease;
 import io.vicinal.protocol.records.DeleteRequest;
@@ -165,7 +165,7 @@ public final class Actions {
   /** {@link CollectionReference} to {@link CompactionResponse}. */
   public static final String COMPACT = "compact";
 
-  /** {@link CollectionReference} to {@link PurgeResponse}. */
+  /** {@link CollectionReference} to {@link PurgeDocument}. */
   public static final String PURGE = "purge";
 
   /** {@link VersionLease.Request} to {@link VersionLease}. */

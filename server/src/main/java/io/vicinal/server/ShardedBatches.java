@@ -35,7 +35,7 @@ import io.vicinal.protocol.backfill.BackfillRequest;
 import io.vicinal.protocol.backfill.FillRequest;
 import io.vicinal.protocol.collection.ModelChangeReport;
 import io.vicinal.protocol.collection.ModelChangeRequest;
-import io.vicinal.protocol.collection.PurgeResponse;
+import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.collection.VersionLease;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.json.Required;
@@ -309,9 +309,9 @@ final class ShardedBatches implements BatchDatabase {
     }
 
     @Override
-    public PurgeResponse purge() {
+    public PurgeDocument purge() {
       Job job = new PurgeJobs(cluster.admin(), stores).start(sharded.name());
-      return Json.read(job.await(), PurgeResponse.class, "the result of job " + job.id());
+      return Json.read(job.await(), PurgeDocument.class, "the result of job " + job.id());
     }
   }
 }

@@ -11,8 +11,8 @@ import io.vicinal.cluster.job.Purges;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.backup.ShelvedBackup;
 import io.vicinal.protocol.collection.DroppedCollectionJson;
-import io.vicinal.protocol.collection.PurgeResponse;
-import io.vicinal.protocol.collection.PurgeResponse.StoredBackup;
+import io.vicinal.protocol.collection.PurgeDocument;
+import io.vicinal.protocol.collection.PurgeDocument.StoredBackup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 public record PurgeJobs(ClusterAdmin admin, List<ConfiguredStore> stores) {
 
-  /** Starts a job whose result is a {@link PurgeResponse}. */
+  /** Starts a job whose result is a {@link PurgeDocument}. */
   public Job start(String collection) {
     admin.purges().requireShards(collection);
     return admin
@@ -35,7 +35,7 @@ public record PurgeJobs(ClusterAdmin admin, List<ConfiguredStore> stores) {
         .submit(JobKind.PURGE, collection, "", job -> purge(collection, job));
   }
 
-  private PurgeResponse purge(String collection, Job job) {
+  private PurgeDocument purge(String collection, Job job) {
     List<String> columns = firstColumns(admin.purges().schemas(collection));
     Purges.Remains remains = admin.purges().purge(collection, job.progress());
     Set<String> present = admin.purges().collectionNames();
@@ -67,7 +67,7 @@ public record PurgeJobs(ClusterAdmin admin, List<ConfiguredStore> stores) {
         }
       }
     }
-    return new PurgeResponse(
+    return new PurgeDocument(
         collection,
         remains.snapshots(),
         own,

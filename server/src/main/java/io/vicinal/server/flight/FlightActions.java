@@ -46,7 +46,7 @@ import io.vicinal.protocol.collection.ModelChangeReport;
 import io.vicinal.protocol.collection.ModelChangeRequest;
 import io.vicinal.protocol.collection.NewAttributes;
 import io.vicinal.protocol.collection.NewName;
-import io.vicinal.protocol.collection.PurgeResponse;
+import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.collection.SchemaUpdate;
 import io.vicinal.protocol.collection.VersionLease;
 import io.vicinal.protocol.json.Json;
@@ -567,8 +567,8 @@ final class FlightActions {
     return Json.write(batches.collection(call.collection()).fillVectors(call.document()));
   }
 
-  private PurgeResponse purge(String name) {
-    return PurgeResponse.target(database, name, () -> batches.collection(name)).purge();
+  private PurgeDocument purge(String name) {
+    return PurgeDocument.target(database, name, () -> batches.collection(name)).purge();
   }
 
   private CollectionReference awaitLatest(CollectionReference reference) {

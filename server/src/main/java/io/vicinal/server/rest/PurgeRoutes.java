@@ -4,7 +4,7 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.cluster.ClusterAdmin;
 import io.vicinal.core.access.Role;
 import io.vicinal.protocol.collection.CompactionResponse;
-import io.vicinal.protocol.collection.PurgeResponse;
+import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.server.access.Caller;
 import io.vicinal.server.backup.PurgeJobs;
 import java.util.List;
@@ -36,7 +36,7 @@ record PurgeRoutes(
     exchange.allowParameters(BackupRequests.WAIT);
     VectorDatabase allowed = database.apply(exchange.caller());
     String name =
-        PurgeResponse.target(
+        PurgeDocument.target(
                 allowed, exchange.collectionName(), () -> exchange.collectionIn(allowed))
             .name();
     PurgeJobs jobs = new PurgeJobs(admin.get(), backups.get().stores());

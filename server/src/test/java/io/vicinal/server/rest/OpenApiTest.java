@@ -58,7 +58,7 @@ import io.vicinal.protocol.collection.FederationMemberJson;
 import io.vicinal.protocol.collection.FederationRequest;
 import io.vicinal.protocol.collection.ModelChangeReport;
 import io.vicinal.protocol.collection.ModelChangeRequest;
-import io.vicinal.protocol.collection.PurgeResponse;
+import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.collection.SplitterJson;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.records.ChangeJson;
@@ -150,8 +150,8 @@ class OpenApiTest {
           Map.entry("BackfillRequest", BackfillRequest.class),
           Map.entry("BackfillEstimate", BackfillEstimate.class),
           Map.entry("BackfillResult", BackfillResult.class),
-          Map.entry("Purge", PurgeResponse.class),
-          Map.entry("StoredBackup", PurgeResponse.StoredBackup.class),
+          Map.entry("Purge", PurgeDocument.class),
+          Map.entry("StoredBackup", PurgeDocument.StoredBackup.class),
           Map.entry("ModelChangeRequest", ModelChangeRequest.class),
           Map.entry("ModelChangeReport", ModelChangeReport.class),
           Map.entry("Dropped", DroppedCollectionJson.class),

@@ -2,7 +2,7 @@ package io.vicinal.server.cli.collection;
 
 import io.vicinal.api.Printable;
 import io.vicinal.protocol.cluster.JobResponse;
-import io.vicinal.protocol.collection.PurgeResponse;
+import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.server.cli.connection.NodeClient;
 import io.vicinal.server.cli.connection.NodeTarget;
@@ -33,7 +33,7 @@ final class PurgeCommand extends NamedCollectionCommand {
     }
     JobResponse ended =
         JobWatch.awaitEnd(client, job, NodeTarget.isTerminal() ? target::warn : line -> {});
-    PurgeResponse result = Json.readResponse(ended.resultOrThrow(), PurgeResponse.class);
+    PurgeDocument result = Json.readResponse(ended.resultOrThrow(), PurgeDocument.class);
     target.print("purged " + result.collection());
     target.print(
         result.holders().stream()

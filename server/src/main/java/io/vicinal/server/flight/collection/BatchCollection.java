@@ -20,7 +20,7 @@ import io.vicinal.protocol.backfill.BackfillRequest;
 import io.vicinal.protocol.backfill.FillRequest;
 import io.vicinal.protocol.collection.ModelChangeReport;
 import io.vicinal.protocol.collection.ModelChangeRequest;
-import io.vicinal.protocol.collection.PurgeResponse;
+import io.vicinal.protocol.collection.PurgeDocument;
 import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.protocol.collection.VersionLease;
 import io.vicinal.protocol.transaction.CommitRequest;
@@ -188,7 +188,7 @@ public interface BatchCollection {
    *
    * @throws VicinalException as {@link #staging} does
    */
-  default PurgeResponse purge() {
+  default PurgeDocument purge() {
     throw withoutShards("has no files to purge");
   }
 

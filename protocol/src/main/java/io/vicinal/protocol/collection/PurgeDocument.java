@@ -11,6 +11,8 @@ import java.util.function.Supplier;
 /**
  * What came of {@link Actions#PURGE}: the places that may still hold deleted values.
  *
+ * <p>The released method {@code RemoteCollection.purge} returns this record, so its name must stay.
+ *
  * @param collection the one that was purged
  * @param snapshots the names of its snapshots that have files of their own
  * @param backups its backups, in the stores of the node that was asked
@@ -25,7 +27,7 @@ import java.util.function.Supplier;
  * @param absentNodes those that did not answer; each purges when it is back
  * @param stagedBatches how many are neither committed nor discarded
  */
-public record PurgeResponse(
+public record PurgeDocument(
     String collection,
     List<String> snapshots,
     List<StoredBackup> backups,
