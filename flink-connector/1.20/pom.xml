@@ -13,6 +13,7 @@
   <name>Vicinal for Flink 1.20</name>
 
   <properties>
+    <jvm>${vicinal.oldest.java}</jvm>
     <main.layers>../src/main/java-before-2.2</main.layers>
     <test.layers>../src/test/java-before-2.2</test.layers>
     <flink.version>${flink120.version}</flink.version>

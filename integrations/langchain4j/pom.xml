@@ -15,8 +15,6 @@
 
   <properties>
     <vicinal.test.thread>SEPARATE_THREAD</vicinal.test.thread>
-    <!-- LangChain4j brings a newer Jackson than ours, and an application gets that one. -->
-    <jackson.version>${langchain4j.jackson.version}</jackson.version>
   </properties>
 
   <dependencies>

@@ -13,6 +13,7 @@
   <name>Vicinal for Spark 3.5</name>
 
   <properties>
+    <jvm>${vicinal.oldest.java}</jvm>
     <main.layers>../src/main/java-before-4.0,../src/main/java-before-4.1,../src/main/java-before-4.2</main.layers>
     <spark.version>${spark35.version}</spark.version>
     <scala.release>2.12</scala.release>
@@ -24,7 +25,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- Only Spark in the tests uses it, and it runs beside any patch release of Jackson 2.22. -->
+      <!-- Only Spark in the tests uses it, and it runs beside any patch release of Jackson 2.23. -->
       <dependency>
         <groupId>com.fasterxml.jackson.module</groupId>
         <artifactId>jackson-module-scala_2.12</artifactId>

@@ -13,6 +13,7 @@
   <name>Vicinal for Spark 4.0</name>
 
   <properties>
+    <jvm>${vicinal.oldest.java}</jvm>
     <main.layers>../src/main/java-since-4.0,../src/main/java-before-4.1,../src/main/java-before-4.2</main.layers>
     <spark.version>${spark40.version}</spark.version>
     <hadoop.version>${spark40.hadoop.version}</hadoop.version>

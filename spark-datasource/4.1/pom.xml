@@ -13,6 +13,7 @@
   <name>Vicinal for Spark 4.1</name>
 
   <properties>
+    <jvm>${vicinal.oldest.java}</jvm>
     <main.layers>../src/main/java-since-4.0,../src/main/java-since-4.1,../src/main/java-before-4.2</main.layers>
     <spark.version>${spark41.version}</spark.version>
   </properties>

@@ -13,12 +13,6 @@
   <name>Vicinal for Google Cloud Storage</name>
   <description>The node's optional module for buckets of Google Cloud Storage.</description>
 
-  <properties>
-    <!-- The module has a class loader of its own, and Google's library needs these releases. -->
-    <opentelemetry.version>${gcs.opentelemetry.version}</opentelemetry.version>
-    <protobuf.version>${gcs.protobuf.version}</protobuf.version>
-  </properties>
-
   <dependencies>
     <!-- Without the transport gRPC and its metrics, which are most of its size. -->
     <dependency>

@@ -190,7 +190,7 @@ def measure(joins: Joins, sides: Sides, settings: argparse.Namespace) -> list[Re
         if tuned := join_peers.PEERS[name](sides):
             ways.append(partial(peer, name, tuned))
         else:
-            commandline.say(f"{name} is left out: it cannot run this join at recall 0.95")
+            commandline.say(f"{name} is left out: it cannot run this join here at recall 0.95")
     rounds: dict[str, list[Result]] = {}
     for way in ways * (settings.rounds or 1):
         result = way()

@@ -11,8 +11,9 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from ann import environment
+from ann import engines, environment
 from ann.commandline import say
+from ann.errors import Unavailable
 from join_data import CHECKED, K, Sides
 
 RECALL = 0.95
@@ -128,7 +129,11 @@ def fast_scan(sides: Sides) -> Tuned | None:
 
 
 def scann_tree(sides: Sides) -> Tuned | None:
-    environment.install("scann")
+    try:
+        engines.installed("scann")
+    except Unavailable as e:
+        say(f"scann has no build for every release of Python, and {e}")
+        return None
     indexes = [
         Index(f"{lists} leaves, blocks of {block}, probes", partial(_scann, lists, block), tried)
         for lists, block, tried in _quantized(sides)

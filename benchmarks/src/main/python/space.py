@@ -28,7 +28,7 @@ class Space:
     memory: float
     disk: int
 
-    def beside(self, fresh: "Space") -> list[str]:
+    def beside(self, fresh: Space) -> list[str]:
         return [
             f"{used / tables.MIB:,.1f} ({used / least:.2f})"
             for used, least in ((self.memory, fresh.memory), (self.disk, fresh.disk))

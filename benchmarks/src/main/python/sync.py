@@ -82,7 +82,7 @@ class Cost(NamedTuple):
     total: float
 
     @staticmethod
-    def so_far(*jvms: Any) -> "Cost":
+    def so_far(*jvms: Any) -> Cost:
         total = sum(map(processes.cpu_seconds, jvms))
         return Cost(total - sum(map(processes.compiler_seconds, jvms)), total)
 

@@ -165,7 +165,8 @@ def test_the_recall_of_movies_is_that_against_numpy(tab: Tab, movies: pd.DataFra
         "results"
     ]
     found = [[hit["id"] for hit in result["neighbors"]] for result in results]
-    assert shown["16"] == pytest.approx(np.mean(list(map(np.isin, truth, found))), abs=0.005)
+    recall = np.mean(list(map(np.isin, truth, found, strict=True)))
+    assert shown["16"] == pytest.approx(recall, abs=0.005)
     assert shown["16"] < shown["512"]
     assert tab.page.locator(".chart circle").count() == len(shown)
     tab.check_accessibility()

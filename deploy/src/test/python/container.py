@@ -31,7 +31,7 @@ class Image:
     entries: list[tarfile.TarInfo]
 
     @classmethod
-    def unpack(cls, file: Path, root: Path) -> "Image":
+    def unpack(cls, file: Path, root: Path) -> Image:
         entries = []
         with tarfile.open(file) as layout:
 

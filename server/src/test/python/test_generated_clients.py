@@ -169,7 +169,7 @@ def run(commands, folder, programs):
 
 @pytest.mark.slow  # It installs the generator.
 def test_the_typescript_example_compiles_and_runs(docs, start_node, tmp_path):
-    npm = shutil.which("npm") or conda_forge.program("npm", "nodejs=22.22.3")
+    npm = shutil.which("npm") or conda_forge.program("npm", "nodejs=26.10.0")
     with start_node() as node:
         commands, program = example(docs, "TypeScript", node)
         (tmp_path / "package.json").write_text('{"type": "module"}')

@@ -8,6 +8,7 @@ import tempfile
 from pathlib import Path
 
 import pytest
+import runtimes
 from lakes import ICEBERG
 from maven import maven_jars
 from processes import HERE, ROOT, START_SECONDS
@@ -59,8 +60,10 @@ def run(
     """Runs Python with a release of PySpark in place of the installed one."""
     home = unpacked(version)
     path = [home, *home.glob("pyspark/python/lib/py4j-*.zip"), HERE]
+    runtime = runtimes.of(version)
+    variables |= runtime.variables
     return subprocess.run(
-        [sys.executable, *arguments],
+        [runtime.python, *arguments],
         cwd=folder,
         env={**os.environ, **variables, "PYTHONPATH": os.pathsep.join(map(str, path))},
         stdout=subprocess.PIPE,

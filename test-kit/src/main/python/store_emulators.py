@@ -35,7 +35,7 @@ def _installed(package: str, install: Callable[[Path], object]) -> Path:
 
 def _azurite(port: str, data: Path) -> list[str]:
     if not shutil.which("npm"):
-        node = conda_forge.program("npm", "nodejs=22.22.3").parent
+        node = conda_forge.program("npm", "nodejs=26.10.0").parent
         os.environ["PATH"] = f"{node}{os.pathsep}{os.environ['PATH']}"
     npm = ["npm", "install", AZURITE, "--ignore-scripts", "--no-audit", "--no-fund", "--silent"]
     folder = _installed(AZURITE, lambda to: subprocess.run([*npm, f"--prefix={to}"], check=True))

@@ -32,7 +32,7 @@ PEER_LOAD = "io.vicinal.benchmarks.peers.PeerLoad"
 class Driver:
     """Builds or opens the system. The meter is of its server, or else of this process."""
 
-    def __init__(self, system: System, process: "subprocess.Popen[str]", start: str) -> None:
+    def __init__(self, system: System, process: subprocess.Popen[str], start: str) -> None:
         self.system, self._process = system, process
         self.meter = Meter(self.ask(start).get("server") or process.pid)
 

@@ -6,7 +6,7 @@ import dataclasses
 import itertools
 import pathlib
 from collections.abc import Callable, Iterable, Iterator
-from typing import Any, TypeVar
+from typing import Any
 
 from peers.data import Query, Row
 
@@ -14,7 +14,6 @@ M = 16
 EF_CONSTRUCTION = 200
 LOADED_TOGETHER = 1000
 
-T = TypeVar("T")
 # The id and the definition of each neighbor.
 Hits = list[tuple[int, str]]
 
@@ -54,7 +53,7 @@ class Store(abc.ABC):
         """Does what the system's manual asks of its user after a few hundred upserts."""
 
 
-def batches(items: Iterable[T], size: int) -> Iterator[list[T]]:
+def batches[T](items: Iterable[T], size: int) -> Iterator[list[T]]:
     remaining = iter(items)
     while batch := list(itertools.islice(remaining, size)):
         yield batch

@@ -54,7 +54,7 @@ class Case:
     ef: int = WIDTHS[0]
     recall: float = 0.0
     turns: list[Turn] = dataclasses.field(default_factory=list)
-    pacer: "Case | None" = None
+    pacer: Case | None = None
 
     def turn(self, seconds: float, connections: int = 1, rate: int = 0) -> Turn:
         """A closed loop, or an open one at a rate. Without seconds, each query once."""

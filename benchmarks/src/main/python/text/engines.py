@@ -50,7 +50,7 @@ def index_bytes(folder: pathlib.Path) -> int:
 
 
 class _Java:
-    def __init__(self, process: "subprocess.Popen[str]") -> None:
+    def __init__(self, process: subprocess.Popen[str]) -> None:
         self._process = process
 
     def _ask(self, command: str, file: pathlib.Path) -> str:

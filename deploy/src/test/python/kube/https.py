@@ -11,9 +11,7 @@ from collections.abc import Callable
 from contextlib import closing
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, TypeVar
-
-T = TypeVar("T")
+from typing import Any
 
 
 class StatusError(Exception):
@@ -71,7 +69,7 @@ def self_signed(folder: Path, *hosts: str) -> tuple[Path, Path]:
     return certificate, key
 
 
-def until(condition: Callable[[], T], what: str) -> T:
+def until[T](condition: Callable[[], T], what: str) -> T:
     deadline = time.monotonic() + 900
     while not (result := condition()):
         assert time.monotonic() < deadline, f"timed out waiting for {what}"

@@ -22,7 +22,7 @@ BACK_OFF_SECONDS = 8
 class Pod:
     """Runs, probes and restarts the container of a pod, until `stopping` is set."""
 
-    def __init__(self, kubelet: "Kubelet", manifest: Any, address: str) -> None:
+    def __init__(self, kubelet: Kubelet, manifest: Any, address: str) -> None:
         self.manifest, self.address = manifest, address
         self.name = manifest["metadata"]["name"]
         self.component = manifest["metadata"]["labels"]["app.kubernetes.io/component"]
