@@ -147,20 +147,18 @@ public final class BackfillMeasurement {
   }
 
   private double searchRate(String name, BooleanSupplier hasEnded) {
-    return excluded(
-        () -> {
-          List<SearchRequest> requests =
-              IntStream.range(0, 2000)
-                  .mapToObj(
-                      i -> SearchRequest.nearest("v", DenseVector.of(vector("query " + i)), 10))
-                  .toList();
-          long start = System.nanoTime();
-          int searches = 0;
-          while (!hasEnded.getAsBoolean()) {
-            database.collection(name).search(requests.get(searches++ % requests.size()));
-          }
-          return searches * 1e9 / (System.nanoTime() - start);
-        });
+    return excluded(() -> {
+      List<SearchRequest> requests =
+          IntStream.range(0, 2000)
+              .mapToObj(i -> SearchRequest.nearest("v", DenseVector.of(vector("query " + i)), 10))
+              .toList();
+      long start = System.nanoTime();
+      int searches = 0;
+      while (!hasEnded.getAsBoolean()) {
+        database.collection(name).search(requests.get(searches++ % requests.size()));
+      }
+      return searches * 1e9 / (System.nanoTime() - start);
+    });
   }
 
   private float[] vector(String text) {

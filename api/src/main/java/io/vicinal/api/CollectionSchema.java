@@ -330,14 +330,13 @@ public record CollectionSchema(
    */
   public VectorField vectorField(String name) {
     return findVectorField(name)
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.UNKNOWN_FIELD,
-                    "no vector field '"
-                        + name
-                        + "'; the vector fields are "
-                        + vectorFields.stream().map(VectorField::name).toList()));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.UNKNOWN_FIELD,
+                "no vector field '"
+                    + name
+                    + "'; the vector fields are "
+                    + vectorFields.stream().map(VectorField::name).toList()));
   }
 
   /**
@@ -347,14 +346,13 @@ public record CollectionSchema(
    */
   public SparseField sparseField(String name) {
     return findSparseField(name)
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.UNKNOWN_FIELD,
-                    "no sparse vector field '"
-                        + name
-                        + "'; the sparse vector fields are "
-                        + sparseFields.stream().map(SparseField::name).toList()));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.UNKNOWN_FIELD,
+                "no sparse vector field '"
+                    + name
+                    + "'; the sparse vector fields are "
+                    + sparseFields.stream().map(SparseField::name).toList()));
   }
 
   /**
@@ -364,14 +362,13 @@ public record CollectionSchema(
    */
   public Attribute attribute(String name) {
     return findAttribute(name)
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.UNKNOWN_FIELD,
-                    "no attribute '"
-                        + name
-                        + "'; the attributes are "
-                        + attributes.stream().map(each -> quotedIfOdd(each.name())).toList()));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.UNKNOWN_FIELD,
+                "no attribute '"
+                    + name
+                    + "'; the attributes are "
+                    + attributes.stream().map(each -> quotedIfOdd(each.name())).toList()));
   }
 
   /** So that a name with a comma or a space reads as one. */
@@ -433,12 +430,11 @@ public record CollectionSchema(
     return attributes.stream()
         .filter(attribute -> attribute.name().equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "primary key column '%s'; expected one of %s"
-                        .formatted(name, attributes.stream().map(Attribute::name).toList())));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.INVALID_ARGUMENT,
+                "primary key column '%s'; expected one of %s"
+                    .formatted(name, attributes.stream().map(Attribute::name).toList())));
   }
 
   private static TableLayout plainLayout(IdType idType, Stream<String> fields) {

@@ -47,12 +47,11 @@ public record Examples(List<Example> positives, List<Example> negatives, Example
   public Set<RecordId> ids() {
     Set<RecordId> ids = new LinkedHashSet<>();
     Stream.concat(positives.stream(), negatives.stream())
-        .forEach(
-            example -> {
-              if (example instanceof RecordId id) {
-                ids.add(id);
-              }
-            });
+        .forEach(example -> {
+          if (example instanceof RecordId id) {
+            ids.add(id);
+          }
+        });
     return ids;
   }
 

@@ -218,17 +218,16 @@ public record FusedRequest(
   /** The searches whose neighbours are fused, in the order of the branches. */
   public List<SearchRequest> searches() {
     return branches.stream()
-        .map(
-            branch ->
-                new SearchRequest(
-                    branch.vectorField(),
-                    branch.query(),
-                    new Selection(
-                        branch.candidates(), 0, branch.maxDistance(), grouping, Optional.empty()),
-                    filter,
-                    branch.effort(),
-                    mode,
-                    projection))
+        .map(branch ->
+            new SearchRequest(
+                branch.vectorField(),
+                branch.query(),
+                new Selection(
+                    branch.candidates(), 0, branch.maxDistance(), grouping, Optional.empty()),
+                filter,
+                branch.effort(),
+                mode,
+                projection))
         .toList();
   }
 
@@ -256,9 +255,8 @@ public record FusedRequest(
     List<OffsetUnit> units =
         branches.stream()
             .map(FusedBranch::query)
-            .flatMap(
-                query ->
-                    query instanceof MatchQuery match ? match.highlight().stream() : Stream.empty())
+            .flatMap(query ->
+                query instanceof MatchQuery match ? match.highlight().stream() : Stream.empty())
             .distinct()
             .toList();
     if (units.size() > 1) {

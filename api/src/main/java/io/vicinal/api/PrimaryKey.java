@@ -71,11 +71,10 @@ public record PrimaryKey(List<Attribute> columns) {
     // A comma separates where an even number of backquotes follows it.
     return Stream.of(declared.split(",(?=(?:[^`]*`[^`]*`)*[^`]*$)", -1))
         .map(String::strip)
-        .map(
-            name ->
-                name.length() > 1 && name.startsWith("`") && name.endsWith("`")
-                    ? name.substring(1, name.length() - 1).replace("``", "`")
-                    : name)
+        .map(name ->
+            name.length() > 1 && name.startsWith("`") && name.endsWith("`")
+                ? name.substring(1, name.length() - 1).replace("``", "`")
+                : name)
         .toList();
   }
 

@@ -31,10 +31,9 @@ public record ReadReport(ReadLevel level, List<ShardReport> shards) {
   public ReadReport and(ReadReport other) {
     Map<Integer, ShardReport> worst = new TreeMap<>();
     Stream.concat(shards.stream(), other.shards.stream())
-        .forEach(
-            each ->
-                worst.merge(
-                    each.shard(), each, (a, b) -> a.outcome().compareTo(b.outcome()) >= 0 ? a : b));
+        .forEach(each ->
+            worst.merge(
+                each.shard(), each, (a, b) -> a.outcome().compareTo(b.outcome()) >= 0 ? a : b));
     return new ReadReport(
         level.compareTo(other.level) <= 0 ? level : other.level, List.copyOf(worst.values()));
   }

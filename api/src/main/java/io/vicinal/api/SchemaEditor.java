@@ -119,12 +119,11 @@ final class SchemaEditor {
   private void drop(TableColumn column) {
     String name = column.name();
     role(column)
-        .ifPresent(
-            role -> {
-              throw invalid(
-                  "Cannot drop column '%s': it is %s; copy the records to a new collection",
-                  name, role);
-            });
+        .ifPresent(role -> {
+          throw invalid(
+              "Cannot drop column '%s': it is %s; copy the records to a new collection",
+              name, role);
+        });
     if (before.vectorFields().equals(List.of(column))) {
       throw invalid("Cannot drop column '%s': it is the last vector; add another first", name);
     }
@@ -275,11 +274,10 @@ final class SchemaEditor {
     return columns.stream()
         .filter(column -> column.name().equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.UNKNOWN_FIELD,
-                    "Cannot find column '%s'; the columns are %s".formatted(name, order)));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.UNKNOWN_FIELD,
+                "Cannot find column '%s'; the columns are %s".formatted(name, order)));
   }
 
   private void requireFree(String name) {

@@ -69,17 +69,16 @@ final class SchemaEvolution {
 
   private static void requireKept(
       String kind, Map<String, String> present, Map<String, String> next) {
-    present.forEach(
-        (name, value) -> {
-          if (!value.equals(next.get(name))) {
-            throw new VicinalException(
-                ErrorCode.INVALID_ARGUMENT,
-                ("%s '%s' is '%s', which the new schema would lose; keep it, or say which schema is"
-                        + " altered: send {\"from\": PRESENT, \"to\": NEW}, or in Java pass"
-                        + " a function")
-                    .formatted(kind, name, value));
-          }
-        });
+    present.forEach((name, value) -> {
+      if (!value.equals(next.get(name))) {
+        throw new VicinalException(
+            ErrorCode.INVALID_ARGUMENT,
+            ("%s '%s' is '%s', which the new schema would lose; keep it, or say which schema is"
+                    + " altered: send {\"from\": PRESENT, \"to\": NEW}, or in Java pass"
+                    + " a function")
+                .formatted(kind, name, value));
+      }
+    });
   }
 
   /** Why a schema cannot follow an earlier one; empty if it can. */
@@ -116,28 +115,25 @@ final class SchemaEvolution {
         .skip(earlier.size())
         .filter(column -> !column.nullable())
         .findFirst()
-        .map(
-            column ->
-                "column '%s' cannot be added as NOT NULL, as present records lack it;"
-                        .formatted(column.name())
-                    + " declare it nullable");
+        .map(column ->
+            "column '%s' cannot be added as NOT NULL, as present records lack it;"
+                    .formatted(column.name())
+                + " declare it nullable");
   }
 
   private static Optional<String> changedPrecision(
       CollectionSchema next, CollectionSchema earlier) {
     return earlier.vectorFields().stream()
-        .filter(
-            field ->
-                next.findVectorField(field.name())
-                    .filter(now -> now.precision() != field.precision())
-                    .isPresent())
+        .filter(field ->
+            next.findVectorField(field.name())
+                .filter(now -> now.precision() != field.precision())
+                .isPresent())
         .findFirst()
-        .map(
-            field ->
-                ("the precision of vector field '%s' is %s, and cannot be changed; add a"
-                        + " field of the other precision, or copy the records to a new"
-                        + " collection")
-                    .formatted(field.name(), field.precision().name().toLowerCase(Locale.ROOT)));
+        .map(field ->
+            ("the precision of vector field '%s' is %s, and cannot be changed; add a"
+                    + " field of the other precision, or copy the records to a new"
+                    + " collection")
+                .formatted(field.name(), field.precision().name().toLowerCase(Locale.ROOT)));
   }
 
   private static boolean isStoredAlike(TableColumn next, TableColumn earlier) {
@@ -166,10 +162,9 @@ final class SchemaEvolution {
     return next.layout().order().stream()
         .filter(name -> taken.contains(name) && !earlier.layout().order().contains(name))
         .findFirst()
-        .map(
-            name ->
-                "column '%s' cannot be added, since the collection stores a system column of that"
-                        .formatted(name)
-                    + " name; choose another name, or create a table that has the column");
+        .map(name ->
+            "column '%s' cannot be added, since the collection stores a system column of that"
+                    .formatted(name)
+                + " name; choose another name, or create a table that has the column");
   }
 }

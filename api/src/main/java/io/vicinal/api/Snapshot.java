@@ -89,21 +89,17 @@ public record Snapshot(
    */
   public static Optional<Instant> expiry(Instant createdAt, Optional<Duration> keepFor) {
     keepFor
-        .filter(
-            time ->
-                time.isNegative()
-                    || time.isZero()
-                    || time.compareTo(Duration.ofDays(MOST_DAYS)) > 0)
-        .ifPresent(
-            time -> {
-              throw new VicinalException(
-                  ErrorCode.INVALID_ARGUMENT,
-                  "a snapshot to be kept for "
-                      + time
-                      + "; expected more than PT0S and at most P"
-                      + MOST_DAYS
-                      + "D, or nothing to keep it until it is deleted");
-            });
+        .filter(time ->
+            time.isNegative() || time.isZero() || time.compareTo(Duration.ofDays(MOST_DAYS)) > 0)
+        .ifPresent(time -> {
+          throw new VicinalException(
+              ErrorCode.INVALID_ARGUMENT,
+              "a snapshot to be kept for "
+                  + time
+                  + "; expected more than PT0S and at most P"
+                  + MOST_DAYS
+                  + "D, or nothing to keep it until it is deleted");
+        });
     return keepFor.map(createdAt::plus);
   }
 

@@ -40,11 +40,10 @@ public record SnapshotAddress(String collection, String snapshot) {
    */
   public static SnapshotAddress of(String name) {
     return parse(name)
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "snapshot '" + name + "'; expected COLLECTION@SNAPSHOT, as in books@monday"));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.INVALID_ARGUMENT,
+                "snapshot '" + name + "'; expected COLLECTION@SNAPSHOT, as in books@monday"));
   }
 
   /**

@@ -105,13 +105,12 @@ final class StructEditor {
   private Field find(String name) {
     return new Struct(fields)
         .findField(name)
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.UNKNOWN_FIELD,
-                    ("Cannot find field '%s' in '%s'; the fields are %s. A path has no step for the"
-                            + " elements of a list or map")
-                        .formatted(name, parent(), fields.stream().map(Field::name).toList())));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.UNKNOWN_FIELD,
+                ("Cannot find field '%s' in '%s'; the fields are %s. A path has no step for the"
+                        + " elements of a list or map")
+                    .formatted(name, parent(), fields.stream().map(Field::name).toList())));
   }
 
   private void requireFree(String name) {

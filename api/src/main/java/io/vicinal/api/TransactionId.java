@@ -58,19 +58,18 @@ public record TransactionId(String writer, long number, Map<String, String> prop
   }
 
   private static void checkProperties(String writer, Map<String, String> properties) {
-    properties.forEach(
-        (key, value) -> {
-          if (key.isEmpty()
-              || !ScalarType.STRING.accepts(key)
-              || value == null
-              || !ScalarType.STRING.accepts(value)) {
-            throw new VicinalException(
-                ErrorCode.INVALID_ARGUMENT,
-                ("Cannot commit property '%s' of writer '%s'; expected a key that is"
-                        + " not empty, and text as its value")
-                    .formatted(Printable.of(key), writer));
-          }
-        });
+    properties.forEach((key, value) -> {
+      if (key.isEmpty()
+          || !ScalarType.STRING.accepts(key)
+          || value == null
+          || !ScalarType.STRING.accepts(value)) {
+        throw new VicinalException(
+            ErrorCode.INVALID_ARGUMENT,
+            ("Cannot commit property '%s' of writer '%s'; expected a key that is"
+                    + " not empty, and text as its value")
+                .formatted(Printable.of(key), writer));
+      }
+    });
     if (characters(properties) > MAX_PROPERTY_CHARACTERS) {
       throw new VicinalException(
           ErrorCode.TOO_LARGE,

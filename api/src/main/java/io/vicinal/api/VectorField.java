@@ -205,11 +205,10 @@ public record VectorField(
    * can {@linkplain VectorDatabase#alterCollection change} them.
    */
   public VectorField withSearchDefaults(int efSearch, Optional<SearchEffort.RecallTarget> target) {
-    return changed(
-        copy -> {
-          copy.hnsw = hnsw.withEfSearch(efSearch);
-          copy.recallTarget = target;
-        });
+    return changed(copy -> {
+      copy.hnsw = hnsw.withEfSearch(efSearch);
+      copy.recallTarget = target;
+    });
   }
 
   /**

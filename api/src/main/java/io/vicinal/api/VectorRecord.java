@@ -31,12 +31,11 @@ public record VectorRecord(
 
   private static Map<String, Object> present(Map<String, Object> attributes) {
     Map<String, Object> present = new LinkedHashMap<>();
-    attributes.forEach(
-        (String name, @Nullable Object value) -> {
-          if (value != null) {
-            present.put(name, value);
-          }
-        });
+    attributes.forEach((String name, @Nullable Object value) -> {
+      if (value != null) {
+        present.put(name, value);
+      }
+    });
     return Collections.unmodifiableMap(present);
   }
 

@@ -40,13 +40,11 @@ class AttributeTypeTest {
   @ParameterizedTest
   @EnumSource(ScalarType.class)
   void acceptsValuesOfItsClassAndNoOther(ScalarType type) {
-    ACCEPTED.forEach(
-        (value, types) -> {
-          assertThat(type.accepts(value)).as(type + " " + value).isEqualTo(types.contains(type));
-          assertThat(new ListType(type).accepts(List.of(value, value)))
-              .isEqualTo(types.contains(type));
-          assertThat(new ListType(type).accepts(value)).isFalse();
-        });
+    ACCEPTED.forEach((value, types) -> {
+      assertThat(type.accepts(value)).as(type + " " + value).isEqualTo(types.contains(type));
+      assertThat(new ListType(type).accepts(List.of(value, value))).isEqualTo(types.contains(type));
+      assertThat(new ListType(type).accepts(value)).isFalse();
+    });
     assertThat(new ListType(type).accepts(List.of())).isTrue();
   }
 

@@ -115,7 +115,8 @@ class JavaApiTest {
           int b();
           record B(int b) implements A {}
           record C(int b) implements A {}
-        }""";
+        }\
+        """;
 
     assertThat(breaks(before, after)).isEmpty();
   }

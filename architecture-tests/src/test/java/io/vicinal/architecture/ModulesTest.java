@@ -73,12 +73,11 @@ class ModulesTest {
   @Test
   void usesTheTestKitInTestsOnly() {
     assertThat(REACTOR.modules())
-        .allSatisfy(
-            module ->
-                assertThat(module.pom().dependencies())
-                    .as(module.name())
-                    .filteredOn(dependency -> dependency.artifact().equals("vicinal-test-kit"))
-                    .allMatch(Pom.Dependency::isForTests));
+        .allSatisfy(module ->
+            assertThat(module.pom().dependencies())
+                .as(module.name())
+                .filteredOn(dependency -> dependency.artifact().equals("vicinal-test-kit"))
+                .allMatch(Pom.Dependency::isForTests));
   }
 
   @Test

@@ -108,10 +108,9 @@ class PackagesTest {
   @Test
   void keepsForeignNamesToTheModulesThatAreForThem() {
     List<String> offenders = new ArrayList<>();
-    KEPT_TO.forEach(
-        (foreign, families) ->
-            Classes.others(REACTOR, families)
-                .forEach(module -> offenders.addAll(naming(module, List.of(foreign)))));
+    KEPT_TO.forEach((foreign, families) ->
+        Classes.others(REACTOR, families)
+            .forEach(module -> offenders.addAll(naming(module, List.of(foreign)))));
     assertThat(offenders).isEmpty();
   }
 
@@ -269,12 +268,9 @@ class PackagesTest {
 
   private static Stream<Dependency> dependencies(MavenModule module) {
     return Classes.main(module).stream()
-        .flatMap(
-            origin ->
-                origin.getDirectDependenciesFromSelf().stream()
-                    .map(
-                        each ->
-                            new Dependency(origin, each.getTargetClass().getBaseComponentType())));
+        .flatMap(origin ->
+            origin.getDirectDependenciesFromSelf().stream()
+                .map(each -> new Dependency(origin, each.getTargetClass().getBaseComponentType())));
   }
 
   /** Whether a class is the named one, inside it, or in the named package or below it. */

@@ -35,9 +35,8 @@ record Reactor(Path root, List<MavenModule> modules) {
   boolean owns(MavenModule module, Path folder) {
     return modules.stream()
         .takeWhile(earlier -> !earlier.equals(module))
-        .noneMatch(
-            earlier ->
-                earlier.mainSources().contains(folder) || earlier.testSources().contains(folder));
+        .noneMatch(earlier ->
+            earlier.mainSources().contains(folder) || earlier.testSources().contains(folder));
   }
 
   /** Our artifacts. */

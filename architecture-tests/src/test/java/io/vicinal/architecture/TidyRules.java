@@ -104,14 +104,13 @@ final class TidyRules {
         .filter(method -> method.parameterTypes().size() > PARAMETERS)
         .filter(method -> !WIDE_RECORDS.containsKey(method.type().name()))
         .filter(method -> !method.annotations().contains("Override"))
-        .map(
-            method ->
-                file.path()
-                    + ": "
-                    + method.place()
-                    + " takes "
-                    + method.parameterTypes().size()
-                    + " parameters; a record could hold those that belong together")
+        .map(method ->
+            file.path()
+                + ": "
+                + method.place()
+                + " takes "
+                + method.parameterTypes().size()
+                + " parameters; a record could hold those that belong together")
         .toList();
   }
 
@@ -220,10 +219,9 @@ final class TidyRules {
 
   private static boolean isStarted(SourceFile file) {
     return file.methods().stream()
-        .anyMatch(
-            method ->
-                method.name().equals("main")
-                    && method.modifiers().containsAll(Set.of(Modifier.PUBLIC, Modifier.STATIC)));
+        .anyMatch(method ->
+            method.name().equals("main")
+                && method.modifiers().containsAll(Set.of(Modifier.PUBLIC, Modifier.STATIC)));
   }
 
   private static String withoutParameters(TypeSource type) {

@@ -113,13 +113,12 @@ final class NestedConversion {
   private Map<?, ?> struct(AttributeType.Struct type, Map<?, ?> given) {
     List<String> names = type.fields().stream().map(AttributeType.Struct.Field::name).toList();
     Map<String, @Nullable Object> named = new LinkedHashMap<>();
-    given.forEach(
-        (key, value) -> {
-          String name = ColumnNames.match(String.valueOf(key), names).orElse(null);
-          if (value != null && (name == null || named.put(name, value) != null)) {
-            throw refusal(key, "one of the fields " + names + ", each once");
-          }
-        });
+    given.forEach((key, value) -> {
+      String name = ColumnNames.match(String.valueOf(key), names).orElse(null);
+      if (value != null && (name == null || named.put(name, value) != null)) {
+        throw refusal(key, "one of the fields " + names + ", each once");
+      }
+    });
     Map<String, Object> fields = new LinkedHashMap<>();
     for (AttributeType.Struct.Field field : type.fields()) {
       Supplier<String> place = () -> "field '" + field.name() + "'";

@@ -169,11 +169,10 @@ public final class RecordBatches {
 
   /** The sort key of a row, in a batch that has the columns of the order. */
   public static byte[] sortKey(RecordOrder order, VectorSchemaRoot batch, int row) {
-    return order.key(
-        column -> {
-          FieldVector values = batch.getVector(column.name());
-          return values.isNull(row) ? null : ColumnValues.read(column.type(), values, row);
-        });
+    return order.key(column -> {
+      FieldVector values = batch.getVector(column.name());
+      return values.isNull(row) ? null : ColumnValues.read(column.type(), values, row);
+    });
   }
 
   /** The key in a row. */

@@ -100,10 +100,8 @@ public record SourceColumns(VectorSchemaRoot batch, EmbeddingSource source) {
   public Map<String, RecordId> idsOfMissingTexts(IdType type) {
     Map<String, RecordId> ids = new LinkedHashMap<>();
     missingRows()
-        .forEach(
-            row ->
-                ids.putIfAbsent(
-                    text(row), ColumnValues.readId(type, WriteBatches.ids(batch), row)));
+        .forEach(row ->
+            ids.putIfAbsent(text(row), ColumnValues.readId(type, WriteBatches.ids(batch), row)));
     return ids;
   }
 

@@ -140,13 +140,12 @@ public final class TableInference {
   private static AttributeType struct(Field struct) {
     return new AttributeType.Struct(
         struct.getChildren().stream()
-            .map(
-                field ->
-                    new AttributeType.Struct.Field(
-                        field.getName(),
-                        type(field),
-                        field.isNullable(),
-                        Optional.ofNullable(field.getMetadata().get(TableView.COMMENT))))
+            .map(field ->
+                new AttributeType.Struct.Field(
+                    field.getName(),
+                    type(field),
+                    field.isNullable(),
+                    Optional.ofNullable(field.getMetadata().get(TableView.COMMENT))))
             .toList());
   }
 }

@@ -72,10 +72,9 @@ public final class TableView {
         && schema.vectorFields().stream()
             .allMatch(field -> field.elementType() == ElementType.FLOAT32 && !field.nullable())
         && schema.attributes().stream()
-            .allMatch(
-                each ->
-                    each.nullable()
-                        && (each.type() instanceof ScalarType || each.type() instanceof ListType));
+            .allMatch(each ->
+                each.nullable()
+                    && (each.type() instanceof ScalarType || each.type() instanceof ListType));
   }
 
   private Schema show(CollectionSchema schema, Schema stored) {

@@ -345,18 +345,17 @@ public final class WriteBatches {
    */
   public static long deleteVersion(CollectionSchema collection, VectorSchemaRoot batch, int row) {
     return version(collection, batch, row)
-        .orElseThrow(
-            () ->
-                Invalid.record(
-                    ("row %d of a batch is a delete with a version, and has none;"
-                            + " expected a value in %s, or operation %d")
-                        .formatted(
-                            row,
-                            collection
-                                .versionField()
-                                .map(name -> "'" + name + "'")
-                                .orElse("a version field"),
-                            DELETE)));
+        .orElseThrow(() ->
+            Invalid.record(
+                ("row %d of a batch is a delete with a version, and has none;"
+                        + " expected a value in %s, or operation %d")
+                    .formatted(
+                        row,
+                        collection
+                            .versionField()
+                            .map(name -> "'" + name + "'")
+                            .orElse("a version field"),
+                        DELETE)));
   }
 
   /** As below, for a batch without dictionaries. It is not charged for sparse indexes. */

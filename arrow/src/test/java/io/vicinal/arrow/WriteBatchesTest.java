@@ -212,11 +212,10 @@ class WriteBatchesTest {
     for (int i = 0; i < 5; i++) {
       Map<String, Object> attributes = new HashMap<>();
       int pick = i;
-      VALUES.forEach(
-          (type, values) -> {
-            attributes.put("s_" + type, values.get(pick % values.size()));
-            attributes.put("l_" + type, values.subList(0, pick % (values.size() + 1)));
-          });
+      VALUES.forEach((type, values) -> {
+        attributes.put("s_" + type, values.get(pick % values.size()));
+        attributes.put("l_" + type, values.subList(0, pick % (values.size() + 1)));
+      });
       Map<String, DenseVector> vectors =
           Map.of("a", DenseVector.of(i, 0.5f, -i), "b", DenseVector.of(i));
       mutations.add(new Mutation.Upsert(new VectorRecord(id(idType, i), vectors, attributes)));

@@ -114,16 +114,15 @@ public final class ClusterLoad {
   /** Returns when every replica has indexed and sealed the rows. */
   private void ingest(List<VectorCollection> handles, int rows) {
     AtomicInteger next = new AtomicInteger();
-    together(
-        () -> {
-          for (int first = next.getAndAdd(BATCH); first < rows; first = next.getAndAdd(BATCH)) {
-            pick(handles, first / BATCH)
-                .upsert(
-                    IntStream.range(first, Math.min(rows, first + BATCH))
-                        .mapToObj(row -> record(row, Map.of()))
-                        .toList());
-          }
-        });
+    together(() -> {
+      for (int first = next.getAndAdd(BATCH); first < rows; first = next.getAndAdd(BATCH)) {
+        pick(handles, first / BATCH)
+            .upsert(
+                IntStream.range(first, Math.min(rows, first + BATCH))
+                    .mapToObj(row -> record(row, Map.of()))
+                    .toList());
+      }
+    });
     seal(handles, rows);
   }
 
@@ -163,13 +162,12 @@ public final class ClusterLoad {
   private long saturate(List<VectorCollection> handles, int seconds) {
     AtomicLong done = new AtomicLong();
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-    together(
-        () -> {
-          while (System.nanoTime() - end < 0) {
-            search(handles);
-            done.incrementAndGet();
-          }
-        });
+    together(() -> {
+      while (System.nanoTime() - end < 0) {
+        search(handles);
+        done.incrementAndGet();
+      }
+    });
     return done.get();
   }
 

@@ -161,9 +161,8 @@ final class StreamJobs implements AutoCloseable {
   private static void requireNoFailure(JobResult result) {
     result
         .getSerializedThrowable()
-        .ifPresent(
-            failure -> {
-              throw new IllegalStateException("the job failed", failure);
-            });
+        .ifPresent(failure -> {
+          throw new IllegalStateException("the job failed", failure);
+        });
   }
 }

@@ -214,14 +214,13 @@ final class FailoverChannel extends ManagedChannel {
       probing = true;
       // A node that keeps failing is asked last, since it says that it is ready.
       int first = route.failures.get() < MOST_FAILURES ? route.node : route.node + 1;
-      threads.execute(
-          () -> {
-            try {
-              chooseNode(route, first);
-            } finally {
-              probed();
-            }
-          });
+      threads.execute(() -> {
+        try {
+          chooseNode(route, first);
+        } finally {
+          probed();
+        }
+      });
     }
   }
 

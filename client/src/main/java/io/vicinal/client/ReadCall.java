@@ -70,16 +70,15 @@ final class ReadCall implements AutoCloseable {
    */
   void send(ClientStreamListener writer, SendWindow window) {
     boolean unused =
-        await(
-            () -> {
-              try {
-                window.await(writer::isReady);
-              } catch (InterruptedException e) {
-                throw error(e);
-              }
-              writer.putNext();
-              return true;
-            });
+        await(() -> {
+          try {
+            window.await(writer::isReady);
+          } catch (InterruptedException e) {
+            throw error(e);
+          }
+          writer.putNext();
+          return true;
+        });
   }
 
   /** What ended the call. */
@@ -135,10 +134,9 @@ final class ReadCall implements AutoCloseable {
   private static boolean losesTheEnd(RuntimeException failure) {
     return failure.getCause() instanceof InterruptedException interrupt
         && Arrays.stream(interrupt.getStackTrace())
-            .anyMatch(
-                frame ->
-                    frame.getClassName().equals(LinkedBlockingQueue.class.getName())
-                        && frame.getMethodName().equals("put"));
+            .anyMatch(frame ->
+                frame.getClassName().equals(LinkedBlockingQueue.class.getName())
+                    && frame.getMethodName().equals("put"));
   }
 
   /** No message follows the end, so only the last one holds memory. */

@@ -162,23 +162,21 @@ final class SilentNodeTest {
     AtomicReference<Throwable> error = new AtomicReference<>();
     AtomicReference<Boolean> interrupted = new AtomicReference<>();
     Thread waiting =
-        new Thread(
-            () -> {
-              try {
-                wait.call();
-              } catch (Throwable e) {
-                error.set(e);
-              }
-              interrupted.set(Thread.currentThread().isInterrupted());
-            });
+        new Thread(() -> {
+          try {
+            wait.call();
+          } catch (Throwable e) {
+            error.set(e);
+          }
+          interrupted.set(Thread.currentThread().isInterrupted());
+        });
     waiting.start();
     await()
         .pollInterval(Duration.ofMillis(5))
-        .until(
-            () ->
-                waiting.getState() == Thread.State.WAITING
-                    || waiting.getState() == Thread.State.TIMED_WAITING
-                    || !waiting.isAlive());
+        .until(() ->
+            waiting.getState() == Thread.State.WAITING
+                || waiting.getState() == Thread.State.TIMED_WAITING
+                || !waiting.isAlive());
     waiting.interrupt();
     waiting.join();
     assertThat(error.get())

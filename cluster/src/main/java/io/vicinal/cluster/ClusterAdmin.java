@@ -54,11 +54,9 @@ public final class ClusterAdmin {
   private Rebalancer rebalancer() {
     return parts
         .rebalancer()
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "this is a standalone node; expected a cluster node"));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.INVALID_ARGUMENT, "this is a standalone node; expected a cluster node"));
   }
 
   /** Returns when this node knows every acknowledged change of nodes and shards. */

@@ -141,16 +141,15 @@ public final class ShardedCollection implements VectorCollection {
 
   private ShardedCollection atSnapshot(SnapshotAddress address) {
     return first
-        .follow(
-            layout ->
-                new ShardedCollection(
-                    layout,
-                    binding,
-                    schemaId,
-                    Optional.of(layout.snapshots().choose(address)),
-                    Optional.empty(),
-                    options,
-                    embedder))
+        .follow(layout ->
+            new ShardedCollection(
+                layout,
+                binding,
+                schemaId,
+                Optional.of(layout.snapshots().choose(address)),
+                Optional.empty(),
+                options,
+                embedder))
         .knowingItsSchema();
   }
 
@@ -457,14 +456,10 @@ public final class ShardedCollection implements VectorCollection {
   public BatchScan scanChanges(
       ChangeRange range, ChangeSelection selection, BufferAllocator target) {
     return changeable()
-        .follow(
-            layout ->
-                new ChangeFeed(
-                        name(),
-                        layout.schemas().version(schemaId),
-                        layout.shards(),
-                        layout.snapshots())
-                    .scan(range, selection, target));
+        .follow(layout ->
+            new ChangeFeed(
+                    name(), layout.schemas().version(schemaId), layout.shards(), layout.snapshots())
+                .scan(range, selection, target));
   }
 
   @Override
@@ -495,9 +490,8 @@ public final class ShardedCollection implements VectorCollection {
 
   @Override
   public List<Snapshot> snapshots() {
-    return first.follow(
-        layout ->
-            snapshot.isPresent() || present.isPresent() ? List.of() : layout.snapshots().list());
+    return first.follow(layout ->
+        snapshot.isPresent() || present.isPresent() ? List.of() : layout.snapshots().list());
   }
 
   @Override

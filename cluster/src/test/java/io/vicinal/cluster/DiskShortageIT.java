@@ -168,10 +168,9 @@ class DiskShortageIT {
           .forEach(node -> disks.get(NODES.indexOf(node)).leave(TOO_LITTLE));
       await()
           .atMost(TestCluster.PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> points.upsert(Points.points(0, 1)))
-                      .hasMessageContainingAll("almost full", "no majority"));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> points.upsert(Points.points(0, 1)))
+                  .hasMessageContainingAll("almost full", "no majority"));
       points.delete(List.of(RecordId.of(0)));
       assertThat(Points.all(points)).hasSize(19);
 

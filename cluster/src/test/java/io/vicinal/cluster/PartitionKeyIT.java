@@ -38,14 +38,10 @@ class PartitionKeyIT {
   void agreesWithAnExactDatabaseThroughAnyNode(@TempDir Path folder) {
     try (TestCluster cluster = new TestCluster(folder, SimulatedDatabase.OPTIONS, 1)) {
       Seed.ofRun()
-          .run(
-              random ->
-                  new PartitionModel(
-                          () -> cluster.node(NODES.get(random.nextInt(3))),
-                          () -> {},
-                          folder,
-                          random)
-                      .run(PartitionModel.schema(ScalarType.STRING, "id"), 3, Set.of(), 5));
+          .run(random ->
+              new PartitionModel(
+                      () -> cluster.node(NODES.get(random.nextInt(3))), () -> {}, folder, random)
+                  .run(PartitionModel.schema(ScalarType.STRING, "id"), 3, Set.of(), 5));
     }
   }
 
@@ -78,15 +74,12 @@ class PartitionKeyIT {
       cluster.node("a").createCollection(Points.partitioned(3)).write(Points.upserts(0, POINTS, 0));
       List<CompletableFuture<Void>> writers =
           NODES.stream()
-              .map(
-                  node ->
-                      CompletableFuture.runAsync(
-                          () ->
-                              write(
-                                  cluster.node(node).collection("points"),
-                                  NODES.indexOf(node),
-                                  rounds),
-                          TestCluster.THREADS))
+              .map(node ->
+                  CompletableFuture.runAsync(
+                      () ->
+                          write(
+                              cluster.node(node).collection("points"), NODES.indexOf(node), rounds),
+                      TestCluster.THREADS))
               .toList();
       meanwhile.accept(cluster);
       writers.forEach(CompletableFuture::join);
@@ -99,13 +92,12 @@ class PartitionKeyIT {
 
       List<CompletableFuture<Boolean>> inserts =
           NODES.stream()
-              .map(
-                  node ->
-                      CompletableFuture.supplyAsync(
-                          () ->
-                              insertIfAbsent(
-                                  cluster.node(node).collection("points"), NODES.indexOf(node)),
-                          TestCluster.THREADS))
+              .map(node ->
+                  CompletableFuture.supplyAsync(
+                      () ->
+                          insertIfAbsent(
+                              cluster.node(node).collection("points"), NODES.indexOf(node)),
+                      TestCluster.THREADS))
               .toList();
       assertThat(inserts).map(CompletableFuture::join).containsOnlyOnce(true);
     }
@@ -137,11 +129,9 @@ class PartitionKeyIT {
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
         .atMost(TestCluster.PATIENCE)
-        .ignoreExceptionsMatching(
-            e ->
-                e instanceof VicinalException known
-                    && Set.of(ErrorCode.UNAVAILABLE, ErrorCode.UNKNOWN_OUTCOME)
-                        .contains(known.code()))
+        .ignoreExceptionsMatching(e ->
+            e instanceof VicinalException known
+                && Set.of(ErrorCode.UNAVAILABLE, ErrorCode.UNKNOWN_OUTCOME).contains(known.code()))
         .until(call, any -> true);
   }
 

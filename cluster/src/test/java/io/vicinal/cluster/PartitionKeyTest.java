@@ -87,14 +87,9 @@ class PartitionKeyTest {
       String type, String key, int shards, @TempDir Path folder) {
     CollectionSchema schema = PartitionModel.schema(TypeText.parse(type), key.split(" ", -1));
     Seed.ofRun()
-        .run(
-            random ->
-                new PartitionModel(() -> database, this::restart, folder, random)
-                    .run(
-                        schema,
-                        shards,
-                        EnumSet.allOf(PartitionModel.Event.class),
-                        Sample.of(1, 15)));
+        .run(random ->
+            new PartitionModel(() -> database, this::restart, folder, random)
+                .run(schema, shards, EnumSet.allOf(PartitionModel.Event.class), Sample.of(1, 15)));
   }
 
   @ParameterizedTest

@@ -373,13 +373,11 @@ final class PartitionModel {
     records.values().stream()
         .flatMap(record -> Stream.ofNullable(record.attributes().get(TENANT)))
         .distinct()
-        .forEach(
-            tenant ->
-                compareFiltered(
-                    actual,
-                    exact,
-                    new Filter.Comparison(
-                        FieldReference.of(TENANT), Filter.Operator.EQUAL, tenant)));
+        .forEach(tenant ->
+            compareFiltered(
+                actual,
+                exact,
+                new Filter.Comparison(FieldReference.of(TENANT), Filter.Operator.EQUAL, tenant)));
   }
 
   private static void compareFiltered(

@@ -82,12 +82,11 @@ public final class Points {
   public static Map<RecordId, VectorRecord> all(VectorCollection collection) {
     Map<RecordId, VectorRecord> records = new TreeMap<>();
     try (RecordCursor cursor = collection.scan(ScanRequest.ALL)) {
-      cursor.forEachRemaining(
-          record -> {
-            if (records.put(record.id(), record) != null) {
-              throw new AssertionError("two records with id " + record.id());
-            }
-          });
+      cursor.forEachRemaining(record -> {
+        if (records.put(record.id(), record) != null) {
+          throw new AssertionError("two records with id " + record.id());
+        }
+      });
     }
     return records;
   }

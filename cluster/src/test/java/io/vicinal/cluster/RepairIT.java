@@ -111,11 +111,10 @@ class RepairIT {
             .atMost(PATIENCE)
             .ignoreExceptionsMatching(
                 gone -> gone instanceof NoSuchFileException || gone instanceof UncheckedIOException)
-            .until(
-                () -> {
-                  flip(file(node, ROWS));
-                  return !scrub(node).damage().isEmpty() || status.repairs() > before;
-                });
+            .until(() -> {
+              flip(file(node, ROWS));
+              return !scrub(node).damage().isEmpty() || status.repairs() > before;
+            });
         await()
             .atMost(PATIENCE)
             .until(() -> status.repairs() > before && status.damagedReplicas().isEmpty());
@@ -384,15 +383,14 @@ class RepairIT {
     DatabaseStatus status = cluster.node(node).status();
     await()
         .atMost(PATIENCE)
-        .untilAsserted(
-            () -> {
-              assertThat(status.damagedReplicas())
-                  .as(
-                      "after %d repairs, with %d bytes free and the logs %s",
-                      status.repairs(), folder.toFile().getUsableSpace(), status.logs())
-                  .isEmpty();
-              assertThat(status.repairs()).isPositive();
-            });
+        .untilAsserted(() -> {
+          assertThat(status.damagedReplicas())
+              .as(
+                  "after %d repairs, with %d bytes free and the logs %s",
+                  status.repairs(), folder.toFile().getUsableSpace(), status.logs())
+              .isEmpty();
+          assertThat(status.repairs()).isPositive();
+        });
     assertHasAll(node);
     assertThat(Layouts.shards(points(node))).allMatch(LocalShard.class::isInstance);
     assertThat(scrub(node).damage()).isEmpty();

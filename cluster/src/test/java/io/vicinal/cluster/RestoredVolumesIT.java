@@ -280,12 +280,11 @@ class RestoredVolumesIT {
     cluster.stop("c");
     await()
         .atMost(TestCluster.PATIENCE)
-        .untilAsserted(
-            () ->
-                assertThat(cluster.node(cluster.leader()).scrub().run(Long.MAX_VALUE).unverified())
-                    .singleElement()
-                    .asString()
-                    .contains("c] to compare"));
+        .untilAsserted(() ->
+            assertThat(cluster.node(cluster.leader()).scrub().run(Long.MAX_VALUE).unverified())
+                .singleElement()
+                .asString()
+                .contains("c] to compare"));
     Files.move(files("c", "shard-0").get(0), folder.resolve("aside"));
     cluster.start("c");
     awaitCopyOn("c");

@@ -159,18 +159,17 @@ class ShardedDatabaseIT {
       long before = points.statistics().sequenceNumber();
       List<CompletableFuture<Void>> all =
           LongStream.range(0, writers)
-              .mapToObj(
-                  writer ->
-                      CompletableFuture.runAsync(
-                          () -> {
-                            for (int i = 0; i < writes; i++) {
-                              long id = writer * writes + i;
-                              points.upsert(Points.points(id, id + 1));
-                              assertThat(points.get(List.of(RecordId.of(id)), Projection.ALL))
-                                  .containsExactly(Points.point(id));
-                            }
-                          },
-                          task -> new Thread(task, "writer-" + writer).start()))
+              .mapToObj(writer ->
+                  CompletableFuture.runAsync(
+                      () -> {
+                        for (int i = 0; i < writes; i++) {
+                          long id = writer * writes + i;
+                          points.upsert(Points.points(id, id + 1));
+                          assertThat(points.get(List.of(RecordId.of(id)), Projection.ALL))
+                              .containsExactly(Points.point(id));
+                        }
+                      },
+                      task -> new Thread(task, "writer-" + writer).start()))
               .toList();
       all.forEach(CompletableFuture::join);
       assertThat(points.statistics().records()).isEqualTo(writers * writes);
@@ -312,12 +311,11 @@ class ShardedDatabaseIT {
           FileSystemDirectory.open(path.resolve("collection-1").resolve("shard-0"));
       await()
           .atMost(Duration.ofMinutes(1))
-          .until(
-              () ->
-                  HighWaterMark.open(shard, UUID.fromString(log.getFileName().toString()))
-                          .settled()
-                          .orElse(0)
-                      >= 2);
+          .until(() ->
+              HighWaterMark.open(shard, UUID.fromString(log.getFileName().toString()))
+                      .settled()
+                      .orElse(0)
+                  >= 2);
       assertOpens(copyWithout(null, path, copies.resolve("written")), 20);
       Path file = log.resolve("current").resolve("log_inprogress_0");
       assertDamaged(

@@ -53,11 +53,10 @@ class ShardedKillIT {
       ShardedCollection points = database.collection("points");
       Map<Long, Long> found = new TreeMap<>();
       Points.all(points).forEach((id, record) -> found.put(number(id), version(record)));
-      acknowledged.forEach(
-          (id, version) ->
-              assertThat(found.getOrDefault(id, -1L))
-                  .as("%s: version of %d", where, id)
-                  .isGreaterThanOrEqualTo(version));
+      acknowledged.forEach((id, version) ->
+          assertThat(found.getOrDefault(id, -1L))
+              .as("%s: version of %d", where, id)
+              .isGreaterThanOrEqualTo(version));
       assertThat(points.statistics().records()).as(where).isEqualTo(found.size());
     }
   }

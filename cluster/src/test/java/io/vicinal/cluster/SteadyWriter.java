@@ -35,15 +35,14 @@ public final class SteadyWriter implements AutoCloseable {
         .pollInterval(Duration.ofMillis(50))
         .forever()
         .ignoreExceptionsMatching(SteadyWriter::isRetryable)
-        .until(
-            () -> {
-              if (closed.get()) {
-                return true;
-              }
-              node.collection("points").upsert(List.of(RECORD));
-              acknowledged.incrementAndGet();
-              return false;
-            });
+        .until(() -> {
+          if (closed.get()) {
+            return true;
+          }
+          node.collection("points").upsert(List.of(RECORD));
+          acknowledged.incrementAndGet();
+          return false;
+        });
   }
 
   private static boolean isRetryable(Throwable failure) {

@@ -96,13 +96,12 @@ class StoppedFollowerIT {
     standIn = Peers.NONE;
     points.deleteSnapshot("old");
     patiently()
-        .until(
-            () -> {
-              // Each manifest pushes out an older one, which keeps the large segment.
-              points.delete(List.of(RecordId.of(0)));
-              List.of("a", "b").forEach(node -> points(node).flush());
-              return !hasLargeSegment("a") && !hasLargeSegment("b");
-            });
+        .until(() -> {
+          // Each manifest pushes out an older one, which keeps the large segment.
+          points.delete(List.of(RecordId.of(0)));
+          List.of("a", "b").forEach(node -> points(node).flush());
+          return !hasLargeSegment("a") && !hasLargeSegment("b");
+        });
   }
 
   @AfterEach
@@ -172,11 +171,10 @@ class StoppedFollowerIT {
     ShardedCollection follower = points("c");
     patiently()
         .ignoreException(VicinalException.class)
-        .untilAsserted(
-            () -> {
-              follower.upsert(Points.points(10, 11));
-              follower.awaitLatest();
-            });
+        .untilAsserted(() -> {
+          follower.upsert(Points.points(10, 11));
+          follower.awaitLatest();
+        });
     assertThat(Points.all(follower).values()).containsExactlyElementsOf(Points.points(1, 11));
     assertThat(follower.snapshots()).isEmpty();
     synchronized (events) {

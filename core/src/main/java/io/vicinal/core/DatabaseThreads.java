@@ -81,11 +81,10 @@ final class DatabaseThreads implements AutoCloseable {
 
   /** Has the thread that seals run a task every second, which must not throw. */
   void repeat(Runnable task) {
-    maintenance.ifPresent(
-        executor -> {
-          // It ends with the executor; nobody waits for it.
-          Future<?> unused = executor.scheduleWithFixedDelay(task, 1, 1, TimeUnit.SECONDS);
-        });
+    maintenance.ifPresent(executor -> {
+      // It ends with the executor; nobody waits for it.
+      Future<?> unused = executor.scheduleWithFixedDelay(task, 1, 1, TimeUnit.SECONDS);
+    });
   }
 
   /** Ends the threads; what they were to do is done or of no use any more. */

@@ -287,22 +287,21 @@ public final class EmbeddedCollection implements VectorCollection {
   @Override
   public Snapshot createSnapshot(String name, Optional<Duration> keepFor) {
     requireChangeable();
-    return whileSnapshotsStay(
-        others -> {
-          Instant now = engine.snapshots().now();
-          SchemaVersion current = engine.schemas().history().current();
-          return engine
-              .snapshots()
-              .create(
-                  new Snapshot(
-                      name,
-                      Snapshot.momentAfter(others, now),
-                      Snapshot.expiry(now, keepFor),
-                      0,
-                      0,
-                      current.id(),
-                      Optional.of(current.schema().layout().properties())));
-        });
+    return whileSnapshotsStay(others -> {
+      Instant now = engine.snapshots().now();
+      SchemaVersion current = engine.schemas().history().current();
+      return engine
+          .snapshots()
+          .create(
+              new Snapshot(
+                  name,
+                  Snapshot.momentAfter(others, now),
+                  Snapshot.expiry(now, keepFor),
+                  0,
+                  0,
+                  current.id(),
+                  Optional.of(current.schema().layout().properties())));
+    });
   }
 
   @Override

@@ -263,12 +263,11 @@ public final class EmbeddedDatabase implements VectorDatabase {
     }
     // One that cannot be read now, and those that are made meanwhile, would be gone with it.
     source.engine().snapshots().requireAll();
-    return source.whileSnapshotsStay(
-        snapshots ->
-            addWith(
-                spec,
-                schemas,
-                home -> source.engine().snapshots().copy(chosen, home.data(), snapshots)));
+    return source.whileSnapshotsStay(snapshots ->
+        addWith(
+            spec,
+            schemas,
+            home -> source.engine().snapshots().copy(chosen, home.data(), snapshots)));
   }
 
   /** Adds a collection whose files something else writes first. */

@@ -87,11 +87,10 @@ final class DatabaseLife {
 
   private void live(EmbeddedDatabase database, Consumer<Runnable> attempt) {
     creating = true;
-    attempt.accept(
-        () -> {
-          database.createCollection(SPEC);
-          created = true;
-        });
+    attempt.accept(() -> {
+      database.createCollection(SPEC);
+      created = true;
+    });
     for (int i = 0; i < WRITES && created; i++) {
       int write = i;
       attempt.accept(() -> write(database.collection("c"), write));

@@ -92,12 +92,11 @@ class HalfPrecisionTest {
 
   private static List<VectorRecord> books(VectorField field, int from, int to) {
     return IntStream.range(from, to)
-        .mapToObj(
-            id ->
-                new VectorRecord(
-                    RecordId.of(id),
-                    field.nullable() && id % 7 == 0 ? Map.of() : Map.of("v", vector(id)),
-                    Map.of("n", id)))
+        .mapToObj(id ->
+            new VectorRecord(
+                RecordId.of(id),
+                field.nullable() && id % 7 == 0 ? Map.of() : Map.of("v", vector(id)),
+                Map.of("n", id)))
         .toList();
   }
 

@@ -53,13 +53,12 @@ class IndexedFiltersTest {
   @Test
   void filtersFindWhatTheExactDatabaseFindsWhileRecordsChange() {
     Seed.ofRun()
-        .run(
-            random -> {
-              compare(SchemaGenerator.everyColumn(), "widest", random);
-              for (int i = 0; i < Sample.of(1, 10); i++) {
-                compare(SchemaGenerator.any(random), "random-" + i, random);
-              }
-            });
+        .run(random -> {
+          compare(SchemaGenerator.everyColumn(), "widest", random);
+          for (int i = 0; i < Sample.of(1, 10); i++) {
+            compare(SchemaGenerator.any(random), "random-" + i, random);
+          }
+        });
   }
 
   @Test

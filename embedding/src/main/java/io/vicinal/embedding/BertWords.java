@@ -24,17 +24,16 @@ final class BertWords {
     stripped(cleaned(text))
         .codePoints()
         .map(Character::toLowerCase)
-        .forEach(
-            c -> {
-              if (isSpace(c)) {
-                finish(word, words);
-              } else if (isPunctuation(c)) {
-                finish(word, words);
-                words.add(Character.toString(c));
-              } else {
-                word.appendCodePoint(c);
-              }
-            });
+        .forEach(c -> {
+          if (isSpace(c)) {
+            finish(word, words);
+          } else if (isPunctuation(c)) {
+            finish(word, words);
+            words.add(Character.toString(c));
+          } else {
+            word.appendCodePoint(c);
+          }
+        });
     finish(word, words);
     return words;
   }
@@ -50,16 +49,15 @@ final class BertWords {
   private static String cleaned(String text) {
     StringBuilder clean = new StringBuilder(text.length());
     text.codePoints()
-        .forEach(
-            c -> {
-              if (isSpace(c)) {
-                clean.append(' ');
-              } else if (isIdeograph(c)) {
-                clean.append(' ').appendCodePoint(c).append(' ');
-              } else if (!isInvisible(c)) {
-                clean.appendCodePoint(c);
-              }
-            });
+        .forEach(c -> {
+          if (isSpace(c)) {
+            clean.append(' ');
+          } else if (isIdeograph(c)) {
+            clean.append(' ').appendCodePoint(c).append(' ');
+          } else if (!isInvisible(c)) {
+            clean.appendCodePoint(c);
+          }
+        });
     return clean.toString();
   }
 

@@ -70,11 +70,10 @@ record ModelFiles(Path folder) {
         .map(transformer::resolve)
         .filter(Files::isRegularFile)
         .findFirst()
-        .orElseThrow(
-            () ->
-                refused(
-                    "it has none of %s; expected a model that was saved with backend=\"onnx\""
-                        .formatted(GRAPHS)));
+        .orElseThrow(() ->
+            refused(
+                "it has none of %s; expected a model that was saved with backend=\"onnx\""
+                    .formatted(GRAPHS)));
   }
 
   /** The files of a graph's external weights, such as {@code model.onnx_data}. */

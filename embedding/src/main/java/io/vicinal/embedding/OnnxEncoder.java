@@ -73,10 +73,9 @@ final class OnnxEncoder implements AutoCloseable {
     return Stream.concat(TOKEN_OUTPUTS.stream(), given.keySet().stream().limit(1))
         .filter(name -> !name.equals("logits") && OnnxGraph.isFloats(given, name, 3))
         .findFirst()
-        .orElseThrow(
-            () ->
-                parts.refused(
-                    "its graph has the outputs %s; expected one of %s, with a vector for each token"
-                        .formatted(given.keySet(), TOKEN_OUTPUTS)));
+        .orElseThrow(() ->
+            parts.refused(
+                "its graph has the outputs %s; expected one of %s, with a vector for each token"
+                    .formatted(given.keySet(), TOKEN_OUTPUTS)));
   }
 }

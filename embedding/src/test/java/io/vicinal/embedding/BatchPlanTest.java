@@ -23,12 +23,11 @@ class BatchPlanTest {
         .as("seed %d", SEED)
         .containsExactlyElementsOf(IntStream.range(0, tokens.length).boxed().toList());
     assertThat(batches)
-        .allSatisfy(
-            batch -> {
-              int longest = Arrays.stream(batch).map(i -> tokens[i].length).max().orElseThrow();
-              assertThat(batch).hasSizeLessThanOrEqualTo(BatchPlan.MAX_TEXTS);
-              assertThat(batch.length * longest).isLessThanOrEqualTo(BatchPlan.MAX_PADDED_TOKENS);
-            });
+        .allSatisfy(batch -> {
+          int longest = Arrays.stream(batch).map(i -> tokens[i].length).max().orElseThrow();
+          assertThat(batch).hasSizeLessThanOrEqualTo(BatchPlan.MAX_TEXTS);
+          assertThat(batch.length * longest).isLessThanOrEqualTo(BatchPlan.MAX_PADDED_TOKENS);
+        });
   }
 
   @Test

@@ -169,7 +169,8 @@ class FieldEmbedderTest {
         "",
         """
         , 'processing_kwargs': {'text':
-        {'padding_side': 'left', 'return_attention_mask': true, 'verbose': false}}""");
+        {'padding_side': 'left', 'return_attention_mask': true, 'verbose': false}}\
+        """);
 
     assertThat(ModelFolder.read(folder.path()).encoding().unsupported()).isEmpty();
   }
@@ -179,7 +180,8 @@ class FieldEmbedderTest {
     String settings =
         """
         , 'modality_config': {'text': {}, 'message': {}}, 'document_length': 0,
-        'processing_kwargs': {'common': {'add_special_tokens': false}}""";
+        'processing_kwargs': {'common': {'add_special_tokens': false}}\
+        """;
     String[] named = {"chat template", "document_length 0", "add_special_tokens false", STORED};
     try (SentenceEmbedder embedder = open("", settings)) {
       assertRefused(

@@ -86,7 +86,8 @@ class ModelFolderTest {
         """
         {'pooling_mode_cls_token': true, 'pooling_mode_max_tokens': true,
          'pooling_mode_mean_tokens': true, 'pooling_mode_mean_sqrt_len_tokens': true,
-         'pooling_mode_weightedmean_tokens': true, 'pooling_mode_lasttoken': true}""");
+         'pooling_mode_weightedmean_tokens': true, 'pooling_mode_lasttoken': true}\
+        """);
     folder.write("sentence_bert_config.json", "{'max_seq_length': 9}");
     folder.write(
         "config_sentence_transformers.json",
@@ -139,7 +140,8 @@ class ModelFolderTest {
         IghDb25zdGFudCpMCgV2YWx1ZSpACAIQAUIIY29uc3RhbnRqFAoIbG9jYXRpb24SCGNvbnN0YW50
         agsKBm9mZnNldBIBMGoLCgZsZW5ndGgSAThwAaABBBIBc6ABBRIBZypGCAIQAUILd2VpZ2h0cy5i
         aW5qFwoIbG9jYXRpb24SC3dlaWdodHMuYmluagsKBm9mZnNldBIBMGoLCgZsZW5ndGgSAThwAUIC
-        EB0=""";
+        EB0=\
+        """;
     Files.write(other.resolve("model.onnx"), Base64.getMimeDecoder().decode(graph));
     model.write("constant", "1");
     model.write("weights.bin", "1");

@@ -194,14 +194,13 @@ final class Delivery implements AutoCloseable {
     try {
       CompletableFuture<?> unused =
           open.append(batch)
-              .whenComplete(
-                  (result, error) -> {
-                    if (error == null) {
-                      acknowledge(open, batch);
-                    } else {
-                      breakDown(open, error);
-                    }
-                  });
+              .whenComplete((result, error) -> {
+                if (error == null) {
+                  acknowledge(open, batch);
+                } else {
+                  breakDown(open, error);
+                }
+              });
     } catch (VicinalException e) {
       breakDown(open, e);
     }

@@ -52,14 +52,13 @@ final class HeldTombstones {
   List<Mutation> takeDecided() {
     List<Mutation> deletes = new ArrayList<>();
     List<String> decided = new ArrayList<>();
-    byTopic.forEach(
-        (topic, held) -> {
-          // Asks again: another subtask may have seen a key that is no id while these waited.
-          if (first(held).isDecided() && first(held).isDecidedByAnyReader()) {
-            held.values().forEach(tombstone -> deletes.add(tombstone.change()));
-            decided.add(topic);
-          }
-        });
+    byTopic.forEach((topic, held) -> {
+      // Asks again: another subtask may have seen a key that is no id while these waited.
+      if (first(held).isDecided() && first(held).isDecidedByAnyReader()) {
+        held.values().forEach(tombstone -> deletes.add(tombstone.change()));
+        decided.add(topic);
+      }
+    });
     decided.forEach(byTopic::remove);
     return deletes;
   }

@@ -47,14 +47,13 @@ final class StagingChannel implements Channel {
     CompletableFuture<?> answer = new CompletableFuture<>();
     answered =
         CompletableFuture.allOf(answered, staged)
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure == null) {
-                    answer.complete(null);
-                  } else {
-                    answer.completeExceptionally(failure);
-                  }
-                });
+            .whenComplete((done, failure) -> {
+              if (failure == null) {
+                answer.complete(null);
+              } else {
+                answer.completeExceptionally(failure);
+              }
+            });
     return answer;
   }
 

@@ -43,11 +43,10 @@ final class Stall {
   /** As {@link #call}, of a step without a result. */
   void run(Runnable step) throws InterruptedException {
     Boolean unused =
-        call(
-            () -> {
-              step.run();
-              return true;
-            });
+        call(() -> {
+          step.run();
+          return true;
+        });
   }
 
   /** For how long a step has been waiting; 0 if none is. For any thread. */

@@ -130,13 +130,12 @@ final class ConversionTest {
     AtomicInteger attempts = new AtomicInteger();
 
     Mutation mutation =
-        convert(
-            n -> {
-              if (attempts.incrementAndGet() < 3) {
-                throw FakeNode.away();
-              }
-              return new Mutation.Upsert(RECORD);
-            });
+        convert(n -> {
+          if (attempts.incrementAndGet() < 3) {
+            throw FakeNode.away();
+          }
+          return new Mutation.Upsert(RECORD);
+        });
 
     assertThat(mutation).isEqualTo(new Mutation.Upsert(RECORD));
   }

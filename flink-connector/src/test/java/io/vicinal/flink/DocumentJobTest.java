@@ -174,11 +174,10 @@ final class DocumentJobTest {
                 Collectors.mapping(
                     chunk -> String.valueOf(chunk.attributes().get("title")), Collectors.toList())))
         .values()
-        .forEach(
-            titles -> {
-              assertThat(titles).containsOnly(titles.get(0));
-              assertThat(titles.get(0)).endsWith(" has " + titles.size());
-            });
+        .forEach(titles -> {
+          assertThat(titles).containsOnly(titles.get(0));
+          assertThat(titles.get(0)).endsWith(" has " + titles.size());
+        });
   }
 
   @Test
@@ -189,10 +188,9 @@ final class DocumentJobTest {
         .sinkTo(
             sink(DeliveryGuarantee.EXACTLY_ONCE)
                 .setInvalidRecordHandler(InvalidRecordHandler.skip())
-                .setConverter(
-                    n ->
-                        new Mutation.Patch(
-                            new VectorRecord(RecordId.of("a"), Map.of(), Map.of("title", "t"))))
+                .setConverter(n ->
+                    new Mutation.Patch(
+                        new VectorRecord(RecordId.of("a"), Map.of(), Map.of("title", "t"))))
                 .build());
 
     assertThatThrownBy(env::execute).rootCause().hasMessageContaining("at-least-once");

@@ -222,9 +222,8 @@ final class DocumentWriterTest {
 
     assertThat(large.length()).isGreaterThan(10_000_000);
     assertThat(node.records(NAME).values())
-        .map(
-            chunk ->
-                ((String) chunk.attributes().getOrDefault("body", "")).split("\n\n", -1).length)
+        .map(chunk ->
+            ((String) chunk.attributes().getOrDefault("body", "")).split("\n\n", -1).length)
         .satisfies(counts -> assertThat(counts.stream().mapToInt(n -> n).sum()).isEqualTo(230_002));
   }
 

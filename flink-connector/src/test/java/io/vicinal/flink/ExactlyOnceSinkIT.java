@@ -112,11 +112,10 @@ final class ExactlyOnceSinkIT {
     CONVERTED.set(0);
     VicinalSinkBuilder<Long> sink =
         sink("job")
-            .setConverter(
-                n -> {
-                  CONVERTED.accumulateAndGet(n, Math::max);
-                  return KeyedChanges.change(n, KEYS);
-                });
+            .setConverter(n -> {
+              CONVERTED.accumulateAndGet(n, Math::max);
+              return KeyedChanges.change(n, KEYS);
+            });
     DataStream<Long> changes = changes(1, new Configuration(), -1);
     changes.keyBy(n -> n % KEYS).sinkTo(sink.build());
     changes.map(new CheckpointSpoiler()).disableChaining();
@@ -275,12 +274,11 @@ final class ExactlyOnceSinkIT {
     await()
         .atMost(LONGEST)
         .pollInterval(Duration.ofMillis(20))
-        .until(
-            () -> {
-              long now = position();
-              assertThat(now).isGreaterThanOrEqualTo(seen.getAndSet(now));
-              return now >= until;
-            });
+        .until(() -> {
+          long now = position();
+          assertThat(now).isGreaterThanOrEqualTo(seen.getAndSet(now));
+          return now >= until;
+        });
     return seen.get();
   }
 

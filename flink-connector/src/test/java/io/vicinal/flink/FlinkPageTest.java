@@ -135,11 +135,10 @@ final class FlinkPageTest {
     for (ErrorCode code : ErrorCode.values()) {
       boolean listed =
           page.stream()
-              .anyMatch(
-                  line ->
-                      line.startsWith("|")
-                          && line.contains("`" + code + "`")
-                          && line.contains("retries"));
+              .anyMatch(line ->
+                  line.startsWith("|")
+                      && line.contains("`" + code + "`")
+                      && line.contains("retries"));
       assertThat(listed)
           .as("%s is tried again", code)
           .isEqualTo(Retries.isRetryable(new VicinalException(code, "")));

@@ -66,9 +66,8 @@ public final class KeyedChanges {
   public static Map<String, Object> versions(TestNode node) {
     Map<String, Object> versions = new TreeMap<>();
     node.records("points")
-        .forEach(
-            (id, record) ->
-                versions.putAll(Map.of(id, record.attributes().getOrDefault("version", -1L))));
+        .forEach((id, record) ->
+            versions.putAll(Map.of(id, record.attributes().getOrDefault("version", -1L))));
     return versions;
   }
 

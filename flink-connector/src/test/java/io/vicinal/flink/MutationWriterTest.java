@@ -70,10 +70,9 @@ final class MutationWriterTest {
     // The threads of a pool that is shut down end by themselves, a moment later.
     await()
         .pollDelay(Duration.ZERO)
-        .untilAsserted(
-            () ->
-                assertThat(Thread.getAllStackTraces().keySet())
-                    .noneMatch(thread -> thread.getName().startsWith("vicinal-sink")));
+        .untilAsserted(() ->
+            assertThat(Thread.getAllStackTraces().keySet())
+                .noneMatch(thread -> thread.getName().startsWith("vicinal-sink")));
   }
 
   private MutationWriter<Long> open() throws Exception {
@@ -263,12 +262,11 @@ final class MutationWriterTest {
     node.answerAll();
     task.mailbox.yield();
     await()
-        .until(
-            () -> {
-              task.mailbox.tryYield();
-              task.timers.advance(1_000);
-              return node.applied().size() == 3;
-            });
+        .until(() -> {
+          task.mailbox.tryYield();
+          task.timers.advance(1_000);
+          return node.applied().size() == 3;
+        });
     assertThat(node.changes()).isEqualTo(changes(1, 7));
   }
 
@@ -298,11 +296,10 @@ final class MutationWriterTest {
     MutationWriter<Long> writer = open();
     int records = 100;
     CompletableFuture<Void> job =
-        inTask(
-            () -> {
-              write(writer, 1, records);
-              writer.flush(true);
-            });
+        inTask(() -> {
+          write(writer, 1, records);
+          writer.flush(true);
+        });
     int breaks = 0;
     while (!job.isDone()) {
       await().until(() -> job.isDone() || node.pending() > 0);

@@ -28,18 +28,17 @@ final class ReadmeTest {
           """
           CREATE TEMPORARY VIEW changes AS
           SELECT id, ARRAY[CAST(x AS FLOAT), CAST(1 AS FLOAT), CAST(0 AS FLOAT)] AS embedding, lang
-          FROM (VALUES ('a', 1, 'en'), ('b', 2, 'de')) AS t (id, x, lang)""");
+          FROM (VALUES ('a', 1, 'en'), ('b', 2, 'de')) AS t (id, x, lang)\
+          """);
       sql.executeSql(statements[0].replace("grpc://127.0.0.1:8741", node.uri()));
       sql.executeSql(statements[1].replace(";", "")).await();
 
       assertThat(node.records("docs")).containsOnlyKeys("a", "b");
       assertThat(node.records("docs").get("b"))
-          .satisfies(
-              record -> {
-                assertThat(record.vectors())
-                    .isEqualTo(Map.of("embedding", DenseVector.of(2, 1, 0)));
-                assertThat(record.attributes()).isEqualTo(Map.of("lang", "de"));
-              });
+          .satisfies(record -> {
+            assertThat(record.vectors()).isEqualTo(Map.of("embedding", DenseVector.of(2, 1, 0)));
+            assertThat(record.attributes()).isEqualTo(Map.of("lang", "de"));
+          });
     }
   }
 

@@ -226,12 +226,9 @@ public final class TestNode implements AutoCloseable {
             NodeConfiguration.Keys.NONE,
             NodeConfiguration.Access.BY_KEYS,
             identity
-                .map(
-                    own ->
-                        new NodeConfiguration.Tls(
-                            Optional.of(own.certificate()),
-                            Optional.of(own.key()),
-                            Optional.empty()))
+                .map(own ->
+                    new NodeConfiguration.Tls(
+                        Optional.of(own.certificate()), Optional.of(own.key()), Optional.empty()))
                 .orElse(NodeConfiguration.Tls.NONE),
             NodeConfiguration.Backups.NONE,
             new NodeConfiguration.Engine(

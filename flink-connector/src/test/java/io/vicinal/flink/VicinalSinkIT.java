@@ -74,11 +74,10 @@ final class VicinalSinkIT {
     await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> node.collection("points").statistics().records() > 0);
-    node.restart(
-        () -> {
-          assertThat(running.getJobStatus().join()).isEqualTo(JobStatus.RUNNING);
-          HoldSecondHalf.REST.release();
-        });
+    node.restart(() -> {
+      assertThat(running.getJobStatus().join()).isEqualTo(JobStatus.RUNNING);
+      HoldSecondHalf.REST.release();
+    });
     running.getJobExecutionResult().get();
     assertThat(KeyedChanges.versions(node)).isEqualTo(KeyedChanges.lastChanges(CHANGES, 100));
   }

@@ -269,12 +269,11 @@ final class VicinalSinkTest {
     VicinalSinkBuilder<Long> sink =
         KeyedChanges.sink(node.uri(), 10)
             .setBatchRows(8)
-            .setConverter(
-                n -> {
-                  VectorRecord record =
-                      new VectorRecord(RecordId.of(n % 10), Map.of(), Map.of("version", n));
-                  return n <= 90 ? KeyedChanges.change(n, 10) : new Mutation.Patch(record);
-                });
+            .setConverter(n -> {
+              VectorRecord record =
+                  new VectorRecord(RecordId.of(n % 10), Map.of(), Map.of("version", n));
+              return n <= 90 ? KeyedChanges.change(n, 10) : new Mutation.Patch(record);
+            });
 
     KeyedChanges.job(100, 10, sink, n -> n).execute();
 

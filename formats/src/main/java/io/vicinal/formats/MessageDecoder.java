@@ -438,10 +438,8 @@ public final class MessageDecoder {
   private Map<?, ?> withoutUnsetVectors(Map<?, ?> row) {
     Map<?, ?> set = new LinkedHashMap<>(row);
     set.entrySet()
-        .removeIf(
-            field ->
-                ProtobufValues.isUnset(field.getValue())
-                    && mapping.takesAsVector(field.getKey(), row));
+        .removeIf(field ->
+            ProtobufValues.isUnset(field.getValue()) && mapping.takesAsVector(field.getKey(), row));
     return set;
   }
 }

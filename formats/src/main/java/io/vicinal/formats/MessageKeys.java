@@ -330,10 +330,8 @@ final class MessageKeys {
         remedy -> options.keyFormatGiven && remedy.includes(advise(options.keyFormat)));
     return remedies.stream()
         .reduce(Remedy::or)
-        .orElseGet(
-            () ->
-                Remedy.of(
-                    "a key in a form that %s can name", Remedy.option(FormatOptions.KEY_FORMAT)));
+        .orElseGet(() ->
+            Remedy.of("a key in a form that %s can name", Remedy.option(FormatOptions.KEY_FORMAT)));
   }
 
   private static Remedy advise(KeyFormat format) {

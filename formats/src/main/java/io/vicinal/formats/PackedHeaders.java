@@ -26,11 +26,10 @@ final class PackedHeaders {
       return topic;
     }
     StringBuilder packed = new StringBuilder(topic);
-    headers.forEach(
-        (name, value) -> {
-          packed.append(HEADER).append(name.length()).append(LENGTH_END).append(name);
-          packed.append(value.length).append(LENGTH_END).append(new String(value, ISO_8859_1));
-        });
+    headers.forEach((name, value) -> {
+      packed.append(HEADER).append(name.length()).append(LENGTH_END).append(name);
+      packed.append(value.length).append(LENGTH_END).append(new String(value, ISO_8859_1));
+    });
     return packed.toString();
   }
 

@@ -58,9 +58,8 @@ final class PendingRecords {
   /** A reader that has gone back may have noted later messages. */
   private Optional<Write> before(RecordId id, Message next) {
     return Optional.ofNullable(writes.get(id))
-        .filter(
-            write ->
-                !write.isOf(next.topic(), next.partition()) || write.offset() <= next.offset());
+        .filter(write ->
+            !write.isOf(next.topic(), next.partition()) || write.offset() <= next.offset());
   }
 
   /** Ends a round, and returns its number. Later writes are in another transaction. */

@@ -167,9 +167,8 @@ class AdviceTest {
         new DecodingListener() {
           @Override
           public void refused(List<Suggestion> remedies) {
-            remedies.forEach(
-                each ->
-                    each.value().ifPresent(value -> heard.add(Map.entry(each.option(), value))));
+            remedies.forEach(each ->
+                each.value().ifPresent(value -> heard.add(Map.entry(each.option(), value))));
           }
         };
     MessageDecoder decoder =

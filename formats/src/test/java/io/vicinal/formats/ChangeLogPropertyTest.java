@@ -149,13 +149,12 @@ class ChangeLogPropertyTest {
   @Test
   void aTombstoneBeforeAnyEvidenceDeletesItsRecordOrIsRefused() {
     Seed.ofRun()
-        .run(
-            random -> {
-              for (int i = 0; i < Sample.of(2, 100); i++) {
-                readAfterAnUpgrade(KeyForm.TENANT, random);
-                readAfterAnUpgrade(KeyForm.STRING_SERIALIZER, random);
-              }
-            });
+        .run(random -> {
+          for (int i = 0; i < Sample.of(2, 100); i++) {
+            readAfterAnUpgrade(KeyForm.TENANT, random);
+            readAfterAnUpgrade(KeyForm.STRING_SERIALIZER, random);
+          }
+        });
   }
 
   private void readAfterAnUpgrade(KeyForm form, SplittableRandom random) {
@@ -194,17 +193,16 @@ class ChangeLogPropertyTest {
     CoveringArray array =
         new CoveringArray(ALL, Sample.of(2, 4), ChangeLogPropertyTest::isAccepted);
     Seed.ofRun()
-        .run(
-            random -> {
-              List<Map<String, String>> rows = array.rows(random);
-              assertThat(array.uncovered(rows)).isEmpty();
-              long read =
-                  rows.stream()
-                      .map(ChangeLogPropertyTest::given)
-                      .filter(options -> trialOf(options, random).succeeds(options, random))
-                      .count();
-              System.out.printf("%d across all options; %d read their topic%n", rows.size(), read);
-            });
+        .run(random -> {
+          List<Map<String, String>> rows = array.rows(random);
+          assertThat(array.uncovered(rows)).isEmpty();
+          long read =
+              rows.stream()
+                  .map(ChangeLogPropertyTest::given)
+                  .filter(options -> trialOf(options, random).succeeds(options, random))
+                  .count();
+          System.out.printf("%d across all options; %d read their topic%n", rows.size(), read);
+        });
   }
 
   /** One of which the options can be checked. */
@@ -240,26 +238,22 @@ class ChangeLogPropertyTest {
     long[] counts = {0, 0};
     List<Map<String, String>> mappings = CoveringArray.product(MAPPINGS);
     Seed.ofRun()
-        .run(
-            random -> {
-              for (Map<String, String> formats : CoveringArray.product(FORMATS)) {
-                List<Trial> trials =
-                    topicsIn(given(formats), random)
-                        .limit(TOPICS_OF_A_FORMAT)
-                        .map(Trial::new)
-                        .toList();
-                for (Map<String, String> mapping : mappings) {
-                  Map<String, String> options = new HashMap<>(mapping);
-                  options.putAll(formats);
-                  if (isAccepted(options)) {
-                    counts[0]++;
-                    Trial trial = trials.get(random.nextInt(trials.size()));
-                    options.putAll(trial.valueOptions());
-                    counts[1] += trial.succeeds(given(options), random) ? 1 : 0;
-                  }
-                }
+        .run(random -> {
+          for (Map<String, String> formats : CoveringArray.product(FORMATS)) {
+            List<Trial> trials =
+                topicsIn(given(formats), random).limit(TOPICS_OF_A_FORMAT).map(Trial::new).toList();
+            for (Map<String, String> mapping : mappings) {
+              Map<String, String> options = new HashMap<>(mapping);
+              options.putAll(formats);
+              if (isAccepted(options)) {
+                counts[0]++;
+                Trial trial = trials.get(random.nextInt(trials.size()));
+                options.putAll(trial.valueOptions());
+                counts[1] += trial.succeeds(given(options), random) ? 1 : 0;
               }
-            });
+            }
+          }
+        });
     System.out.printf("%d combinations, of which %d read their topic%n", counts[0], counts[1]);
     assertThat(counts[1]).isGreaterThan(200);
   }
@@ -290,11 +284,10 @@ class ChangeLogPropertyTest {
     boolean anyKeys = keys == null || (keys.equals("avro") && !format.equals("avro"));
     KeyForm[] forms =
         Stream.of(KeyForm.values())
-            .filter(
-                form ->
-                    anyKeys
-                        ? !form.option.equals("avro") || format.equals("avro")
-                        : form.option.equals(keys))
+            .filter(form ->
+                anyKeys
+                    ? !form.option.equals("avro") || format.equals("avro")
+                    : form.option.equals(keys))
             .toArray(KeyForm[]::new);
     return Stream.generate(() -> RandomTopic.random(ChangeLog.anyOf(forms, random), random))
         .filter(topic -> format.equals(topic.options().get("format")));
@@ -333,27 +326,24 @@ class ChangeLogPropertyTest {
     Map<String, String> named = new HashMap<>(truth);
     named
         .keySet()
-        .removeIf(
-            option ->
-                !refusal.matches("(?s).*the option '" + Pattern.quote(option) + "' (to )?name.*"));
+        .removeIf(option ->
+            !refusal.matches("(?s).*the option '" + Pattern.quote(option) + "' (to )?name.*"));
     return Advice.in(refusal).stream()
-        .filter(
-            advice ->
-                !advice.conditional() || truth.entrySet().containsAll(advice.options().entrySet()))
+        .filter(advice ->
+            !advice.conditional() || truth.entrySet().containsAll(advice.options().entrySet()))
         .findFirst()
         .orElse(new Advice(named, true));
   }
 
   private void forEachTopic(int perKeyForm, BiConsumer<Trial, SplittableRandom> check) {
     Seed.ofRun()
-        .run(
-            random -> {
-              for (int i = 0; i < perKeyForm; i++) {
-                for (KeyForm form : KeyForm.values()) {
-                  check.accept(new Trial(RandomTopic.random(form, random)), random);
-                }
-              }
-            });
+        .run(random -> {
+          for (int i = 0; i < perKeyForm; i++) {
+            for (KeyForm form : KeyForm.values()) {
+              check.accept(new Trial(RandomTopic.random(form, random)), random);
+            }
+          }
+        });
   }
 
   /** The true options with one changed, with several, and with any {@link #VALUES}. */

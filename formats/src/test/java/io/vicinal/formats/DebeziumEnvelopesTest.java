@@ -79,7 +79,8 @@ class DebeziumEnvelopesTest {
            {'field': 'single', 'type': 'struct', 'name': 'io.debezium.data.VariableScaleDecimal',
             'fields': [{'field': 'value', 'type': 'bytes'}]}]}]},
          'payload': {'op': 'c', 'after': {'doc_id': 7, 'v': [1, 2.5], 'day': 1, 'at': 1500000,
-           'price': 'BNI=', 'single': {'scale': 1, 'value': 'Dw=='}}}}""";
+           'price': 'BNI=', 'single': {'scale': 1, 'value': 'Dw=='}}}}\
+        """;
 
     assertThat(decoder.decode(json(key, value)))
         .isEqualTo(

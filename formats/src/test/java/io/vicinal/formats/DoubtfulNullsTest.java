@@ -34,12 +34,11 @@ class DoubtfulNullsTest {
             message(row.replace("}", ", '__op': 'u'}"), Map.of()), "format=json",
             message(row.replace("}", ", '__op': 'c'}"), KEY_CHANGE), "format=json");
 
-    formats.forEach(
-        (message, format) -> {
-          assertRefused(decoder(format), message)
-              .contains("null in '" + column + "'", "'replica-identity' to be 'full'");
-          assertThat(decoder(format, "replica-identity=full").decode(message)).isEqualTo(ROW);
-        });
+    formats.forEach((message, format) -> {
+      assertRefused(decoder(format), message)
+          .contains("null in '" + column + "'", "'replica-identity' to be 'full'");
+      assertThat(decoder(format, "replica-identity=full").decode(message)).isEqualTo(ROW);
+    });
   }
 
   @Test

@@ -38,7 +38,8 @@ class JsonMessagesTest {
          'small': -3, 'big': 9007199254740993, 'single': 'NaN', 'price': 0.1, 'title': 'Öl',
          'day': '2026-11-24', 'at': '2026-11-24T13:00:00.000001999+01:00', 'blob': 'AQI=',
          'meta': {'a': [1, 0.10000000000000000001], 'b': null}, 'tags': ['x', 'y'],
-         'counts': [9007199254740993]}""";
+         'counts': [9007199254740993]}\
+        """;
 
     VectorRecord record = ((Mutation.Upsert) decoder.decode(json("7", value))).record();
 

@@ -92,13 +92,12 @@ class RealSerializersTest {
     MessageDecoder decoder = decoder();
 
     assertThat(changes())
-        .allSatisfy(
-            (name, change) -> {
-              Message message = message(name, place);
-              assertThat(decoder.decode(message)).as(name).isEqualTo(change);
-              assertThat(decoder.decode(withValue(message, null)))
-                  .isEqualTo(new Mutation.Delete(Docs.ID));
-            });
+        .allSatisfy((name, change) -> {
+          Message message = message(name, place);
+          assertThat(decoder.decode(message)).as(name).isEqualTo(change);
+          assertThat(decoder.decode(withValue(message, null)))
+              .isEqualTo(new Mutation.Delete(Docs.ID));
+        });
     assertRefused(decoder, message("unsigned", place)).contains("'big': 18446744073709551615");
   }
 

@@ -46,12 +46,11 @@ class RestartPropertyTest {
         Arguments.of(
             Docs.options("format=debezium-json"),
             Stream.of(quoted, number)
-                .flatMap(
-                    key ->
-                        Stream.of(
-                            Docs.json(key, delete.formatted("mongodb")),
-                            Docs.json(key, delete.formatted("postgresql")),
-                            Docs.json(key, null)))
+                .flatMap(key ->
+                    Stream.of(
+                        Docs.json(key, delete.formatted("mongodb")),
+                        Docs.json(key, delete.formatted("postgresql")),
+                        Docs.json(key, null)))
                 .toList()),
         Arguments.of(
             Docs.options("id-field=sku"),

@@ -164,11 +164,10 @@ public final class Ingestion<M> implements AutoCloseable {
   public void work() {
     brokers.forgetIds();
     watchIfDue();
-    attempt(
-        () -> {
-          claim();
-          write(options.batch().interval(), new Turn(nanoTime, TURN));
-        });
+    attempt(() -> {
+      claim();
+      write(options.batch().interval(), new Turn(nanoTime, TURN));
+    });
     List<TopicPartition> blocked = new ArrayList<>(unclaimed.keySet());
     List<TopicPartition> free = new ArrayList<>();
     pipelines.forEach(
@@ -208,10 +207,8 @@ public final class Ingestion<M> implements AutoCloseable {
       return false;
     }
     Map<TopicPartition, Long> lacking = new HashMap<>(ends);
-    pipelines.forEach(
-        (partition, pipeline) ->
-            lacking.computeIfPresent(
-                partition, (same, end) -> pipeline.stored() < end ? end : null));
+    pipelines.forEach((partition, pipeline) ->
+        lacking.computeIfPresent(partition, (same, end) -> pipeline.stored() < end ? end : null));
     if (!lacking.isEmpty() && Collections.disjoint(lacking.keySet(), pipelines.keySet())) {
       attempt(() -> lacking.entrySet().removeIf(end -> ask(end.getKey()) >= end.getValue()));
     }
@@ -319,16 +316,15 @@ public final class Ingestion<M> implements AutoCloseable {
   private void write(Duration age, Turn turn) {
     rotate();
     Map<Target<M>, SchemaChoice<M>> present = new HashMap<>();
-    eachPipeline(
-        pipeline -> {
-          Target<M> target = target(pipeline.topic());
-          pipeline.finishCommit(turn);
-          // A model that does not suit shows before the first message.
-          if (pipeline.hasWaiting() || target.hasUncheckedModel()) {
-            // Asked after the messages came: one may fill an attribute that was just added.
-            pipeline.decode(present.computeIfAbsent(target, Target::presentDecoding), turn);
-          }
-        });
+    eachPipeline(pipeline -> {
+      Target<M> target = target(pipeline.topic());
+      pipeline.finishCommit(turn);
+      // A model that does not suit shows before the first message.
+      if (pipeline.hasWaiting() || target.hasUncheckedModel()) {
+        // Asked after the messages came: one may fill an attribute that was just added.
+        pipeline.decode(present.computeIfAbsent(target, Target::presentDecoding), turn);
+      }
+    });
     eachPipeline(pipeline -> pipeline.commitIfDue(age, turn));
     lookBack(turn);
   }
@@ -346,12 +342,11 @@ public final class Ingestion<M> implements AutoCloseable {
           .undecided()
           .ifPresent(first -> lookbacks.putIfAbsent(pipeline.topic(), new LookbackScan(first)));
     }
-    eachPipeline(
-        pipeline -> {
-          if (lookbacks.containsKey(pipeline.topic())) {
-            pipeline.beginLookback(turn);
-          }
-        });
+    eachPipeline(pipeline -> {
+      if (lookbacks.containsKey(pipeline.topic())) {
+        pipeline.beginLookback(turn);
+      }
+    });
     for (Map.Entry<String, LookbackScan> scan : Map.copyOf(lookbacks).entrySet()) {
       List<PartitionPipeline<M>> ofTopic =
           pipelines.values().stream()
@@ -367,9 +362,8 @@ public final class Ingestion<M> implements AutoCloseable {
 
   private void eachPipeline(Consumer<PartitionPipeline<M>> step) {
     new LinkedHashMap<>(pipelines)
-        .forEach(
-            (partition, pipeline) ->
-                unlessFenced(partition, () -> rewindIfAltered(pipeline, step)));
+        .forEach((partition, pipeline) ->
+            unlessFenced(partition, () -> rewindIfAltered(pipeline, step)));
   }
 
   private void rewindIfAltered(PartitionPipeline<M> pipeline, Consumer<PartitionPipeline<M>> step) {

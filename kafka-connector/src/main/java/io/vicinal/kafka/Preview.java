@@ -106,19 +106,17 @@ public final class Preview implements AutoCloseable {
     Decoding<Message> decoding =
         documents
             .map(each -> each.decoding(read))
-            .orElseGet(
-                () ->
-                    new Decoding<>(
-                        collection, embedding.fields(collection), read, options.batch().bytes()));
+            .orElseGet(() ->
+                new Decoding<>(
+                    collection, embedding.fields(collection), read, options.batch().bytes()));
     return message -> {
       TopicPartition partition = new TopicPartition(message.topic(), message.partition());
       return decoding
           .decode(new Arrival<>(partition, message.offset(), -1, message))
-          .map(
-              decoded ->
-                  documents
-                      .map(each -> each.preview(options.collection(), decoded))
-                      .orElse(decoded.change()));
+          .map(decoded ->
+              documents
+                  .map(each -> each.preview(options.collection(), decoded))
+                  .orElse(decoded.change()));
     };
   }
 

@@ -128,12 +128,11 @@ public record Books(Platform platform, String name) {
    */
   public void storeAsFirstRelease(String group, int partition, Map<String, String> titlesByKey) {
     List<Mutation> rows = new ArrayList<>();
-    titlesByKey.forEach(
-        (key, title) -> {
-          publish(partition, key, json(title));
-          RecordId id = RecordId.of(title);
-          rows.add(new Mutation.Upsert(VectorRecord.of(id, "embedding", DenseVector.of(1, 2))));
-        });
+    titlesByKey.forEach((key, title) -> {
+      publish(partition, key, json(title));
+      RecordId id = RecordId.of(title);
+      rows.add(new Mutation.Upsert(VectorRecord.of(id, "embedding", DenseVector.of(1, 2))));
+    });
     collection().commit(new TransactionId(writer(group, partition), rows.size()), rows);
     try (Brokers brokers = Brokers.open(platform.client())) {
       collection().commit(Continuity.of(brokers, group, partition(0)).fingerprint(), List.of());
@@ -149,11 +148,10 @@ public record Books(Platform platform, String name) {
       consumer.assign(List.of(partition(0)));
       consumer.seek(partition(0), 0);
       eventually()
-          .until(
-              () -> {
-                consumer.poll(Duration.ofMillis(100)).forEach(messages::add);
-                return messages.size() >= count;
-              });
+          .until(() -> {
+            consumer.poll(Duration.ofMillis(100)).forEach(messages::add);
+            return messages.size() >= count;
+          });
     }
     return messages;
   }

@@ -288,17 +288,16 @@ class IngestionTest {
     ScriptedConsumer consumer = owner();
     consumer.reads(book("a", "first")).works();
 
-    platform.withoutNode(
-        () -> {
-          for (int minute = 0; minute < RETRY_TIMEOUT.toMinutes(); minute++) {
-            consumer.worksAfter(Duration.ofMinutes(1));
-            assertThat(consumer.paused).isTrue();
-          }
-          consumer.reads(book("a", "second"));
-          impatient.works();
-          assertThatThrownBy(() -> impatient.worksAfter(RETRY_TIMEOUT))
-              .hasMessageContaining("the retry timeout is PT10M: nothing answers at");
-        });
+    platform.withoutNode(() -> {
+      for (int minute = 0; minute < RETRY_TIMEOUT.toMinutes(); minute++) {
+        consumer.worksAfter(Duration.ofMinutes(1));
+        assertThat(consumer.paused).isTrue();
+      }
+      consumer.reads(book("a", "second"));
+      impatient.works();
+      assertThatThrownBy(() -> impatient.worksAfter(RETRY_TIMEOUT))
+          .hasMessageContaining("the retry timeout is PT10M: nothing answers at");
+    });
     consumer.worksAfter(LONGEST_PAUSE);
     consumer.worksAfter(INTERVAL);
 
@@ -416,11 +415,10 @@ class IngestionTest {
   void stopsAtARecreatedCollectionThoughNoMessageComes() {
     ScriptedConsumer consumer = owner();
     consumer.reads(book("a", "first")).flushes();
-    platform.withoutNode(
-        () -> {
-          consumer.worksAfter(RETRY_TIMEOUT);
-          consumer.worksAfter(RETRY_TIMEOUT);
-        });
+    platform.withoutNode(() -> {
+      consumer.worksAfter(RETRY_TIMEOUT);
+      consumer.worksAfter(RETRY_TIMEOUT);
+    });
 
     platform.dropCollections();
     books.createCollection();
@@ -489,9 +487,8 @@ class IngestionTest {
             "none of its offsets and no records",
             "2999-01-01T00:00:00Z",
             "none of its offsets and no records")
-        .forEach(
-            (start, error) ->
-                assertThatThrownBy(() -> startOf(books, start)).hasMessageContaining(error));
+        .forEach((start, error) ->
+            assertThatThrownBy(() -> startOf(books, start)).hasMessageContaining(error));
 
     books.collection().write(List.of(book("a", "loaded").get()));
     try (CapturedLog log = CapturedLog.open()) {

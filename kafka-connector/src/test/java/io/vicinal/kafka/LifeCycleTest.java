@@ -63,24 +63,22 @@ class LifeCycleTest {
   @EnumSource
   void theCollectionEqualsTheSourceAfterEveryEvent(Kind kind, Platform platform) {
     Seed.ofRun()
-        .run(
-            random -> {
-              List<Event> events = new ArrayList<>();
-              for (int round = 0; round < 2; round++) {
-                List<Event> all = new ArrayList<>(List.of(Event.values()));
-                Collections.shuffle(all, new Random(random.nextLong() + kind.name().hashCode()));
-                events.addAll(all);
-              }
-              if (Collections.disjoint(events.subList(0, SAMPLED_EVENTS), REPLACEMENTS)) {
-                Event next =
-                    events.stream().filter(REPLACEMENTS::contains).findFirst().orElseThrow();
-                Collections.swap(events, SAMPLED_EVENTS - 1, events.indexOf(next));
-              }
-              try (Run run = new Run(kind, platform.topic(SourceTable.PARTITIONS), random)) {
-                run.settle();
-                events.subList(0, Sample.of(SAMPLED_EVENTS, events.size())).forEach(run::undergo);
-              }
-            });
+        .run(random -> {
+          List<Event> events = new ArrayList<>();
+          for (int round = 0; round < 2; round++) {
+            List<Event> all = new ArrayList<>(List.of(Event.values()));
+            Collections.shuffle(all, new Random(random.nextLong() + kind.name().hashCode()));
+            events.addAll(all);
+          }
+          if (Collections.disjoint(events.subList(0, SAMPLED_EVENTS), REPLACEMENTS)) {
+            Event next = events.stream().filter(REPLACEMENTS::contains).findFirst().orElseThrow();
+            Collections.swap(events, SAMPLED_EVENTS - 1, events.indexOf(next));
+          }
+          try (Run run = new Run(kind, platform.topic(SourceTable.PARTITIONS), random)) {
+            run.settle();
+            events.subList(0, Sample.of(SAMPLED_EVENTS, events.size())).forEach(run::undergo);
+          }
+        });
   }
 
   /** The readers write to an alias, which has the topic's name. */
@@ -141,11 +139,10 @@ class LifeCycleTest {
       alter(List.of(new SchemaChange.Rename(column, "renamed")));
       source.write();
       eventually()
-          .until(
-              () ->
-                  !pipeline.failures().isEmpty()
-                      || partitions()
-                          .allMatch(each -> books.stored(group(), each) == source.end(each)));
+          .until(() ->
+              !pipeline.failures().isEmpty()
+                  || partitions()
+                      .allMatch(each -> books.stored(group(), each) == source.end(each)));
       alter(List.of(new SchemaChange.Rename("renamed", column)));
     }
 
@@ -187,27 +184,24 @@ class LifeCycleTest {
     void settle() {
       eventually()
           .pollInSameThread()
-          .untilAsserted(
-              () -> {
-                pipeline.failures().stream().findFirst().ifPresent(this::follow);
-                partitions()
-                    .forEach(
-                        each ->
-                            assertThat(books.stored(group(), each))
-                                .as("offset of partition %d after %s", each, history)
-                                .isEqualTo(source.end(each)));
-                assertThat(rows()).as("after %s", history).isEqualTo(source.rows());
-              });
+          .untilAsserted(() -> {
+            pipeline.failures().stream().findFirst().ifPresent(this::follow);
+            partitions()
+                .forEach(each ->
+                    assertThat(books.stored(group(), each))
+                        .as("offset of partition %d after %s", each, history)
+                        .isEqualTo(source.end(each)));
+            assertThat(rows()).as("after %s", history).isEqualTo(source.rows());
+          });
     }
 
     private void follow(String error) {
       if (error.contains("A group of another name without a start position")) {
-        restart(
-            () -> {
-              groups++;
-              position = Optional.empty();
-              switchAlias();
-            });
+        restart(() -> {
+          groups++;
+          position = Optional.empty();
+          switchAlias();
+        });
       } else if (error.contains("Start at 'earliest'")) {
         restart(() -> position = Optional.empty());
       } else if (error.contains("expected a whole number within int32")) {
@@ -220,13 +214,10 @@ class LifeCycleTest {
         restart(() -> {});
       } else if (error.contains("unknown field")) {
         List<Attribute> all = source.schema().attributes();
-        restart(
-            () ->
-                collection()
-                    .alter(
-                        schema ->
-                            schema.withAttributes(
-                                all.subList(schema.attributes().size(), all.size()))));
+        restart(() ->
+            collection()
+                .alter(schema ->
+                    schema.withAttributes(all.subList(schema.attributes().size(), all.size()))));
       } else if (error.contains("again to read from there") || error.contains("no collection")) {
         pipeline.restartFailed();
       } else {
@@ -286,14 +277,13 @@ class LifeCycleTest {
       Map<String, Map<String, Long>> rows = new TreeMap<>();
       books
           .records()
-          .forEach(
-              (id, record) -> {
-                Map<String, Long> row = new HashMap<>();
-                record
-                    .attributes()
-                    .forEach((name, value) -> row.put(name, ((Number) value).longValue()));
-                rows.put(id, row);
-              });
+          .forEach((id, record) -> {
+            Map<String, Long> row = new HashMap<>();
+            record
+                .attributes()
+                .forEach((name, value) -> row.put(name, ((Number) value).longValue()));
+            rows.put(id, row);
+          });
       return rows;
     }
 

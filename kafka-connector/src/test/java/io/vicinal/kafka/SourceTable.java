@@ -63,11 +63,9 @@ final class SourceTable {
   void write() {
     for (int i = 0; i < KEYS / 2; i++) {
       Map<String, Long> row = new LinkedHashMap<>();
-      columns.forEach(
-          name ->
-              row.put(
-                  name,
-                  types.get(name) == ScalarType.INT64 ? random.nextLong() : random.nextInt()));
+      columns.forEach(name ->
+          row.put(
+              name, types.get(name) == ScalarType.INT64 ? random.nextLong() : random.nextInt()));
       row.keySet().removeIf(name -> random.nextInt(5) == 0);
       Change change = new Change(random.nextInt(KEYS), random.nextInt(4) == 0 ? null : row);
       log.add(change);
@@ -107,16 +105,14 @@ final class SourceTable {
   List<VectorRecord> records() {
     List<VectorRecord> records = new ArrayList<>();
     rows()
-        .forEach(
-            (id, row) -> {
-              Map<String, Object> values = new HashMap<>(row);
-              values.replaceAll(
-                  (name, value) ->
-                      types.get(name) == ScalarType.INT32 ? Math.toIntExact((Long) value) : value);
-              records.add(
-                  VectorRecord.of(RecordId.of(id), "embedding", DenseVector.of(1, 2))
-                      .withAttributes(values));
-            });
+        .forEach((id, row) -> {
+          Map<String, Object> values = new HashMap<>(row);
+          values.replaceAll((name, value) ->
+              types.get(name) == ScalarType.INT32 ? Math.toIntExact((Long) value) : value);
+          records.add(
+              VectorRecord.of(RecordId.of(id), "embedding", DenseVector.of(1, 2))
+                  .withAttributes(values));
+        });
     return records;
   }
 

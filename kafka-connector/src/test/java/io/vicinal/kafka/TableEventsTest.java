@@ -128,10 +128,8 @@ class TableEventsTest {
   @Tag("slow") // DocumentsTest also sets aside a placeholder that the collection refuses.
   void aPlaceholderThatOnlyTheCollectionNamesStopsTheReaderUntilItIsSetAside() {
     Books books = platform.books(1);
-    books.alter(
-        schema ->
-            schema.withLayout(
-                schema.layout().withProperties(Map.of("refused-placeholder", "n/a"))));
+    books.alter(schema ->
+        schema.withLayout(schema.layout().withProperties(Map.of("refused-placeholder", "n/a"))));
     Stream.of("old", "n/a", "new").forEach(title -> books.publish(0, "a", Books.json(title)));
 
     assertThat(error(books)).contains("offset 1: record a has the placeholder 'n/a' in 'title'");

@@ -75,10 +75,9 @@ public record FacetCountsRequest(
       ValuePath path = ValuePath.of(schema, field);
       List<ValueCount> counts =
           values.stream()
-              .map(
-                  each ->
-                      new ValueCount(
-                          path.received(ValueJson.decode(type, each.value(), field)), each.count()))
+              .map(each ->
+                  new ValueCount(
+                      path.received(ValueJson.decode(type, each.value(), field)), each.count()))
               .toList();
       return new Facet(field, counts, distinct, missing);
     }

@@ -57,19 +57,18 @@ final class ClusterStatus {
 
   private static @Nullable List<ShardJson> shards(Map<String, List<ShardNodes>> spread) {
     List<ShardJson> shards = new ArrayList<>();
-    spread.forEach(
-        (collection, nodes) -> {
-          for (int shard = 0; shard < nodes.size(); shard++) {
-            ShardNodes each = nodes.get(shard);
-            shards.add(
-                new ShardJson(
-                    collection,
-                    shard,
-                    each.replicas(),
-                    each.joining().isEmpty() ? null : each.joining(),
-                    each.leaving().isEmpty() ? null : each.leaving()));
-          }
-        });
+    spread.forEach((collection, nodes) -> {
+      for (int shard = 0; shard < nodes.size(); shard++) {
+        ShardNodes each = nodes.get(shard);
+        shards.add(
+            new ShardJson(
+                collection,
+                shard,
+                each.replicas(),
+                each.joining().isEmpty() ? null : each.joining(),
+                each.leaving().isEmpty() ? null : each.leaving()));
+      }
+    });
     return shards.isEmpty() ? null : shards;
   }
 

@@ -134,11 +134,10 @@ public final class Node implements AutoCloseable {
         readiness, configuration.dataDirectory(), () -> tls.map(TlsIdentity::expiry));
     this.metrics.observeCluster(configuration.cluster().node(), this::status);
     this.metrics.observeUnindexedRows(() -> status().map(DatabaseStatus::unindexedRows).orElse(0L));
-    this.metrics.observeSharing(
-        () ->
-            Optional.ofNullable(database)
-                .map(open -> open.admin().shared().statistics())
-                .orElse(SharedSegments.Statistics.NONE));
+    this.metrics.observeSharing(() ->
+        Optional.ofNullable(database)
+            .map(open -> open.admin().shared().statistics())
+            .orElse(SharedSegments.Statistics.NONE));
     this.metrics.observeRequiredDisk(
         () -> status().map(DatabaseStatus::requiredDiskBytes).orElse(0L));
     this.metrics.observeStaging(() -> status().map(DatabaseStatus::stagedUse).orElse(Map.of()));

@@ -289,11 +289,10 @@ final class ShardedBatches implements BatchDatabase {
     @Override
     public UploadTicket beginUpload(UploadRequest request) {
       UploadGate gate = cluster.admin().shared().uploads();
-      return sharded.withUploads(
-          uploads -> {
-            JobFolder folder = gate.begin(uploads, named(request));
-            return new UploadTicket(folder.job(), folder.path(), uploads.schemaId());
-          });
+      return sharded.withUploads(uploads -> {
+        JobFolder folder = gate.begin(uploads, named(request));
+        return new UploadTicket(folder.job(), folder.path(), uploads.schemaId());
+      });
     }
 
     @Override

@@ -70,10 +70,8 @@ class BulkCommitTest {
     CollectionSpec spec = new CollectionSpec("bulk", SchemaGenerator.everyColumn(), 2);
     List<VectorRecord> records =
         LongStream.range(0, 300)
-            .mapToObj(
-                i ->
-                    RecordGenerator.any(
-                        spec.schema(), RecordGenerator.id(spec.schema(), i), random))
+            .mapToObj(i ->
+                RecordGenerator.any(spec.schema(), RecordGenerator.id(spec.schema(), i), random))
             .toList();
     List<StagedPart> parts = new ArrayList<>();
     try (TestNode node = TestNode.start(folder.resolve("data"));

@@ -100,11 +100,10 @@ class ClusterScriptIT {
     assertThat(recordsOf(nodes, "a")).containsExactly(point(1), point(2));
     await()
         .atMost(Duration.ofMinutes(2))
-        .untilAsserted(
-            () ->
-                assertThat(run("status").done())
-                    .contains("heard from 0 s ago")
-                    .doesNotContain("does not run", "no leader"));
+        .untilAsserted(() ->
+            assertThat(run("status").done())
+                .contains("heard from 0 s ago")
+                .doesNotContain("does not run", "no leader"));
 
     run("down").done();
     assertThat(run("status").done()).contains("a does not run", "b does not run", "c does not run");

@@ -189,11 +189,10 @@ class EmbeddingSourcesTest {
             "nullable",
             "'dimension': 3, 'model': 'alone'",
             "source")
-        .forEach(
-            (keys, error) -> {
-              assertThat(List.of(tryToCreate("bad", keys), tryToAdd("unchanged", "w", keys)))
-                  .allSatisfy(answer -> assertThat(answer.body()).contains("INVALID_", error));
-            });
+        .forEach((keys, error) -> {
+          assertThat(List.of(tryToCreate("bad", keys), tryToAdd("unchanged", "w", keys)))
+              .allSatisfy(answer -> assertThat(answer.body()).contains("INVALID_", error));
+        });
 
     assertThat(database.collectionNames()).doesNotContain("bad");
     assertThat(films.currentSchema()).isEqualTo(films.schema());
@@ -409,17 +408,13 @@ class EmbeddingSourcesTest {
     logger.addAppender(events);
 
     try {
-      writes.forEach(
-          (kind, write) -> {
-            RemoteCollection films = createLenient("warned_" + kind);
-            events.list.clear();
-            endpoint.thenResponds(503, "{}", Map.of());
-            write.accept(films);
-            assertThat(events.list)
-                .singleElement()
-                .asString()
-                .contains(films.name(), "vector in [v]");
-          });
+      writes.forEach((kind, write) -> {
+        RemoteCollection films = createLenient("warned_" + kind);
+        events.list.clear();
+        endpoint.thenResponds(503, "{}", Map.of());
+        write.accept(films);
+        assertThat(events.list).singleElement().asString().contains(films.name(), "vector in [v]");
+      });
     } finally {
       logger.detachAppender(events);
       logger.setLevel(null);
@@ -479,11 +474,9 @@ class EmbeddingSourcesTest {
       assertThat(warnings).singleElement().asString().contains("without a new vector in [v]");
       assertThat(WriteBatches.of(films.schema()).decode(batch))
           .map(each -> ((Mutation.Upsert) each).record())
-          .allSatisfy(
-              film ->
-                  assertThat(film.vectors())
-                      .containsEntry(
-                          "v", DenseVector.of(MockEndpoint.vector("film " + film.id()))));
+          .allSatisfy(film ->
+              assertThat(film.vectors())
+                  .containsEntry("v", DenseVector.of(MockEndpoint.vector("film " + film.id()))));
     }
   }
 

@@ -160,13 +160,12 @@ class NodeProcessIT {
                       writer.append(ids.stream().map(NodeProcessIT::upsert).toList());
                   // A failure ends the writer: the next append throws it.
                   CompletableFuture<Void> unused =
-                      written.thenAccept(
-                          result -> {
-                            acknowledged.addAll(ids);
-                            if (acknowledged.size() - before >= killAfter) {
-                              enough.countDown();
-                            }
-                          });
+                      written.thenAccept(result -> {
+                        acknowledged.addAll(ids);
+                        if (acknowledged.size() - before >= killAfter) {
+                          enough.countDown();
+                        }
+                      });
                 }
               } catch (VicinalException e) {
                 // The node was killed; what it had not acknowledged may or may not be there.
@@ -221,12 +220,11 @@ class NodeProcessIT {
       assertThat(node.terminate()).isZero();
       assertThat(node.errors().lines())
           .isNotEmpty()
-          .allSatisfy(
-              line ->
-                  assertThat(line)
-                      .startsWith("{\"@timestamp\":\"")
-                      .contains("\"service.name\":\"vicinal\"")
-                      .endsWith("}"));
+          .allSatisfy(line ->
+              assertThat(line)
+                  .startsWith("{\"@timestamp\":\"")
+                  .contains("\"service.name\":\"vicinal\"")
+                  .endsWith("}"));
       assertThat(node.errors())
           .contains("\"http.response.status_code\":200")
           .contains("\"url.path\":\"/livez\"")

@@ -307,10 +307,9 @@ class SchemaEvolutionTest {
             "{'op': 'add', 'path': [], 'type': 'date'}", "empty path",
             "{'op': 'move', 'path': ['a'], 'name': 'b'}", "key 'name' with op 'move'",
             "{'op': 'drop', 'path': ['a']}, {'op': 'drop', 'path': ['id']}", "'id'")
-        .forEach(
-            (changes, message) ->
-                assertThat(node.post(path, "{'changes': [" + changes + "]}").body())
-                    .contains("INVALID_ARGUMENT", message));
+        .forEach((changes, message) ->
+            assertThat(node.post(path, "{'changes': [" + changes + "]}").body())
+                .contains("INVALID_ARGUMENT", message));
     assertThat(node.get(path).json().path("schemaId").asInt()).isOne();
   }
 

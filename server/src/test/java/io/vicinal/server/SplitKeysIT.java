@@ -74,11 +74,10 @@ class SplitKeysIT {
             .path("key")
             .asText();
     stop();
-    onAll(
-        name ->
-            Encryption.under(key(name))
-                .insteadOf(key("1"))
-                .open(FileSystemDirectory.open(folder.resolve(name))));
+    onAll(name ->
+        Encryption.under(key(name))
+            .insteadOf(key("1"))
+            .open(FileSystemDirectory.open(folder.resolve(name))));
     onAll(name -> start(name, name, "1"));
     awaitReady();
 
@@ -87,10 +86,9 @@ class SplitKeysIT {
     assertRefusedAfterRevocation(leaked, leader, follower);
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(get(follower, leaked, "/metrics").body())
-                    .contains("vicinal_logs_failed 1", "vicinal_ready 0"));
+        .untilAsserted(() ->
+            assertThat(get(follower, leaked, "/metrics").body())
+                .contains("vicinal_logs_failed 1", "vicinal_ready 0"));
     assertThat(get(follower, ADMIN, "/v1/cluster").body()).contains("Cannot decrypt");
 
     stop();
@@ -151,9 +149,8 @@ class SplitKeysIT {
   }
 
   private void awaitReady() {
-    onAll(
-        name ->
-            await().atMost(TIMEOUT).until(() -> node(name).get("/readyz?strict").status() == 200));
+    onAll(name ->
+        await().atMost(TIMEOUT).until(() -> node(name).get("/readyz?strict").status() == 200));
   }
 
   private KeyReference source(String key) {

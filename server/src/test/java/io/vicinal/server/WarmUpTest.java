@@ -105,10 +105,9 @@ class WarmUpTest {
     }
     assertThat(logged).noneMatch(line -> line.contains("gives up"));
     await()
-        .until(
-            () ->
-                Thread.getAllStackTraces().keySet().stream()
-                    .noneMatch(thread -> thread.getName().equals("warm-up")));
+        .until(() ->
+            Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().equals("warm-up")));
   }
 
   @ParameterizedTest

@@ -55,12 +55,11 @@ record CallableProcedure(SystemProcedure procedure) implements UnboundProcedure,
     List<Row> rows =
         procedure.call(
             IntStream.range(0, input.numFields())
-                .mapToObj(
-                    i ->
-                        Optional.ofNullable(
-                            input.isNullAt(i)
-                                ? null
-                                : input.get(i, procedure.signature().get(i).type())))
+                .mapToObj(i ->
+                    Optional.ofNullable(
+                        input.isNullAt(i)
+                            ? null
+                            : input.get(i, procedure.signature().get(i).type())))
                 .toList());
     return procedure.result().isEmpty()
         ? Collections.emptyIterator()

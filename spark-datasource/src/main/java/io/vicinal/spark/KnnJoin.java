@@ -307,13 +307,12 @@ public final class KnnJoin {
   private Metric metric(LogicalPlan plan, Expression target, Side among) {
     return Optional.ofNullable(clauses.metric)
         .or(() -> StoredTables.metric(plan, target))
-        .orElseThrow(
-            () ->
-                Invalid.argument(
-                    "column '"
-                        + among.vector()
-                        + "' of the targets is no vector field, which would have a metric;"
-                        + " expected a call of by(…), or in Python the keyword 'metric'"));
+        .orElseThrow(() ->
+            Invalid.argument(
+                "column '"
+                    + among.vector()
+                    + "' of the targets is no vector field, which would have a metric;"
+                    + " expected a call of by(…), or in Python the keyword 'metric'"));
   }
 
   private KnnJoin wanting(NearestSpec changed) {

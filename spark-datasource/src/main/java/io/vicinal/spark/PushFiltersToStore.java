@@ -36,24 +36,21 @@ final class PushFiltersToStore extends Rule<LogicalPlan> {
     }
     // A query may spell a column in another case than the relation does.
     return schemaOf(read.table())
-        .flatMap(
-            schema ->
-                FilterTemplate.divide(
-                    Conjunctions.split(
-                        Substitution.by(filter.condition(), Seqs.toList(read.output()))),
-                    schema))
+        .flatMap(schema ->
+            FilterTemplate.divide(
+                Conjunctions.split(Substitution.by(filter.condition(), Seqs.toList(read.output()))),
+                schema))
         .filter(divided -> divided.filter().isPresent())
-        .map(
-            divided -> {
-              LogicalPlan filtered =
-                  CaseClasses.with(
-                      read,
-                      "options",
-                      ScanFilter.addedTo(read.options(), divided.filter().orElseThrow()));
-              return divided.left().isEmpty()
-                  ? filtered
-                  : new Filter(Conjunctions.join(divided.left()), filtered);
-            });
+        .map(divided -> {
+          LogicalPlan filtered =
+              CaseClasses.with(
+                  read,
+                  "options",
+                  ScanFilter.addedTo(read.options(), divided.filter().orElseThrow()));
+          return divided.left().isEmpty()
+              ? filtered
+              : new Filter(Conjunctions.join(divided.left()), filtered);
+        });
   }
 
   private static Optional<CollectionSchema> schemaOf(Table table) {

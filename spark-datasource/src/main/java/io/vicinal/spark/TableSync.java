@@ -171,13 +171,12 @@ public final class TableSync {
     return VicinalCatalog.named(session, catalog)
         .filter(found -> name.size() == 1)
         .map(found -> new TableSync(session, source, new Table(found, name.get(0)), Map.of()))
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.INVALID_ARGUMENT,
-                    ("collection '%s'; expected CATALOG.NAME with a catalog of Vicinal,"
-                            + " or a path with a slash")
-                        .formatted(Printable.of(collection))));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.INVALID_ARGUMENT,
+                ("collection '%s'; expected CATALOG.NAME with a catalog of Vicinal,"
+                        + " or a path with a slash")
+                    .formatted(Printable.of(collection))));
   }
 
   /**
@@ -252,11 +251,10 @@ public final class TableSync {
     Map<String, String> lasting = new HashMap<>(options);
     lasting
         .keySet()
-        .removeIf(
-            name ->
-                name.equalsIgnoreCase(SyncOptions.RELOAD)
-                    || TableProperties.isDefining(name)
-                    || TableSettings.isSetting(name));
+        .removeIf(name ->
+            name.equalsIgnoreCase(SyncOptions.RELOAD)
+                || TableProperties.isDefining(name)
+                || TableSettings.isSetting(name));
     TableSync later = new TableSync(session, source, target, lasting);
     VoidFunction2<Dataset<Row>, Long> tick = (ticks, epoch) -> later.runOrPostpone();
     try {

@@ -66,18 +66,19 @@ final class BadRowsTest {
     spark.sql(
         ("INSERT INTO vec.sifted " + deadLetters(folder) + " SELECT /*+ COALESCE(1) */ *,")
             + """
-             timestamp_micros(7) FROM VALUES
-              ('first', array(1f, 0f), 'a', array('b')),
-              (NULL, array(1f, 0f), 'x', array('x')),
-              ('', array(1f, 0f), 'x', array('x')),
-              ('absent', NULL, 'x', array('x')),
-              ('short', array(1f), 'x', array('x')),
-              ('nan', array(1f, float('NaN')), 'x', array('x')),
-              ('zero', array(0f, 0f), 'x', array('x')),
-              ('bytes', array(1f, 0f), string(X'FF'), array('x')),
-              ('element', array(1f, 0f), 'x', array('x', string(X'FF'))),
-              ('hole', array(1f, NULL), 'x', array('x', NULL)),
-              ('last', array(0f, 1f), NULL, NULL)""");
+            timestamp_micros(7) FROM VALUES
+             ('first', array(1f, 0f), 'a', array('b')),
+             (NULL, array(1f, 0f), 'x', array('x')),
+             ('', array(1f, 0f), 'x', array('x')),
+             ('absent', NULL, 'x', array('x')),
+             ('short', array(1f), 'x', array('x')),
+             ('nan', array(1f, float('NaN')), 'x', array('x')),
+             ('zero', array(0f, 0f), 'x', array('x')),
+             ('bytes', array(1f, 0f), string(X'FF'), array('x')),
+             ('element', array(1f, 0f), 'x', array('x', string(X'FF'))),
+             ('hole', array(1f, NULL), 'x', array('x', NULL)),
+             ('last', array(0f, 1f), NULL, NULL)\
+            """);
 
     assertThat(spark.rows("SELECT id, v[1], s, string(tags) FROM vec.sifted ORDER BY id"))
         .hasToString("[[first,0.0,a,[b]], [last,1.0,null,null]]");

@@ -75,16 +75,15 @@ final class BulkLoadTest {
         .contains("shuffled by shard");
     spark.sql(insert);
     assertThat(spark.session().table("vec.spread").count()).isEqualTo(10);
-    assertThatThrownBy(
-            () ->
-                spark
-                    .sql(rows)
-                    .write()
-                    .format("vicinal")
-                    .options(Map.of("uri", spark.uri(), "collection", "spread"))
-                    .option("distribution-mode", "hash")
-                    .mode("append")
-                    .save())
+    assertThatThrownBy(() ->
+            spark
+                .sql(rows)
+                .write()
+                .format("vicinal")
+                .options(Map.of("uri", spark.uri(), "collection", "spread"))
+                .option("distribution-mode", "hash")
+                .mode("append")
+                .save())
         .hasMessageContaining("expected a table of a catalog");
   }
 

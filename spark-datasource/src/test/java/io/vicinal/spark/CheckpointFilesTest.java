@@ -28,10 +28,9 @@ final class CheckpointFilesTest {
       SparkFixture spark, @TempDir Path folder) throws IOException {
     SparkSession session = spark.interpretingSession();
     CheckpointFiles files =
-        session.withActive(
-            () ->
-                new CheckpointFiles(
-                    SyncCommit.begin(folder.toString(), CaseInsensitiveStringMap.empty()).files()));
+        session.withActive(() ->
+            new CheckpointFiles(
+                SyncCommit.begin(folder.toString(), CaseInsensitiveStringMap.empty()).files()));
     CheckpointFiles.Job job = session.withActive(() -> files.begin(MockEndpoint.DIMENSION));
 
     assertThat(embed(job.open(), 300)).isEqualTo(300);

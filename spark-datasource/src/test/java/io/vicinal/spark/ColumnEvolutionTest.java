@@ -78,11 +78,13 @@ final class ColumnEvolutionTest {
         """
         CREATE TABLE vec.nested_ddl (id INT, v ARRAY<FLOAT>, s STRUCT<a: INT NOT NULL, b: STRING>,
           l ARRAY<STRUCT<x: INT, y: INT>>, m MAP<STRING, ARRAY<STRUCT<p: FLOAT>>>, t VARCHAR(2),
-          k MAP<INT, INT>) TBLPROPERTIES ('vector.v.dimension' = '1')""");
+          k MAP<INT, INT>) TBLPROPERTIES ('vector.v.dimension' = '1')\
+        """);
     session.sql(
         """
         INSERT INTO vec.nested_ddl VALUES (1, array(1f), struct(2, 'b'), array(struct(3, 4)),
-          map('k', array(struct(0.5f))), 't', map(5, 6))""");
+          map('k', array(struct(0.5f))), 't', map(5, 6))\
+        """);
 
     alter(
         "nested_ddl",
@@ -187,18 +189,17 @@ final class ColumnEvolutionTest {
           return 10;
         };
     session.udf().register("ten", ten, DataTypes.IntegerType);
-    DURING_ROW.set(
-        () -> {
-          swapLetters(name);
-          spark
-              .database()
-              .updateSchema(
-                  name,
-                  List.of(
-                      new SchemaChange.Drop("c"),
-                      new SchemaChange.Add(new Attribute("c", ScalarType.INT32)),
-                      new SchemaChange.Widen("a", ScalarType.INT64)));
-        });
+    DURING_ROW.set(() -> {
+      swapLetters(name);
+      spark
+          .database()
+          .updateSchema(
+              name,
+              List.of(
+                  new SchemaChange.Drop("c"),
+                  new SchemaChange.Add(new Attribute("c", ScalarType.INT32)),
+                  new SchemaChange.Widen("a", ScalarType.INT64)));
+    });
 
     session
         .range(0, 3L * rowsOfATask, 1, 3)
@@ -315,12 +316,11 @@ final class ColumnEvolutionTest {
     Dialect.assume("4.1");
     session.sql("CREATE TABLE vec.fieldless AS SELECT 1 AS id, array(1f) v, struct(1 AS a) s");
 
-    assertThatThrownBy(
-            () ->
-                session.sql(
-                    "MERGE WITH SCHEMA EVOLUTION INTO vec.fieldless t"
-                        + " USING (SELECT 1 AS id, array(1f) v, struct(1 AS a, 2 AS b) s) n"
-                        + " ON t.id = n.id WHEN MATCHED THEN UPDATE SET *"))
+    assertThatThrownBy(() ->
+            session.sql(
+                "MERGE WITH SCHEMA EVOLUTION INTO vec.fieldless t"
+                    + " USING (SELECT 1 AS id, array(1f) v, struct(1 AS a, 2 AS b) s) n"
+                    + " ON t.id = n.id WHEN MATCHED THEN UPDATE SET *"))
         .hasMessageContaining("add the field first with ALTER TABLE");
   }
 

@@ -73,10 +73,10 @@ final class ComparisonsTest {
     Dataset<Row> rows =
         spark.sql(
             """
-        SELECT int(id) AS k, array(float(id)) AS v, %3$s,
-          IF(id = 1, NULL, struct(%3$s)) AS s
-        FROM (SELECT id, %1$s FROM range(0, %2$s, 1, 1))
-        """
+            SELECT int(id) AS k, array(float(id)) AS v, %3$s,
+              IF(id = 1, NULL, struct(%3$s)) AS s
+            FROM (SELECT id, %1$s FROM range(0, %2$s, 1, 1))
+            """
                 .formatted(String.join(", ", values), ROWS, names));
     rows.localCheckpoint().createOrReplaceTempView("compared_rows");
     spark.sql("INSERT INTO vec.compared_types SELECT * FROM compared_rows");

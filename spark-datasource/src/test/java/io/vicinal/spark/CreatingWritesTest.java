@@ -211,14 +211,13 @@ final class CreatingWritesTest {
   void aReplacementThatKeepsItsTableRefusesOtherProperties(String key, String value) {
     NumberedRows table = NumberedRows.create(spark, "unchanged_" + key);
 
-    assertThatThrownBy(
-            () ->
-                table
-                    .rows(0, 1, "1")
-                    .writeTo(table.toString())
-                    .option("overwriteSchema", "false")
-                    .tableProperty(key, value)
-                    .createOrReplace())
+    assertThatThrownBy(() ->
+            table
+                .rows(0, 1, "1")
+                .writeTo(table.toString())
+                .option("overwriteSchema", "false")
+                .tableProperty(key, value)
+                .createOrReplace())
         .hasMessageContaining(key);
     assertThat(table.content()).isEqualTo("[]");
   }

@@ -42,11 +42,10 @@ final class DamagedCollectionTest {
       assertThat(spark.rows("SHOW TABLES IN hurt.default").toString()).contains("points");
       assertThatThrownBy(() -> spark.rows("SELECT * FROM hurt.default.points"))
           .hasStackTraceContaining("'points', shard 0");
-      assertThatThrownBy(
-              () ->
-                  spark.sql(
-                      "CREATE TABLE hurt.default.points (id BIGINT, v ARRAY<FLOAT>)"
-                          + " TBLPROPERTIES ('vector.v.dimension' = '2')"))
+      assertThatThrownBy(() ->
+              spark.sql(
+                  "CREATE TABLE hurt.default.points (id BIGINT, v ARRAY<FLOAT>)"
+                      + " TBLPROPERTIES ('vector.v.dimension' = '2')"))
           .hasMessageContaining("TABLE_OR_VIEW_ALREADY_EXISTS");
 
       spark.sql("DROP TABLE hurt.default.points");

@@ -144,20 +144,18 @@ final class DirectorySyncTest {
     commit("id, v", "(1, V), (2, V)");
     sync();
     commit("id, v", "(2, V), (3, V)");
-    UnsteadyFiles.BEFORE_PUBLICATION.set(
-        () -> {
-          throw new VicinalException(ErrorCode.STORAGE_FAILURE, "no connection");
-        });
+    UnsteadyFiles.BEFORE_PUBLICATION.set(() -> {
+      throw new VicinalException(ErrorCode.STORAGE_FAILURE, "no connection");
+    });
     assertThatThrownBy(this::sync).hasMessageContaining("has all rows of the job or none");
     assertThat(sync()).isEqualTo("none +0 -0");
     assertEqualToLake();
 
     commit("id, v", "(4, V)");
-    UnsteadyFiles.BEFORE_DRAFT.set(
-        () -> {
-          commit("id, v", "(3, V), (5, V)");
-          sync();
-        });
+    UnsteadyFiles.BEFORE_DRAFT.set(() -> {
+      commit("id, v", "(3, V), (5, V)");
+      sync();
+    });
     assertThatThrownBy(this::sync).hasMessageContaining("by somebody else meanwhile");
     assertEqualToLake();
   }

@@ -380,10 +380,9 @@ final class DirectoryTest {
         .save(path);
     assertThat(names(directory.resolve(names(directory).get(1)))).hasSize(1);
 
-    UnsteadyFiles.BEFORE_PUBLICATION.set(
-        () -> {
-          throw new VicinalException(ErrorCode.STORAGE_FAILURE, "no connection");
-        });
+    UnsteadyFiles.BEFORE_PUBLICATION.set(() -> {
+      throw new VicinalException(ErrorCode.STORAGE_FAILURE, "no connection");
+    });
     assertThatThrownBy(() -> unsteady(points(12)).mode("append").save(path))
         .hasMessageContaining("has all rows of the job or none");
     assertThat(read().count()).isEqualTo(10);
@@ -752,10 +751,9 @@ final class DirectoryTest {
 
   /** The overwrite has no rows. */
   private void killAnOverwriteAfterItsClaim() {
-    UnsteadyFiles.BEFORE_PUBLICATION.set(
-        () -> {
-          throw new VicinalException(ErrorCode.STORAGE_FAILURE, "no connection");
-        });
+    UnsteadyFiles.BEFORE_PUBLICATION.set(() -> {
+      throw new VicinalException(ErrorCode.STORAGE_FAILURE, "no connection");
+    });
     assertThatThrownBy(() -> unsteady(points(0)).mode("overwrite").save("unsteady://" + directory))
         .hasMessageContaining("has all rows of the job or none");
   }

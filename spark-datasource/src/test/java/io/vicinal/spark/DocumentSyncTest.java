@@ -175,11 +175,10 @@ final class DocumentSyncTest {
     while (target == Target.COLLECTION && !isDone.get()) {
       Map<Object, Set<Object>> revisions = new HashMap<>();
       try (RecordCursor chunks = spark.database().collection(name).scan(ScanRequest.ALL)) {
-        chunks.forEachRemaining(
-            chunk ->
-                revisions
-                    .computeIfAbsent(chunk.attributes().get("Doc"), any -> new HashSet<>())
-                    .add(chunk.attributes().get("revision")));
+        chunks.forEachRemaining(chunk ->
+            revisions
+                .computeIfAbsent(chunk.attributes().get("Doc"), any -> new HashSet<>())
+                .add(chunk.attributes().get("revision")));
       }
       assertThat(revisions.values()).isNotEmpty().allMatch(each -> each.size() == 1);
     }
@@ -379,10 +378,9 @@ final class DocumentSyncTest {
       assertThat(embeddedTexts() - before).isEqualTo(24 + 4);
       assertThat(read().select("body", "embedding").collectAsList())
           .hasSize(24)
-          .allSatisfy(
-              row ->
-                  assertThat(row.<Float>getList(1).get(2))
-                      .isEqualTo(MockEndpoint.vector(row.getString(0))[2]));
+          .allSatisfy(row ->
+              assertThat(row.<Float>getList(1).get(2))
+                  .isEqualTo(MockEndpoint.vector(row.getString(0))[2]));
     }
     assertThat(hasCheckpoint()).isFalse();
   }
@@ -552,10 +550,8 @@ final class DocumentSyncTest {
             VectorField.of("embedding", 3, Metric.COSINE), new FolderModel(model).model().name());
     assertThat(
             read().where("embedding IS NOT NULL").select("body", Chunking.DIGEST).collectAsList())
-        .allMatch(
-            row ->
-                row.getLong(1)
-                    == digest.of(row.getString(0), MockEndpoint.vector(row.getString(0))));
+        .allMatch(row ->
+            row.getLong(1) == digest.of(row.getString(0), MockEndpoint.vector(row.getString(0))));
   }
 
   private long embeddedTexts() {
@@ -770,11 +766,10 @@ final class DocumentSyncTest {
 
   private static String paragraphs(int count, String word) {
     return IntStream.range(0, count)
-        .mapToObj(
-            i ->
-                "This is about %s %d. It goes on for a while, and says little of note."
-                        .formatted(word, i)
-                    + " More so.".repeat(i % 4))
+        .mapToObj(i ->
+            "This is about %s %d. It goes on for a while, and says little of note."
+                    .formatted(word, i)
+                + " More so.".repeat(i % 4))
         .collect(Collectors.joining("\n\n"));
   }
 
@@ -810,15 +805,14 @@ final class DocumentSyncTest {
 
   private SyncOutcome run(Map<String, String> options) {
     CaseInsensitiveStringMap none = CaseInsensitiveStringMap.empty();
-    return session.withActive(
-        () ->
-            target == Target.DIRECTORY
-                ? DirectorySync.run(lake::open, path(), SyncOptions.ofDirectory(options, none))
-                : CollectionSync.run(
-                    lake::open,
-                    new ConnectionSettings(spark.uri(), null, 30, 10),
-                    name,
-                    SyncOptions.of(options, none)));
+    return session.withActive(() ->
+        target == Target.DIRECTORY
+            ? DirectorySync.run(lake::open, path(), SyncOptions.ofDirectory(options, none))
+            : CollectionSync.run(
+                lake::open,
+                new ConnectionSettings(spark.uri(), null, 30, 10),
+                name,
+                SyncOptions.of(options, none)));
   }
 
   private String path() {

@@ -127,7 +127,8 @@ final class EmbeddingSourcesTest {
         WHEN MATCHED AND s.id = 0 THEN UPDATE SET title = 'A pump', id = 10
         WHEN MATCHED AND s.id = 1 THEN UPDATE SET title = 'Other', v = array_repeat(2F, 384)
         WHEN MATCHED AND s.id = 2 THEN UPDATE SET title = NULL
-        WHEN MATCHED THEN UPDATE SET title = 'Own'""");
+        WHEN MATCHED THEN UPDATE SET title = 'Own'\
+        """);
     spark.sql("UPDATE vec.lenient_updates SET title = 'A pump' WHERE id = 4");
 
     assertEmbedded("lenient_updates", Map.of("A pump", 2L));
@@ -183,7 +184,8 @@ final class EmbeddingSourcesTest {
           'vector.v.dimension' = '384', 'vector.w.dimension' = '1',
           'vicinal.embedding.v.source' = 'title', 'embedding.v.model' = 'all-MiniLM-L6-v2')
         AS SELECT id, 'Own' AS title, array_repeat(1F, 384) AS v, array(1F) AS w
-        FROM range(0, 3, 1, 1)""");
+        FROM range(0, 3, 1, 1)\
+        """);
     spark.sql(
         "ALTER TABLE vec.standby SET TBLPROPERTIES ('vicinal.embedding.w.replaces' = 'v',"
             + " 'vicinal.embedding.w.switched' = 'true')");
@@ -201,7 +203,8 @@ final class EmbeddingSourcesTest {
         """
         MERGE INTO vec.standby t
         USING (SELECT 9L AS id, 'A pump' AS title, v, w FROM vec.standby WHERE id = 1) s
-        ON t.id = s.id WHEN MATCHED THEN UPDATE SET * WHEN NOT MATCHED THEN INSERT *""");
+        ON t.id = s.id WHEN MATCHED THEN UPDATE SET * WHEN NOT MATCHED THEN INSERT *\
+        """);
     assertEmbedded("standby", Map.of("A pump", 2L));
     assertThatThrownBy(() -> spark.sql("UPDATE vec.standby SET title = ''"))
         .hasStackTraceContaining("drop the field");
@@ -214,7 +217,8 @@ final class EmbeddingSourcesTest {
         CREATE TABLE vec.odd_updates
           (id BIGINT NOT NULL, `a.b` VARCHAR(20), v ARRAY<DOUBLE>, _scanned_v INT)
         TBLPROPERTIES ('vector.v.dimension' = '384', 'vicinal.embedding.v.mode' = 'lenient',
-          'vicinal.embedding.v.source' = 'a.b', 'embedding.v.model' = 'all-MiniLM-L6-v2')""");
+          'vicinal.embedding.v.source' = 'a.b', 'embedding.v.model' = 'all-MiniLM-L6-v2')\
+        """);
     spark.sql("INSERT INTO vec.odd_updates VALUES (1, 'Own', array_repeat(1.1D, 384), 7)");
 
     spark.sql("UPDATE vec.odd_updates SET `a.b` = 'A pump'");
@@ -233,13 +237,15 @@ final class EmbeddingSourcesTest {
     spark.sql(
         """
         MERGE WITH SCHEMA EVOLUTION INTO vec.widening t USING (SELECT 1L AS id, 5 AS stars) s
-        ON t.id = s.id WHEN MATCHED THEN UPDATE SET title = 'A pump', stars = s.stars""");
+        ON t.id = s.id WHEN MATCHED THEN UPDATE SET title = 'A pump', stars = s.stars\
+        """);
 
     assertEmbedded("widening", Map.of("A pump", 1L));
     String join =
         """
         SELECT d.stars, d._distance > 0 FROM (SELECT array_repeat(1F, 384) AS q) JOIN vec.widening d
-        APPROX NEAREST 1 BY SIMILARITY vector_cosine_similarity(q, d.v)""";
+        APPROX NEAREST 1 BY SIMILARITY vector_cosine_similarity(q, d.v)\
+        """;
     assertThat(spark.rows(join)).hasToString("[[5,true]]");
   }
 
@@ -251,7 +257,8 @@ final class EmbeddingSourcesTest {
         """
         CREATE TABLE vec.required_updates TBLPROPERTIES ('vicinal.embedding.v.mode' = 'lenient',
           'vicinal.embedding.v.source' = 'title', 'embedding.v.model' = 'all-MiniLM-L6-v2')
-        AS SELECT id, 'Own' AS title, array_repeat(1F, 384) AS v FROM range(0, 2, 1, 1)""");
+        AS SELECT id, 'Own' AS title, array_repeat(1F, 384) AS v FROM range(0, 2, 1, 1)\
+        """);
 
     spark.sql("UPDATE vec.required_updates SET title = IF(id = 0, 'A pump', '')");
 
@@ -270,7 +277,8 @@ final class EmbeddingSourcesTest {
             (id BIGINT NOT NULL, title STRING, v ARRAY<FLOAT>, pad STRING)
           TBLPROPERTIES ('vector.v.dimension' = '3', 'vector.v.nullable' = 'true',
             'vicinal.embedding.v.source' = 'title', 'vicinal.embedding.v.mode' = 'lenient',
-            'embedding.v.model' = '%s')"""
+            'embedding.v.model' = '%s')\
+          """
               .formatted(new FolderModel(model).model().name()));
 
       spark
@@ -380,7 +388,8 @@ final class EmbeddingSourcesTest {
       spark.sql(
           """
           CALL vec.system.verify("SELECT 1L AS id, 'A pump' AS title", 'node_repair',
-            map('repair', 'true', 'embed-model', '%s'))"""
+            map('repair', 'true', 'embed-model', '%s'))\
+          """
               .formatted(endpoint.folder(folder)));
     }
 
@@ -423,14 +432,16 @@ final class EmbeddingSourcesTest {
     spark.sql(
         """
         CREATE TABLE vec.backfilled (id BIGINT NOT NULL, title STRING, v ARRAY<FLOAT>)
-        TBLPROPERTIES ('vector.v.dimension' = '384', 'vector.v.nullable' = 'true')""");
+        TBLPROPERTIES ('vector.v.dimension' = '384', 'vector.v.nullable' = 'true')\
+        """);
     spark.sql(
         "INSERT INTO vec.backfilled VALUES (1, 'A pump', NULL), (2, 'A pump', NULL),"
             + " (3, 'Stocks fell', NULL), (4, ' ', NULL)");
     spark.sql(
         """
         ALTER TABLE vec.backfilled SET TBLPROPERTIES ('vicinal.embedding.v.source' = 'title',
-          'embedding.v.model' = 'all-MiniLM-L6-v2', 'vicinal.embedding.v.backfill' = 'manual')""");
+          'embedding.v.model' = 'all-MiniLM-L6-v2', 'vicinal.embedding.v.backfill' = 'manual')\
+        """);
     String call = "CALL vec.system.backfill('backfilled', 'V', map(%s))";
     double before = textsOfTheNode();
 
@@ -452,12 +463,14 @@ final class EmbeddingSourcesTest {
     spark.sql(
         """
         CREATE TABLE vec.returned (id BIGINT NOT NULL, title STRING, v ARRAY<FLOAT>)
-        TBLPROPERTIES ('vector.v.dimension' = '384', 'vector.v.nullable' = 'true')""");
+        TBLPROPERTIES ('vector.v.dimension' = '384', 'vector.v.nullable' = 'true')\
+        """);
     spark.sql("INSERT INTO vec.returned SELECT id, string(id), NULL FROM range(1000)");
     spark.sql(
         """
         ALTER TABLE vec.returned SET TBLPROPERTIES ('vicinal.embedding.v.source' = 'title',
-          'embedding.v.model' = 'all-MiniLM-L6-v2', 'vicinal.embedding.v.mode' = 'lenient')""");
+          'embedding.v.model' = 'all-MiniLM-L6-v2', 'vicinal.embedding.v.mode' = 'lenient')\
+        """);
 
     CompletableFuture<Void> call =
         CompletableFuture.runAsync(
@@ -465,11 +478,10 @@ final class EmbeddingSourcesTest {
             task -> new Thread(task).start());
     await()
         .atMost(Duration.ofMinutes(2))
-        .until(
-            () -> {
-              spark.session().sparkContext().cancelAllJobs();
-              return call.isDone();
-            });
+        .until(() -> {
+          spark.session().sparkContext().cancelAllJobs();
+          return call.isDone();
+        });
 
     assertThatThrownBy(call::join).hasMessageContaining("cancelled");
     assertThat(spark.rows("SHOW TBLPROPERTIES vec.returned").toString())
@@ -494,19 +506,17 @@ final class EmbeddingSourcesTest {
         CREATE TABLE vec.%s (id BIGINT NOT NULL, title STRING, v ARRAY<FLOAT>) TBLPROPERTIES (
           'vector.v.dimension' = '384', 'vector.v.nullable' = 'true',
           'vicinal.embedding.v.mode' = '%s',
-          'vicinal.embedding.v.source' = 'title', 'embedding.v.model' = 'all-MiniLM-L6-v2')"""
+          'vicinal.embedding.v.source' = 'title', 'embedding.v.model' = 'all-MiniLM-L6-v2')\
+        """
             .formatted(name, mode));
   }
 
   private void assertEmbedded(String name, Map<String, Long> counts) {
     VectorCollection table = spark.database().collection(name);
-    counts.forEach(
-        (text, count) -> {
-          float first = table.embed("v", List.of(new TextQuery(text))).get(0).toArray()[0];
-          String query = "SELECT id FROM vec.%s WHERE title = '%s' AND abs(v[0] - (%s)) < 1e-5";
-          assertThat(spark.sql(query.formatted(name, text, first)).count())
-              .as(text)
-              .isEqualTo(count);
-        });
+    counts.forEach((text, count) -> {
+      float first = table.embed("v", List.of(new TextQuery(text))).get(0).toArray()[0];
+      String query = "SELECT id FROM vec.%s WHERE title = '%s' AND abs(v[0] - (%s)) < 1e-5";
+      assertThat(spark.sql(query.formatted(name, text, first)).count()).as(text).isEqualTo(count);
+    });
   }
 }

@@ -282,11 +282,10 @@ final class IvfJoinTest {
     JavaRDD<Row> counted =
         targets
             .javaRDD()
-            .mapPartitions(
-                rows -> {
-                  read.add(1);
-                  return rows;
-                });
+            .mapPartitions(rows -> {
+              read.add(1);
+              return rows;
+            });
     Dataset<Row> joined =
         join(
                 session.table("t").select("v").as("q"),

@@ -312,11 +312,10 @@ final class KeywordJoinTest {
     return ranked(
         TARGETS.stream()
             .filter(each -> isCandidate(query, each))
-            .flatMap(
-                each ->
-                    place == null || each.place == null
-                        ? Stream.empty()
-                        : Stream.of(new Hit(each.id, -Math.abs(each.place - place)))));
+            .flatMap(each ->
+                place == null || each.place == null
+                    ? Stream.empty()
+                    : Stream.of(new Hit(each.id, -Math.abs(each.place - place)))));
   }
 
   private static void fuse(List<Hit> all, String fusion, double weight, Map<Long, Double> scores) {
@@ -352,13 +351,12 @@ final class KeywordJoinTest {
   private static Dataset<Row> rows(SparkSession session, List<Text> texts) {
     return session.createDataFrame(
         texts.stream()
-            .map(
-                each ->
-                    RowFactory.create(
-                        each.id,
-                        each.body,
-                        each.kind(),
-                        each.place == null ? null : new Float[] {each.place}))
+            .map(each ->
+                RowFactory.create(
+                    each.id,
+                    each.body,
+                    each.kind(),
+                    each.place == null ? null : new Float[] {each.place}))
             .toList(),
         StructType.fromDDL("id BIGINT, body STRING, kind BIGINT, v ARRAY<FLOAT>"));
   }

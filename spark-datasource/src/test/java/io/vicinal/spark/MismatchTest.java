@@ -66,14 +66,13 @@ final class MismatchTest {
             .parquet(folder.resolve("source").toString())
             .selectExpr("id", "array(1D, 2D) AS v", "double(n) AS n");
 
-    assertThatThrownBy(
-            () ->
-                doubles
-                    .writeStream()
-                    .option("checkpointLocation", folder.resolve("checkpoint").toString())
-                    .trigger(Trigger.AvailableNow())
-                    .toTable(table.toString())
-                    .awaitTermination())
+    assertThatThrownBy(() ->
+            doubles
+                .writeStream()
+                .option("checkpointLocation", folder.resolve("checkpoint").toString())
+                .trigger(Trigger.AvailableNow())
+                .toTable(table.toString())
+                .awaitTermination())
         .hasStackTraceContaining("column 'n' has type DOUBLE, expected BIGINT");
   }
 

@@ -323,9 +323,8 @@ final class NearestByTest {
     assertThatThrownBy(
             () -> spark.rows("SELECT t.id FROM (SELECT array_repeat(0f, 3) AS v)" + join))
         .hasStackTraceContaining("k-NN join, query, vector 'v': dimension 3; expected 24");
-    assertThatThrownBy(
-            () ->
-                spark.rows("SELECT t.id FROM (SELECT array_repeat(float('NaN'), 24) AS v)" + join))
+    assertThatThrownBy(() ->
+            spark.rows("SELECT t.id FROM (SELECT array_repeat(float('NaN'), 24) AS v)" + join))
         .hasStackTraceContaining("component 0 is NaN; expected a finite number");
   }
 

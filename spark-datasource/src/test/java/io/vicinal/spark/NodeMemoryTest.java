@@ -57,11 +57,10 @@ final class NodeMemoryTest {
         Reservation others = budget.charge(REQUESTS, 0)) {
       FILL.set(() -> others.set(2 * budget.limit(REQUESTS)));
       CompletableFuture<Void> freed =
-          CompletableFuture.runAsync(
-              () -> {
-                await().atMost(Duration.ofMinutes(1)).until(() -> !log.messages().isEmpty());
-                others.set(0);
-              });
+          CompletableFuture.runAsync(() -> {
+            await().atMost(Duration.ofMinutes(1)).until(() -> !log.messages().isEmpty());
+            others.set(0);
+          });
 
       List<Row> pairs =
           spark.rows(

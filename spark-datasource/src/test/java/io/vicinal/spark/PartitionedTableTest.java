@@ -38,7 +38,8 @@ final class PartitionedTableTest {
         """
         CREATE TABLE %s (id BIGINT, v ARRAY<FLOAT>, tenant INT) PARTITIONED BY (TENANT)
         TBLPROPERTIES ('vector.v.dimension' = '1', 'vector.v.metric' = 'l2', 'shards' = '3',
-          'vector.v.hnsw.m' = '4', 'vector.v.hnsw.ef-construction' = '4')"""
+          'vector.v.hnsw.m' = '4', 'vector.v.hnsw.ef-construction' = '4')\
+        """
             .formatted(table));
   }
 
@@ -61,7 +62,8 @@ final class PartitionedTableTest {
         """
         MERGE INTO vec.renters t USING (SELECT id FROM range(3)) s ON t.id = s.id
         WHEN MATCHED AND s.id = 2 THEN DELETE
-        WHEN MATCHED THEN UPDATE SET tenant = 1 - tenant""");
+        WHEN MATCHED THEN UPDATE SET tenant = 1 - tenant\
+        """);
     spark.database().collection("renters").createSnapshot("b", Optional.empty());
 
     assertThat(rows("SELECT id, tenant FROM vec.renters"))
@@ -148,10 +150,8 @@ final class PartitionedTableTest {
             "dynamic overwrite",
             "spark.sql.sources.partitionOverwriteMode",
             "REPLACE WHERE tenant IN");
-    assertThatThrownBy(
-            () ->
-                session.sql(
-                    "ALTER TABLE vec.tenants_kept SET TBLPROPERTIES ('partition-key' = 'id')"))
+    assertThatThrownBy(() ->
+            session.sql("ALTER TABLE vec.tenants_kept SET TBLPROPERTIES ('partition-key' = 'id')"))
         .hasMessageContaining("the partition key 'id'");
     assertThat(rows("SELECT id, tenant FROM vec.tenants_kept"))
         .containsExactlyInAnyOrder("0 9", "5 1", "2 2", "3 3");
@@ -176,8 +176,9 @@ final class PartitionedTableTest {
       List<String> found =
           rows(
               """
-            SELECT count(*), count_if(n.id % 30 = q.tenant) FROM q,
-            LATERAL vector_search('unindexed.tenants', q.v, 2, filter => 'tenant = q.tenant') n""");
+              SELECT count(*), count_if(n.id % 30 = q.tenant) FROM q,
+              LATERAL vector_search('unindexed.tenants', q.v, 2, filter => 'tenant = q.tenant') n\
+              """);
 
       assertThat(found).containsExactly("60 60");
       assertThat(node.budget().used(MemoryPart.ATTRIBUTES)).isPositive();

@@ -164,13 +164,8 @@ final class PositionOptionsTest {
   void refusesTimeTravelThatHasNoMeaning() {
     assertThatThrownBy(() -> format(NAME).option("timestampAsOf", "noon").load().count())
         .hasMessageContaining("expected a time");
-    assertThatThrownBy(
-            () ->
-                format(NAME)
-                    .option("timestampAsOf", "2030")
-                    .option("versionAsOf", 1)
-                    .load()
-                    .count())
+    assertThatThrownBy(() ->
+            format(NAME).option("timestampAsOf", "2030").option("versionAsOf", 1).load().count())
         .hasMessageContaining("keep one of the two");
     assertThatThrownBy(() -> format(NAME + "@before").option("versionAsOf", 1).load().count())
         .hasMessageContaining("name either");

@@ -259,9 +259,8 @@ final class ReadWriteTest {
 
   @Test
   void refusesTheZeroVectorUnderCosine() {
-    assertThatThrownBy(
-            () ->
-                spark.sql("INSERT INTO vec.default.typed (id, v) SELECT 'zero', array(0f, 0f, 0f)"))
+    assertThatThrownBy(() ->
+            spark.sql("INSERT INTO vec.default.typed (id, v) SELECT 'zero', array(0f, 0f, 0f)"))
         .hasStackTraceContaining("record zero, vector field 'v': the zero vector");
   }
 
@@ -274,15 +273,14 @@ final class ReadWriteTest {
         "write-in-flight | many | option 'write-in-flight' is 'many'; expected a whole number",
       })
   void refusesOptionsOutOfRange(String option, String value, String message) {
-    assertThatThrownBy(
-            () ->
-                spark
-                    .session()
-                    .table("plain_rows")
-                    .write()
-                    .option(option, value)
-                    .mode("append")
-                    .saveAsTable("vec.default.plain"))
+    assertThatThrownBy(() ->
+            spark
+                .session()
+                .table("plain_rows")
+                .write()
+                .option(option, value)
+                .mode("append")
+                .saveAsTable("vec.default.plain"))
         .hasMessageContaining(message);
   }
 

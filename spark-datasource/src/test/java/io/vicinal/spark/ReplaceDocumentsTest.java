@@ -82,11 +82,10 @@ final class ReplaceDocumentsTest {
     Dataset<Row> twice = chunks(3, "1", "id % 2", "new");
     assertThatThrownBy(() -> replacing(twice).saveAsTable(table))
         .hasMessageContainingAll("key [1,0]", "only the latest version of a document");
-    assertThatThrownBy(
-            () ->
-                replacing(twice)
-                    .options(Map.of("distribution-mode", "hash", "on-error", "skip"))
-                    .saveAsTable(table))
+    assertThatThrownBy(() ->
+            replacing(twice)
+                .options(Map.of("distribution-mode", "hash", "on-error", "skip"))
+                .saveAsTable(table))
         .hasMessageContaining("key [1,0]");
     assertThat(summary()).isEqualTo("[[0,old,0,10], [1,old,0,10], [2,old,0,10]]");
 
@@ -178,20 +177,19 @@ final class ReplaceDocumentsTest {
         .options(Map.of("primary-key", "doc, n", "partition-key", "doc"))
         .saveAsTable(table);
 
-    assertThatThrownBy(
-            () ->
-                spark
-                    .session()
-                    .readStream()
-                    .schema(rows.schema())
-                    .parquet(source)
-                    .selectExpr("v", "n AS N", "doc COLLATE UTF8_LCASE AS Doc", "body")
-                    .writeStream()
-                    .option("replace-documents", "true")
-                    .option("checkpointLocation", folder.resolve("checkpoint").toString())
-                    .trigger(Trigger.AvailableNow())
-                    .toTable(table)
-                    .awaitTermination())
+    assertThatThrownBy(() ->
+            spark
+                .session()
+                .readStream()
+                .schema(rows.schema())
+                .parquet(source)
+                .selectExpr("v", "n AS N", "doc COLLATE UTF8_LCASE AS Doc", "body")
+                .writeStream()
+                .option("replace-documents", "true")
+                .option("checkpointLocation", folder.resolve("checkpoint").toString())
+                .trigger(Trigger.AvailableNow())
+                .toTable(table)
+                .awaitTermination())
         .hasMessageContaining("key [\"a\",0]");
   }
 

@@ -56,7 +56,8 @@ final class RerankedJoinTest {
         session.sql(
             """
             SELECT id, array(CAST(id AS FLOAT)) AS v, 'ox' || repeat('!', CAST(id AS INT)) AS body,
-              repeat('t', 9 - CAST(id AS INT)) AS title FROM range(9)""");
+              repeat('t', 9 - CAST(id AS INT)) AS title FROM range(9)\
+            """);
     notes.writeTo("ranking.notes").options(properties).create();
     String directory = folder.resolve("directory").toString();
     notes.write().format("vicinal").options(properties).save(directory);
@@ -64,11 +65,13 @@ final class RerankedJoinTest {
     session.sql(
         """
         CREATE TEMP VIEW renamed AS SELECT id, v, body AS title, title AS body
-        FROM ranking.notes""");
+        FROM ranking.notes\
+        """);
     session.sql(
         """
         CREATE TEMP VIEW q AS SELECT * FROM VALUES (2, 'ox a', array(0F)), (3, 'ox abcde', NULL),
-          (4, NULL, array(0F)), (5, ' ', array(0F)) AS t(n, words, v)""");
+          (4, NULL, array(0F)), (5, ' ', array(0F)) AS t(n, words, v)\
+        """);
   }
 
   @AfterAll
@@ -110,7 +113,8 @@ final class RerankedJoinTest {
         session.sql(
             """
             SELECT t.id FROM range(0, 20, 1, 20) r, LATERAL keyword_search(
-              'ranking.notes', 'ox ' || r.id, 1, rerank_model => 'lengths') t""");
+              'ranking.notes', 'ox ' || r.id, 1, rerank_model => 'lengths') t\
+            """);
 
     assertThat(joined.javaRDD().getNumPartitions()).isEqualTo(4);
   }
@@ -149,10 +153,9 @@ final class RerankedJoinTest {
 
   @Test
   void refusesATextThatNothingWouldRead() {
-    assertThatThrownBy(
-            () ->
-                session.sql(
-                    "SELECT * FROM vector_search('ranking.notes', array(1), query_text => 'a')"))
+    assertThatThrownBy(() ->
+            session.sql(
+                "SELECT * FROM vector_search('ranking.notes', array(1), query_text => 'a')"))
         .hasMessageContaining("without 'rerank_model'");
   }
 }

@@ -100,10 +100,9 @@ final class SchemaChangesTest {
             "does not store",
             "UNSET TBLPROPERTIES ('shards')",
             "stay as they were created")
-        .forEach(
-            (change, message) ->
-                assertThatThrownBy(() -> spark.sql("ALTER TABLE " + table + " " + change))
-                    .hasMessageContaining(message));
+        .forEach((change, message) ->
+            assertThatThrownBy(() -> spark.sql("ALTER TABLE " + table + " " + change))
+                .hasMessageContaining(message));
 
     assertThat(spark.database().collection(table.collection()).spec()).isEqualTo(before);
   }
@@ -153,10 +152,9 @@ final class SchemaChangesTest {
             "1L AS id, array(1f, 2f) AS v", "MERGE_CARDINALITY_VIOLATION",
             "id, array(1f, 2f) AS v, 'one' AS n",
                 Dialect.has("4.2") ? "Cannot safely cast" : "cast the column in the source")
-        .forEach(
-            (source, message) ->
-                assertThatThrownBy(() -> spark.sql(merge.formatted(source) + upsert))
-                    .hasStackTraceContaining(message));
+        .forEach((source, message) ->
+            assertThatThrownBy(() -> spark.sql(merge.formatted(source) + upsert))
+                .hasStackTraceContaining(message));
     assertThat(spark.rows("EXPLAIN " + fit + upsert).toString()).contains("WriteDelta");
     assertThat(spark.database().collection(table.collection()).spec()).isEqualTo(before);
 
@@ -205,15 +203,14 @@ final class SchemaChangesTest {
     assertThat(schema.get()).isEqualTo(before);
 
     Dialect.assume("4.1");
-    DURING_ROW.set(
-        () -> {
-          if (!schema.get().equals(before)) {
-            spark.session().sparkContext().cancelStage(TaskContext.get().stageId(), "by its user");
-            await().until(TaskContext.get()::isInterrupted);
-            // A task that went on could stage its row, which would keep the column.
-            throw new IllegalStateException("interrupted");
-          }
-        });
+    DURING_ROW.set(() -> {
+      if (!schema.get().equals(before)) {
+        spark.session().sparkContext().cancelStage(TaskContext.get().stageId(), "by its user");
+        await().until(TaskContext.get()::isInterrupted);
+        // A task that went on could stage its row, which would keep the column.
+        throw new IllegalStateException("interrupted");
+      }
+    });
     assertThatThrownBy(() -> spark.sql(merge)).hasStackTraceContaining("by its user");
     assertThat(schema.get()).isEqualTo(before);
 
@@ -333,10 +330,9 @@ final class SchemaChangesTest {
         .hasMessageContaining("'vector.v.precision' = 'float16'");
     assertThatThrownBy(() -> spark.sql("INSERT INTO vec.halves VALUES (9, array(7e4F, 0F))"))
         .hasMessageContainingAll("record 9", "70000.0", "float16");
-    assertThatThrownBy(
-            () ->
-                spark.sql(
-                    "ALTER TABLE vec.halves SET TBLPROPERTIES ('vector.v.precision' = 'float32')"))
+    assertThatThrownBy(() ->
+            spark.sql(
+                "ALTER TABLE vec.halves SET TBLPROPERTIES ('vector.v.precision' = 'float32')"))
         .hasMessageContaining("stay as they were created");
   }
 
@@ -372,12 +368,11 @@ final class SchemaChangesTest {
     NumberedRows table = NumberedRows.create(spark, "skipping_merge");
     Dataset<Row> rows = table.rows(0, 2, "1").selectExpr("*", "1 DIV id AS rank");
 
-    assertThatThrownBy(
-            () ->
-                rows.writeTo(table.toString())
-                    .option("mergeSchema", "true")
-                    .option("on-error", "skip")
-                    .append())
+    assertThatThrownBy(() ->
+            rows.writeTo(table.toString())
+                .option("mergeSchema", "true")
+                .option("on-error", "skip")
+                .append())
         .hasStackTraceContaining("DIVIDE_BY_ZERO");
 
     assertThat(spark.session().table(table.toString()).columns()).hasSize(3);
@@ -391,19 +386,18 @@ final class SchemaChangesTest {
     String source = folder.resolve("rows").toString();
     rows.write().json(source);
 
-    assertThatThrownBy(
-            () ->
-                spark
-                    .session()
-                    .readStream()
-                    .schema(rows.schema())
-                    .json(source)
-                    .writeStream()
-                    .trigger(Trigger.AvailableNow())
-                    .option("checkpointLocation", folder.resolve("checkpoint").toString())
-                    .option("mergeSchema", "true")
-                    .toTable(table.toString())
-                    .awaitTermination())
+    assertThatThrownBy(() ->
+            spark
+                .session()
+                .readStream()
+                .schema(rows.schema())
+                .json(source)
+                .writeStream()
+                .trigger(Trigger.AvailableNow())
+                .option("checkpointLocation", folder.resolve("checkpoint").toString())
+                .option("mergeSchema", "true")
+                .toTable(table.toString())
+                .awaitTermination())
         .hasStackTraceContaining("column 'n' has type STRING");
 
     assertThat(spark.session().table(table.toString()).columns()).hasSize(3);

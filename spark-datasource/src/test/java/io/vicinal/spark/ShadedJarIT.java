@@ -20,9 +20,8 @@ final class ShadedJarIT {
       List<String> strangers =
           names(jar).stream()
               .filter(name -> name.endsWith(".class"))
-              .filter(
-                  name ->
-                      !name.matches("io/vicinal/(api|arrow|core|simd|protocol|client|spark)/.*"))
+              .filter(name ->
+                  !name.matches("io/vicinal/(api|arrow|core|simd|protocol|client|spark)/.*"))
               .toList();
       assertThat(strangers).isEmpty();
       assertThat(names(jar))

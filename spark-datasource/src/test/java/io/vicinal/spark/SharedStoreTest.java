@@ -106,18 +106,17 @@ final class SharedStoreTest {
     assertThat(tasks.collect()).hasSize(3000);
     String versions = store + "/versions/books";
     assertThat(spark.session().read().format("vicinal").load(versions).count()).isEqualTo(3000);
-    assertThatThrownBy(
-            () ->
-                spark
-                    .session()
-                    .read()
-                    .format("vicinal")
-                    .load(versions)
-                    .write()
-                    .format("vicinal")
-                    .option("vector.v.dimension", "32")
-                    .mode("overwrite")
-                    .save(versions))
+    assertThatThrownBy(() ->
+            spark
+                .session()
+                .read()
+                .format("vicinal")
+                .load(versions)
+                .write()
+                .format("vicinal")
+                .option("vector.v.dimension", "32")
+                .mode("overwrite")
+                .save(versions))
         .hasStackTraceContaining("it has the versions of a shared collection");
   }
 
@@ -181,7 +180,8 @@ final class SharedStoreTest {
         """
         CREATE TABLE %s (id BIGINT, v ARRAY<FLOAT>, title STRING, n BIGINT) TBLPROPERTIES (
           'vector.v.dimension' = '32', 'vector.v.metric' = 'euclidean', 'vector.v.index' = '%s',
-          'shards' = '2', 'vicinal.shared' = 'true')"""
+          'shards' = '2', 'vicinal.shared' = 'true')\
+        """
             .formatted(nodes, index));
   }
 

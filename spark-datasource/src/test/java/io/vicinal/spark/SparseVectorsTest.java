@@ -66,11 +66,11 @@ final class SparseVectorsTest {
   void writesBothArraysByTheirNamesAndReadsThemSorted(String mode) throws Exception {
     create();
     sql("""
-        SELECT id, CASE id
-          WHEN 1 THEN named_struct('VALUES', array(0.5, 2), 'indices', array(30L, 7))
-          WHEN 3 THEN named_struct('VALUES', array(), 'indices', array()) END AS Words,
-          array(1f) AS v FROM range(1, 4)
-        """)
+    SELECT id, CASE id
+      WHEN 1 THEN named_struct('VALUES', array(0.5, 2), 'indices', array(30L, 7))
+      WHEN 3 THEN named_struct('VALUES', array(), 'indices', array()) END AS Words,
+      array(1f) AS v FROM range(1, 4)
+    """)
         .writeTo(table)
         .option("write-mode", mode)
         .option("write-batch-rows", "1")

@@ -106,11 +106,10 @@ final class TableDefinitionTest {
     spark.sql("CREATE TABLE vec.listed (id BIGINT, v ARRAY<FLOAT>) TBLPROPERTIES " + VECTOR);
     assertThat(tables("SHOW TABLES IN vec.default")).contains("listed");
     assertThat(tables("SHOW TABLES IN vec")).contains("listed");
-    assertThatThrownBy(
-            () ->
-                spark.sql(
-                    "CREATE TABLE vec.default.listed (id BIGINT, v ARRAY<FLOAT>) TBLPROPERTIES "
-                        + VECTOR))
+    assertThatThrownBy(() ->
+            spark.sql(
+                "CREATE TABLE vec.default.listed (id BIGINT, v ARRAY<FLOAT>) TBLPROPERTIES "
+                    + VECTOR))
         .hasMessageContaining("TABLE_OR_VIEW_ALREADY_EXISTS");
     spark.sql("DROP TABLE vec.default.listed");
     assertThat(tables("SHOW TABLES IN vec")).doesNotContain("listed");
@@ -178,34 +177,28 @@ final class TableDefinitionTest {
             + " STRING; expected 'json'",
       })
   void refusesPropertiesThatItCannotKeep(String properties, String message) {
-    assertThatThrownBy(
-            () ->
-                spark.sql(
-                    "CREATE TABLE vec.default.bad (id BIGINT, v ARRAY<FLOAT>, t STRING)"
-                        + " TBLPROPERTIES ("
-                        + properties
-                        + ")"))
+    assertThatThrownBy(() ->
+            spark.sql(
+                "CREATE TABLE vec.default.bad (id BIGINT, v ARRAY<FLOAT>, t STRING)"
+                    + " TBLPROPERTIES ("
+                    + properties
+                    + ")"))
         .hasMessageContaining(message);
   }
 
   @Test
   void refusesWhatCollectionsDoNotDo() {
     String columns = " (id BIGINT, v ARRAY<FLOAT>, t STRING) ";
-    assertThatThrownBy(
-            () ->
-                spark.sql(
-                    "CREATE TABLE vec.default.bad"
-                        + columns
-                        + "USING parquet TBLPROPERTIES "
-                        + VECTOR))
+    assertThatThrownBy(() ->
+            spark.sql(
+                "CREATE TABLE vec.default.bad" + columns + "USING parquet TBLPROPERTIES " + VECTOR))
         .hasMessageContaining("USING parquet; expected USING vicinal");
-    assertThatThrownBy(
-            () ->
-                spark.sql(
-                    "CREATE TABLE vec.default.bad"
-                        + columns
-                        + "PARTITIONED BY (bucket(4, t)) TBLPROPERTIES "
-                        + VECTOR))
+    assertThatThrownBy(() ->
+            spark.sql(
+                "CREATE TABLE vec.default.bad"
+                    + columns
+                    + "PARTITIONED BY (bucket(4, t)) TBLPROPERTIES "
+                    + VECTOR))
         .hasMessageContaining("expected one column without a function");
   }
 

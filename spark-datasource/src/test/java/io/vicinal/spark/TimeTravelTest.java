@@ -72,7 +72,8 @@ final class TimeTravelTest {
     spark.sql(
         """
         CREATE TABLE vec.expiring (id BIGINT, v ARRAY<FLOAT>, seen TIMESTAMP) TBLPROPERTIES (
-          'vector.v.dimension' = '2', 'expiry.column' = 'seen', 'expiry.after' = 'P1D')""");
+          'vector.v.dimension' = '2', 'expiry.column' = 'seen', 'expiry.after' = 'P1D')\
+        """);
     spark.sql("CALL vec.system.create_snapshot('expiring', 'monday')");
 
     spark.sql("CALL vec.system.restore_snapshot('expiring', 'monday', expiry => 'false')");

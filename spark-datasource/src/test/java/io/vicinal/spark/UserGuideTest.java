@@ -33,12 +33,11 @@ final class UserGuideTest {
       options.put(option.key(), option.fallback().orElse(""));
     }
     assertThat(documented.keySet()).containsExactlyElementsOf(options.keySet());
-    options.forEach(
-        (key, fallback) -> {
-          if (!fallback.isEmpty()) {
-            assertThat(documented).containsEntry(key, fallback);
-          }
-        });
+    options.forEach((key, fallback) -> {
+      if (!fallback.isEmpty()) {
+        assertThat(documented).containsEntry(key, fallback);
+      }
+    });
     assertThat(table(REFERENCE, "session setting"))
         .containsExactly(
             Map.entry(NearestSettings.ENABLED, "true"),
@@ -69,13 +68,12 @@ final class UserGuideTest {
     Map<String, String> documented = table(GUIDE, "property");
     assertThat(documented.keySet()).containsExactlyInAnyOrderElementsOf(properties);
     TableProperties.of(CollectionSpec.of("c", schema))
-        .forEach(
-            (key, value) -> {
-              String fallback = documented.getOrDefault(key, "").replace("`", "");
-              if (fallback.matches("[0-9.]+|cosine|auto")) {
-                assertThat(fallback).as(key).isEqualTo(value);
-              }
-            });
+        .forEach((key, value) -> {
+          String fallback = documented.getOrDefault(key, "").replace("`", "");
+          if (fallback.matches("[0-9.]+|cosine|auto")) {
+            assertThat(fallback).as(key).isEqualTo(value);
+          }
+        });
   }
 
   /** First and last column of the table whose first heading is given. */

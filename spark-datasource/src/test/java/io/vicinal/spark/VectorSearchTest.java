@@ -109,25 +109,23 @@ final class VectorSearchTest {
         "q.v, filter => 'weight < 3' | weight"
       })
   void saysWhatIsWrongWithAnArgument(String arguments, String message) {
-    assertThatThrownBy(
-            () ->
-                spark.sql(
-                    "SELECT * FROM near_queries q, LATERAL vector_search("
-                        + TABLE
-                        + ", "
-                        + arguments
-                        + ")"))
+    assertThatThrownBy(() ->
+            spark.sql(
+                "SELECT * FROM near_queries q, LATERAL vector_search("
+                    + TABLE
+                    + ", "
+                    + arguments
+                    + ")"))
         .hasMessageContaining(message);
   }
 
   @Test
   void refusesASubqueryThatNoJoinCanBe() {
-    assertThatThrownBy(
-            () ->
-                spark.sql(
-                    "SELECT * FROM near_queries q, LATERAL (SELECT max(id) FROM vector_search("
-                        + TABLE
-                        + ", q.v))"))
+    assertThatThrownBy(() ->
+            spark.sql(
+                "SELECT * FROM near_queries q, LATERAL (SELECT max(id) FROM vector_search("
+                    + TABLE
+                    + ", q.v))"))
         .hasMessageContaining("expected LATERAL vector_search(…) or");
   }
 }

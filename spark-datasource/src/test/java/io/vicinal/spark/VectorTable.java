@@ -53,9 +53,8 @@ final class VectorTable {
     List<Row> rows =
         new ArrayList<>(
             IntStream.range(0, count)
-                .mapToObj(
-                    i ->
-                        RowFactory.create((long) i, vector(), i % 3 == 0 ? "noun" : "verb", i % 10))
+                .mapToObj(i ->
+                    RowFactory.create((long) i, vector(), i % 3 == 0 ? "noun" : "verb", i % 10))
                 .toList());
     return spark.session().createDataFrame(rows, COLUMNS);
   }

@@ -330,9 +330,8 @@ final class VerifyTest {
             "dimension 1; expected 2",
             "DROP TABLE vec." + target,
             "PARSE_SYNTAX_ERROR")
-        .forEach(
-            (source, message) ->
-                assertThatThrownBy(() -> verify(source, REPAIR)).hasStackTraceContaining(message));
+        .forEach((source, message) ->
+            assertThatThrownBy(() -> verify(source, REPAIR)).hasStackTraceContaining(message));
     assertThatThrownBy(() -> verify(all, "'repiar', 'true'"))
         .hasStackTraceContaining("'repiar' of verify is unknown");
     assertThatThrownBy(() -> verify(all, "'embed', 'id=v'"))

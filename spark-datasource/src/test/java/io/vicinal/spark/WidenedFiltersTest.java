@@ -135,11 +135,10 @@ final class WidenedFiltersTest {
   @BeforeAll
   void createRows(@TempDir Path folder) {
     Seed.ofRun()
-        .run(
-            random -> {
-              rows(random, TARGETS).createOrReplaceTempView("widened_rows");
-              rows(random, QUERIES).createOrReplaceTempView("widened_queries");
-            });
+        .run(random -> {
+          rows(random, TARGETS).createOrReplaceTempView("widened_rows");
+          rows(random, QUERIES).createOrReplaceTempView("widened_queries");
+        });
     Map<String, String> properties =
         Map.of("vector.v.metric", "euclidean", "text.title.analyzer", "english");
     spark.table("widened_rows").write().options(properties).saveAsTable("vec.widened_numbers");

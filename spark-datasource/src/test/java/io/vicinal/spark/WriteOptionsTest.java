@@ -63,14 +63,13 @@ final class WriteOptionsTest {
         .saveAsTable(table.toString());
     assertThat(table.census()).isEqualTo("[[0,1], [1,1], [2,2], [3,3]]");
     spark.sql("INSERT INTO " + table + " REPLACE WHERE n > 1 SELECT 40, array(1, 2), 4");
-    assertThatThrownBy(
-            () ->
-                table
-                    .rows(50, 52, "id - 50")
-                    .write()
-                    .mode("overwrite")
-                    .option("replaceWhere", "n = 0")
-                    .insertInto(table.toString()))
+    assertThatThrownBy(() ->
+            table
+                .rows(50, 52, "id - 50")
+                .write()
+                .mode("overwrite")
+                .option("replaceWhere", "n = 0")
+                .insertInto(table.toString()))
         .hasStackTraceContaining("{\"id\":51} is outside of replaceWhere 'n = 0'");
 
     assertThat(table.content()).isEqualTo("[[1,1], [20,0], [40,4]]");
@@ -134,16 +133,10 @@ final class WriteOptionsTest {
   void refusesOptionsThatItCannotHonour() {
     NumberedRows table = NumberedRows.create(spark, "unhonoured");
     Map.of("txnAppId", "a", "partitionOverwriteMode", "dynamic", "replaceWhere", "n = 1")
-        .forEach(
-            (option, value) ->
-                assertThatThrownBy(
-                        () ->
-                            table
-                                .rows(0, 1, "1")
-                                .writeTo(table.toString())
-                                .option(option, value)
-                                .append())
-                    .hasMessageContaining("option '" + option + "' is '" + value + "'"));
+        .forEach((option, value) ->
+            assertThatThrownBy(() ->
+                    table.rows(0, 1, "1").writeTo(table.toString()).option(option, value).append())
+                .hasMessageContaining("option '" + option + "' is '" + value + "'"));
   }
 
   @Test
@@ -186,12 +179,11 @@ final class WriteOptionsTest {
   void aFailedJobLeavesNoPartThatHoldsUpAChangeOfSchema() {
     NumberedRows table = NumberedRows.create(spark, "tidied");
     for (int job = 0; job < 3; job++) {
-      assertThatThrownBy(
-              () ->
-                  spark.sql(
-                      "INSERT INTO "
-                          + table
-                          + " SELECT id, array_repeat(1f, int(id)), 1 FROM range(2, 4, 1, 2)"))
+      assertThatThrownBy(() ->
+              spark.sql(
+                  "INSERT INTO "
+                      + table
+                      + " SELECT id, array_repeat(1f, int(id)), 1 FROM range(2, 4, 1, 2)"))
           .hasStackTraceContaining("dimension 3");
     }
 

@@ -192,12 +192,11 @@ interface AttributeContract extends DatabaseUnderTest {
     Map.of(
             present.withComments(Map.of()), "comment on 'v' is 'position'",
             present.withProperties(Map.of("team", "ads")), "property 'team' is 'search'")
-        .forEach(
-            (layout, lost) ->
-                assertRefused(
-                    ErrorCode.INVALID_ARGUMENT,
-                    () -> database().alterCollection("points", POINTS.withLayout(layout)),
-                    lost));
+        .forEach((layout, lost) ->
+            assertRefused(
+                ErrorCode.INVALID_ARGUMENT,
+                () -> database().alterCollection("points", POINTS.withLayout(layout)),
+                lost));
 
     assertThat(database().alterCollection("points", now -> now.withLayout(stale)).schema())
         .isEqualTo(POINTS);
@@ -213,11 +212,10 @@ interface AttributeContract extends DatabaseUnderTest {
             now -> now.withLayout(now.layout().withProperties(Map.of("team", "search"))));
 
     changes.stream()
-        .map(
-            change ->
-                CompletableFuture.runAsync(
-                    () -> database().alterCollection("points", change),
-                    task -> new Thread(task).start()))
+        .map(change ->
+            CompletableFuture.runAsync(
+                () -> database().alterCollection("points", change),
+                task -> new Thread(task).start()))
         .toList()
         .forEach(CompletableFuture::join);
 

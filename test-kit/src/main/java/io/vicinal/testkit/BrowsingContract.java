@@ -43,21 +43,19 @@ interface BrowsingContract extends DatabaseUnderTest {
     CollectionSchema schema = SchemaGenerator.everyColumn();
     VectorCollection table = create("table", schema);
     Seed.ofRun()
-        .run(
-            random -> {
-              table.upsert(
-                  IntStream.range(0, 24)
-                      .mapToObj(
-                          i -> RecordGenerator.any(schema, RecordGenerator.id(schema, i), random))
-                      .toList());
-              for (Attribute attribute : schema.attributes()) {
-                if (attribute.type().isOrdered()) {
-                  assertOrdered(
-                      table,
-                      new SortField(attribute.name(), random.nextBoolean(), random.nextBoolean()));
-                }
-              }
-            });
+        .run(random -> {
+          table.upsert(
+              IntStream.range(0, 24)
+                  .mapToObj(i -> RecordGenerator.any(schema, RecordGenerator.id(schema, i), random))
+                  .toList());
+          for (Attribute attribute : schema.attributes()) {
+            if (attribute.type().isOrdered()) {
+              assertOrdered(
+                  table,
+                  new SortField(attribute.name(), random.nextBoolean(), random.nextBoolean()));
+            }
+          }
+        });
   }
 
   private static void assertOrdered(VectorCollection table, SortField sort) {

@@ -128,26 +128,25 @@ interface ConditionContract extends DatabaseUnderTest {
   @Test
   default void keepsTheLargestVersionInWhateverOrderTheyArrive() {
     Seed.ofRun()
-        .run(
-            random -> {
-              VectorCollection points = create("versioned", VERSIONED);
-              List<VectorRecord> states = new ArrayList<>();
-              for (int id = 0; id < 5; id++) {
-                for (int version = 0; version <= id + 3; version++) {
-                  states.add(point(id, version, id));
-                }
-              }
-              Collections.shuffle(states, new Random(random.nextLong()));
-              for (int from = 0; from < states.size(); from += 4) {
-                points.upsert(states.subList(from, Math.min(states.size(), from + 4)));
-                if (random.nextInt(3) == 0) {
-                  points.flush();
-                }
-              }
-              assertThat(records(points).values())
-                  .containsExactlyElementsOf(
-                      IntStream.range(0, 5).mapToObj(id -> point(id, id + 3, id)).toList());
-            });
+        .run(random -> {
+          VectorCollection points = create("versioned", VERSIONED);
+          List<VectorRecord> states = new ArrayList<>();
+          for (int id = 0; id < 5; id++) {
+            for (int version = 0; version <= id + 3; version++) {
+              states.add(point(id, version, id));
+            }
+          }
+          Collections.shuffle(states, new Random(random.nextLong()));
+          for (int from = 0; from < states.size(); from += 4) {
+            points.upsert(states.subList(from, Math.min(states.size(), from + 4)));
+            if (random.nextInt(3) == 0) {
+              points.flush();
+            }
+          }
+          assertThat(records(points).values())
+              .containsExactlyElementsOf(
+                  IntStream.range(0, 5).mapToObj(id -> point(id, id + 3, id)).toList());
+        });
   }
 
   @Test

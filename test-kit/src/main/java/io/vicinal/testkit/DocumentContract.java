@@ -144,12 +144,11 @@ interface DocumentContract extends DatabaseUnderTest {
 
     assertThat(records(chunks).values())
         .hasSize(3)
-        .allSatisfy(
-            chunk -> {
-              int number = (Integer) Objects.requireNonNull(chunk.attributes().get("chunk"));
-              assertThat(chunk.attributes()).containsEntry("title", "Pumps");
-              assertThat(chunk.only(Set.of(allButTheTitle))).isEqualTo(chunk("grown", number, 7));
-            });
+        .allSatisfy(chunk -> {
+          int number = (Integer) Objects.requireNonNull(chunk.attributes().get("chunk"));
+          assertThat(chunk.attributes()).containsEntry("title", "Pumps");
+          assertThat(chunk.only(Set.of(allButTheTitle))).isEqualTo(chunk("grown", number, 7));
+        });
   }
 
   @Test
@@ -169,11 +168,10 @@ interface DocumentContract extends DatabaseUnderTest {
 
     assertThat(records(later).values())
         .singleElement()
-        .satisfies(
-            chunk ->
-                assertThat(chunk.attributes())
-                    .containsEntry("acl", "staff")
-                    .containsEntry("title", "Pumps"));
+        .satisfies(chunk ->
+            assertThat(chunk.attributes())
+                .containsEntry("acl", "staff")
+                .containsEntry("title", "Pumps"));
   }
 
   @Test
@@ -282,19 +280,17 @@ interface DocumentContract extends DatabaseUnderTest {
             ScalarType.INT64, List.of(1L, 10L),
             ScalarType.TIMESTAMP, List.of(Instant.EPOCH, Instant.ofEpochMilli(1)),
             LogicalType.UUID, List.of(new UUID(1, 10).toString(), new UUID(1, 11).toString()));
-    keys.forEach(
-        (type, values) -> {
-          CollectionSchema schema = chunksOf(type);
-          VectorCollection chunks = create("of_" + TypeText.format(type), schema);
-          List<RecordId> ids =
-              values.stream().map(doc -> schema.key().id(List.of(doc, 3))).toList();
-          chunks.upsert(
-              ids.stream().map(id -> VectorRecord.of(id, "v", DenseVector.of(1, 0))).toList());
+    keys.forEach((type, values) -> {
+      CollectionSchema schema = chunksOf(type);
+      VectorCollection chunks = create("of_" + TypeText.format(type), schema);
+      List<RecordId> ids = values.stream().map(doc -> schema.key().id(List.of(doc, 3))).toList();
+      chunks.upsert(
+          ids.stream().map(id -> VectorRecord.of(id, "v", DenseVector.of(1, 0))).toList());
 
-          chunks.write(List.of(Mutation.Replace.remove(ids.get(0))));
+      chunks.write(List.of(Mutation.Replace.remove(ids.get(0))));
 
-          assertThat(records(chunks).keySet()).containsExactly(ids.get(1));
-        });
+      assertThat(records(chunks).keySet()).containsExactly(ids.get(1));
+    });
   }
 
   @Test
@@ -304,14 +300,11 @@ interface DocumentContract extends DatabaseUnderTest {
             "of another", chunk("b", 1, 1),
             "occurs twice", chunk("a", 0, 1),
             "one version", chunk("a", 1, 2))
-        .forEach(
-            (fault, second) ->
-                assertRefused(
-                    ErrorCode.INVALID_RECORD,
-                    () ->
-                        chunks.write(
-                            List.of(Mutation.Replace.by(List.of(chunk("a", 0, 1), second)))),
-                    fault));
+        .forEach((fault, second) ->
+            assertRefused(
+                ErrorCode.INVALID_RECORD,
+                () -> chunks.write(List.of(Mutation.Replace.by(List.of(chunk("a", 0, 1), second)))),
+                fault));
     VectorCollection unpartitioned =
         create("other", CollectionSchema.ofTable(CHUNKS.columns(), CHUNKS.key().names()));
     assertRefused(

@@ -62,12 +62,10 @@ record ExactChange(SchemaChange change, CollectionSchema after) {
   VectorRecord apply(VectorRecord record) {
     Map<String, Object> attributes = new LinkedHashMap<>();
     columns(record.attributes())
-        .forEach(
-            (name, value) ->
-                after
-                    .findAttribute(name)
-                    .ifPresent(
-                        now -> attributes.put(name, value(value, now.type(), List.of(name)))));
+        .forEach((name, value) ->
+            after
+                .findAttribute(name)
+                .ifPresent(now -> attributes.put(name, value(value, now.type(), List.of(name)))));
     return new VectorRecord(
         record.id(), columns(record.vectors()), columns(record.sparseVectors()), attributes);
   }
@@ -118,14 +116,11 @@ record ExactChange(SchemaChange change, CollectionSchema after) {
     if (type instanceof AttributeType.Struct struct) {
       Map<String, @Nullable Object> fields = new LinkedHashMap<>();
       ((Map<?, ?>) value)
-          .forEach(
-              (name, each) ->
-                  name(path, (String) name)
-                      .flatMap(struct::findField)
-                      .ifPresent(
-                          now ->
-                              fields.put(
-                                  now.name(), orNull(each, now.type(), child(path, now.name())))));
+          .forEach((name, each) ->
+              name(path, (String) name)
+                  .flatMap(struct::findField)
+                  .ifPresent(now ->
+                      fields.put(now.name(), orNull(each, now.type(), child(path, now.name())))));
       return fields;
     }
     return value instanceof Number number ? number(number, type) : value;

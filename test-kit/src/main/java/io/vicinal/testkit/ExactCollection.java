@@ -239,14 +239,13 @@ public final class ExactCollection implements VectorCollection {
   private SearchResult searchSparse(SearchRequest request, SparseVector query) {
     List<Neighbor> all = new ArrayList<>();
     passing(request.filter())
-        .forEach(
-            record -> {
-              SparseVector vector = record.sparseVectors().get(request.vectorField());
-              if (vector != null) {
-                ExactDistance.of(vector, query)
-                    .ifPresent(distance -> all.add(new Neighbor(record, (float) distance)));
-              }
-            });
+        .forEach(record -> {
+          SparseVector vector = record.sparseVectors().get(request.vectorField());
+          if (vector != null) {
+            ExactDistance.of(vector, query)
+                .ifPresent(distance -> all.add(new Neighbor(record, (float) distance)));
+          }
+        });
     List<Neighbor> nearest =
         all.stream()
             .filter(neighbor -> isWithin(neighbor, request.selection()))
@@ -293,14 +292,13 @@ public final class ExactCollection implements VectorCollection {
     return groups.entrySet().stream()
         .skip(request.selection().offset())
         .limit(request.k())
-        .map(
-            group ->
-                new NeighborGroup(
-                    group.getKey(),
-                    group.getValue().stream()
-                        .limit(grouping.size())
-                        .map(neighbor -> project(neighbor, request.projection()))
-                        .toList()))
+        .map(group ->
+            new NeighborGroup(
+                group.getKey(),
+                group.getValue().stream()
+                    .limit(grouping.size())
+                    .map(neighbor -> project(neighbor, request.projection()))
+                    .toList()))
         .toList();
   }
 
@@ -410,11 +408,10 @@ public final class ExactCollection implements VectorCollection {
             Optional.of(spec.schema().layout().properties()));
     snapshots().stream()
         .filter(each -> each.name().equals(snapshot))
-        .forEach(
-            each -> {
-              throw new VicinalException(
-                  ErrorCode.SNAPSHOT_EXISTS, "snapshot '" + snapshot + "' exists already");
-            });
+        .forEach(each -> {
+          throw new VicinalException(
+              ErrorCode.SNAPSHOT_EXISTS, "snapshot '" + snapshot + "' exists already");
+        });
     snapshots.put(
         snapshot,
         new ExactSnapshot(

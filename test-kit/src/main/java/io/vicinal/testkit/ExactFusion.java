@@ -57,12 +57,11 @@ final class ExactFusion {
     }
     int size = request.grouping().orElseThrow().size();
     List<FusedGroup> fused = new ArrayList<>();
-    scores.forEach(
-        (value, score) -> {
-          Stream<FusedNeighbor> own =
-              all.stream().filter(each -> value.equals(values.get(each.record().id())));
-          fused.add(new FusedGroup(value, score, own.limit(size).toList()));
-        });
+    scores.forEach((value, score) -> {
+      Stream<FusedNeighbor> own =
+          all.stream().filter(each -> value.equals(values.get(each.record().id())));
+      fused.add(new FusedGroup(value, score, own.limit(size).toList()));
+    });
     return fused.stream()
         .sorted(
             Comparator.comparingDouble(FusedGroup::score)

@@ -129,36 +129,34 @@ interface ExamplesContract extends DatabaseUnderTest {
   @EnumSource(Metric.class)
   default void agreesWithTheExactDatabaseOnExamples(Metric metric) {
     Seed.ofRun()
-        .run(
-            random -> {
-              CollectionSchema schema =
-                  new CollectionSchema(
-                      IdType.INT64, List.of(VectorField.of("v", 5, metric)), List.of());
-              VectorCollection collection = create("c", schema);
-              ExactCollection exact =
-                  new ExactDatabase().createCollection(CollectionSpec.of("exact", schema));
-              List<VectorRecord> records = new ArrayList<>();
-              for (int i = 0; i < 200; i++) {
-                DenseVector v = VectorGenerator.uniform(5, random);
-                records.add(VectorRecord.of(RecordId.of(i), "v", v));
-              }
-              collection.upsert(records.subList(0, 120));
-              collection.flush();
-              collection.upsert(records.subList(120, 200));
-              exact.upsert(records);
-              for (int i = 0; i < 20; i++) {
-                Examples examples =
-                    new Examples(
-                        some(1 + random.nextInt(4), random),
-                        some(random.nextInt(3), random),
-                        ExampleStrategy.AVERAGE);
-                SearchRequest request =
-                    SearchRequest.nearest("v", examples, 7).in(SearchMode.EXACT);
-                assertThat(idsOf(collection, request))
-                    .as("" + examples)
-                    .isEqualTo(idsOf(exact, request));
-              }
-            });
+        .run(random -> {
+          CollectionSchema schema =
+              new CollectionSchema(
+                  IdType.INT64, List.of(VectorField.of("v", 5, metric)), List.of());
+          VectorCollection collection = create("c", schema);
+          ExactCollection exact =
+              new ExactDatabase().createCollection(CollectionSpec.of("exact", schema));
+          List<VectorRecord> records = new ArrayList<>();
+          for (int i = 0; i < 200; i++) {
+            DenseVector v = VectorGenerator.uniform(5, random);
+            records.add(VectorRecord.of(RecordId.of(i), "v", v));
+          }
+          collection.upsert(records.subList(0, 120));
+          collection.flush();
+          collection.upsert(records.subList(120, 200));
+          exact.upsert(records);
+          for (int i = 0; i < 20; i++) {
+            Examples examples =
+                new Examples(
+                    some(1 + random.nextInt(4), random),
+                    some(random.nextInt(3), random),
+                    ExampleStrategy.AVERAGE);
+            SearchRequest request = SearchRequest.nearest("v", examples, 7).in(SearchMode.EXACT);
+            assertThat(idsOf(collection, request))
+                .as("" + examples)
+                .isEqualTo(idsOf(exact, request));
+          }
+        });
   }
 
   @Test

@@ -65,14 +65,13 @@ interface ExplanationContract extends DatabaseUnderTest {
           .isEqualTo(result.statistics().distanceComputations())
           .isPositive();
       assertThat(explanation.segments())
-          .allSatisfy(
-              segment -> {
-                assertThat(segment.shard()).isNotNegative();
-                assertThat(segment.work().vectorComparisons())
-                    .isBetween(0L, segment.work().distanceComputations());
-                assertThat(segment.work().searching()).isGreaterThanOrEqualTo(Duration.ZERO);
-                assertThat(segment.work().filtering()).isGreaterThanOrEqualTo(Duration.ZERO);
-              });
+          .allSatisfy(segment -> {
+            assertThat(segment.shard()).isNotNegative();
+            assertThat(segment.work().vectorComparisons())
+                .isBetween(0L, segment.work().distanceComputations());
+            assertThat(segment.work().searching()).isGreaterThanOrEqualTo(Duration.ZERO);
+            assertThat(segment.work().filtering()).isGreaterThanOrEqualTo(Duration.ZERO);
+          });
     }
   }
 
@@ -87,11 +86,10 @@ interface ExplanationContract extends DatabaseUnderTest {
     assertThat(result.neighbors()).isEmpty();
     assertThat(explanation(result).segments())
         .isNotEmpty()
-        .allSatisfy(
-            segment -> {
-              assertThat(segment.matching()).isZero();
-              assertThat(segment.plan().way()).isEqualTo(Way.NOTHING);
-            });
+        .allSatisfy(segment -> {
+          assertThat(segment.matching()).isZero();
+          assertThat(segment.plan().way()).isEqualTo(Way.NOTHING);
+        });
   }
 
   @Test

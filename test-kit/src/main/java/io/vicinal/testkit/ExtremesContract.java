@@ -143,29 +143,28 @@ interface ExtremesContract extends DatabaseUnderTest {
   @ValueSource(ints = {1, 4096})
   default void findsVectorsOfOneComponentAndOfThousands(int dimension) {
     Seed.ofRun()
-        .run(
-            random -> {
-              for (Metric metric : Metric.values()) {
-                CollectionSchema schema = ofMetric(metric, dimension);
-                VectorCollection collection = create("c-" + metric, schema);
-                ExactCollection exact =
-                    new ExactDatabase().createCollection(CollectionSpec.of("exact", schema));
-                List<VectorRecord> records = new ArrayList<>();
-                for (int id = 0; id < 60; id++) {
-                  DenseVector vector = VectorGenerator.uniform(dimension, random);
-                  records.add(VectorRecord.of(RecordId.of(id), "v", vector));
-                }
-                collection.upsert(records);
-                exact.upsert(records);
-                for (SearchMode mode : SearchMode.values()) {
-                  SearchRequest request =
-                      SearchRequest.nearest("v", VectorGenerator.uniform(dimension, random), 7)
-                          .in(mode);
-                  SearchAgreement.checkExact(
-                      collection.search(request), request, exact, metric + ", " + mode);
-                }
-              }
-            });
+        .run(random -> {
+          for (Metric metric : Metric.values()) {
+            CollectionSchema schema = ofMetric(metric, dimension);
+            VectorCollection collection = create("c-" + metric, schema);
+            ExactCollection exact =
+                new ExactDatabase().createCollection(CollectionSpec.of("exact", schema));
+            List<VectorRecord> records = new ArrayList<>();
+            for (int id = 0; id < 60; id++) {
+              DenseVector vector = VectorGenerator.uniform(dimension, random);
+              records.add(VectorRecord.of(RecordId.of(id), "v", vector));
+            }
+            collection.upsert(records);
+            exact.upsert(records);
+            for (SearchMode mode : SearchMode.values()) {
+              SearchRequest request =
+                  SearchRequest.nearest("v", VectorGenerator.uniform(dimension, random), 7)
+                      .in(mode);
+              SearchAgreement.checkExact(
+                  collection.search(request), request, exact, metric + ", " + mode);
+            }
+          }
+        });
   }
 
   private static CollectionSchema ofMetric(Metric metric, int dimension) {

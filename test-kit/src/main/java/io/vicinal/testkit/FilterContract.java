@@ -97,63 +97,60 @@ interface FilterContract extends DatabaseUnderTest {
   @MethodSource("io.vicinal.testkit.SchemaGenerator#widest")
   default void agreesWithTheMeaningOfFiltersOnEveryType(CollectionSchema schema) {
     Seed.ofRun()
-        .run(
-            random -> {
-              VectorCollection collection = create("everything", schema);
-              ExactCollection exact =
-                  new ExactDatabase().createCollection(CollectionSpec.of("exact", schema));
-              for (int part = 0; part < 2; part++) {
-                List<VectorRecord> records = new ArrayList<>();
-                for (int i = 0; i < 60; i++) {
-                  RecordId id = RecordGenerator.id(schema, 60 * part + i);
-                  records.add(RecordGenerator.any(schema, id, random));
-                }
-                collection.upsert(records);
-                exact.upsert(records);
-                // One part in sealed segments, the other in memory.
-                if (part == 0) {
-                  collection.flush();
-                }
-              }
-              for (int i = 0; i < 200; i++) {
-                Filter filter = FilterGenerator.any(schema, random);
-                ScanRequest request = ScanRequest.ALL.where(filter).returning(Projection.ID_ONLY);
-                assertThat(new TreeSet<>(scannedIds(collection, request)))
-                    .as(FilterText.toSql(filter))
-                    .isEqualTo(new TreeSet<>(scannedIds(exact, request)));
-              }
-            });
+        .run(random -> {
+          VectorCollection collection = create("everything", schema);
+          ExactCollection exact =
+              new ExactDatabase().createCollection(CollectionSpec.of("exact", schema));
+          for (int part = 0; part < 2; part++) {
+            List<VectorRecord> records = new ArrayList<>();
+            for (int i = 0; i < 60; i++) {
+              RecordId id = RecordGenerator.id(schema, 60 * part + i);
+              records.add(RecordGenerator.any(schema, id, random));
+            }
+            collection.upsert(records);
+            exact.upsert(records);
+            // One part in sealed segments, the other in memory.
+            if (part == 0) {
+              collection.flush();
+            }
+          }
+          for (int i = 0; i < 200; i++) {
+            Filter filter = FilterGenerator.any(schema, random);
+            ScanRequest request = ScanRequest.ALL.where(filter).returning(Projection.ID_ONLY);
+            assertThat(new TreeSet<>(scannedIds(collection, request)))
+                .as(FilterText.toSql(filter))
+                .isEqualTo(new TreeSet<>(scannedIds(exact, request)));
+          }
+        });
   }
 
   @Test
   default void searchesTheFilteredSetAsIfThereWereNoOther() {
     Seed.ofRun()
-        .run(
-            random -> {
-              VectorCollection all = create("all", POINTS);
-              List<VectorRecord> records = new ArrayList<>();
-              for (int i = 0; i < 500; i++) {
-                DenseVector v = VectorGenerator.uniform(2, random);
-                Map<String, Object> attributes =
-                    Map.of("number", (long) random.nextInt(100), "text", "t" + i % 7);
-                records.add(new VectorRecord(RecordId.of(i), Map.of("v", v), attributes));
-              }
-              all.upsert(records);
-              for (String sql :
-                  List.of(
-                      "number < 2", "number < 50", "number < 99", "text = 't3' AND number > 90")) {
-                Filter filter = FilterParser.parse(sql);
-                VectorCollection some = create("some", POINTS);
-                some.upsert(all(all.scan(ScanRequest.ALL.where(filter))));
-                SearchRequest exact =
-                    SearchRequest.nearest("v", VectorGenerator.uniform(2, random), 10)
-                        .in(SearchMode.EXACT);
-                assertThat(all.search(exact.where(filter)).neighbors())
-                    .as(sql)
-                    .isEqualTo(some.search(exact).neighbors());
-                database().dropCollection("some");
-              }
-            });
+        .run(random -> {
+          VectorCollection all = create("all", POINTS);
+          List<VectorRecord> records = new ArrayList<>();
+          for (int i = 0; i < 500; i++) {
+            DenseVector v = VectorGenerator.uniform(2, random);
+            Map<String, Object> attributes =
+                Map.of("number", (long) random.nextInt(100), "text", "t" + i % 7);
+            records.add(new VectorRecord(RecordId.of(i), Map.of("v", v), attributes));
+          }
+          all.upsert(records);
+          for (String sql :
+              List.of("number < 2", "number < 50", "number < 99", "text = 't3' AND number > 90")) {
+            Filter filter = FilterParser.parse(sql);
+            VectorCollection some = create("some", POINTS);
+            some.upsert(all(all.scan(ScanRequest.ALL.where(filter))));
+            SearchRequest exact =
+                SearchRequest.nearest("v", VectorGenerator.uniform(2, random), 10)
+                    .in(SearchMode.EXACT);
+            assertThat(all.search(exact.where(filter)).neighbors())
+                .as(sql)
+                .isEqualTo(some.search(exact).neighbors());
+            database().dropCollection("some");
+          }
+        });
   }
 
   @Test

@@ -126,13 +126,12 @@ final class FilterOracle {
     return Pattern.compile("(?s)\\\\?(.)")
         .matcher(pattern)
         .results()
-        .map(
-            symbol ->
-                switch (symbol.group()) {
-                  case "%" -> ".*";
-                  case "_" -> ".";
-                  default -> Pattern.quote(symbol.group(1));
-                })
+        .map(symbol ->
+            switch (symbol.group()) {
+              case "%" -> ".*";
+              case "_" -> ".";
+              default -> Pattern.quote(symbol.group(1));
+            })
         .collect(Collectors.joining("", "(?s)", ""));
   }
 
@@ -158,12 +157,11 @@ final class FilterOracle {
     }
     return Truth.any(
         list.stream()
-            .map(
-                each ->
-                    each == null
-                        ? Truth.UNKNOWN
-                        : Truth.of(
-                            order(array.element(), each, condition.literal()).orElseThrow() == 0))
+            .map(each ->
+                each == null
+                    ? Truth.UNKNOWN
+                    : Truth.of(
+                        order(array.element(), each, condition.literal()).orElseThrow() == 0))
             .toList());
   }
 

@@ -272,35 +272,34 @@ interface FusionContract extends DatabaseUnderTest {
   @Test
   default void agreesWithTheDefinitionOfFusion() {
     Seed.ofRun()
-        .run(
-            random -> {
-              CollectionSchema schema =
-                  new CollectionSchema(
-                      IdType.INT64,
-                      List.of(
-                          VectorField.of("x", 3, Metric.DOT),
-                          VectorField.of("y", 2, Metric.MANHATTAN),
-                          VectorField.of("z", 4, Metric.EUCLIDEAN)),
-                      List.of(new Attribute("number", ScalarType.INT64)));
-              VectorCollection collection = create("c", schema);
-              ExactCollection exact =
-                  new ExactDatabase().createCollection(CollectionSpec.of("exact", schema));
-              List<VectorRecord> records = new ArrayList<>();
-              for (int i = 0; i < 200; i++) {
-                records.add(record(schema, (i * 7L) % 200, random));
-              }
-              collection.upsert(records.subList(0, 120));
-              collection.flush();
-              collection.upsert(records.subList(120, 200));
-              exact.upsert(records);
-              for (int i = 0; i < 40; i++) {
-                FusedRequest request = any(schema, random);
-                FusedResult found = collection.searchFused(request);
-                FusedResult expected = exact.searchFused(request);
-                assertThat(found.neighbors()).as("" + request).isEqualTo(expected.neighbors());
-                assertThat(found.groups()).as("" + request).isEqualTo(expected.groups());
-              }
-            });
+        .run(random -> {
+          CollectionSchema schema =
+              new CollectionSchema(
+                  IdType.INT64,
+                  List.of(
+                      VectorField.of("x", 3, Metric.DOT),
+                      VectorField.of("y", 2, Metric.MANHATTAN),
+                      VectorField.of("z", 4, Metric.EUCLIDEAN)),
+                  List.of(new Attribute("number", ScalarType.INT64)));
+          VectorCollection collection = create("c", schema);
+          ExactCollection exact =
+              new ExactDatabase().createCollection(CollectionSpec.of("exact", schema));
+          List<VectorRecord> records = new ArrayList<>();
+          for (int i = 0; i < 200; i++) {
+            records.add(record(schema, (i * 7L) % 200, random));
+          }
+          collection.upsert(records.subList(0, 120));
+          collection.flush();
+          collection.upsert(records.subList(120, 200));
+          exact.upsert(records);
+          for (int i = 0; i < 40; i++) {
+            FusedRequest request = any(schema, random);
+            FusedResult found = collection.searchFused(request);
+            FusedResult expected = exact.searchFused(request);
+            assertThat(found.neighbors()).as("" + request).isEqualTo(expected.neighbors());
+            assertThat(found.groups()).as("" + request).isEqualTo(expected.groups());
+          }
+        });
   }
 
   @Test

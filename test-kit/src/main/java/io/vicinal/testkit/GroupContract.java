@@ -128,71 +128,69 @@ interface GroupContract extends DatabaseUnderTest {
   @Test
   default void fillsGroupsFromEverywhere() {
     Seed.ofRun()
-        .run(
-            random -> {
-              VectorCollection points = points();
-              ExactCollection exact =
-                  new ExactDatabase().createCollection(CollectionSpec.of("exact", POINTS));
-              for (int part = 0; part < 4; part++) {
-                List<VectorRecord> records = new ArrayList<>();
-                for (int i = 0; i < 100; i++) {
-                  records.add(grid(100 * part + i, random));
-                }
-                points.upsert(records);
-                exact.upsert(records);
-                points.delete(ids(100 * part + 5));
-                exact.delete(ids(100 * part + 5));
-                points.flush();
-              }
-              for (int i = 0; i < 40; i++) {
-                SearchRequest request =
-                    SearchRequest.nearest("v", VectorGenerator.grid(2, random), 1 + i)
-                        .in(SearchMode.EXACT)
-                        .returning(Projection.ALL)
-                        .groupBy(i % 2 == 0 ? "number" : "text", 1 + random.nextInt(5))
-                        .offset(random.nextInt(6));
-                assertThat(points.search(request).groups())
-                    .as("" + request)
-                    .isEqualTo(exact.search(request).groups());
-                SearchRequest near = request.within(1 + random.nextInt(3));
-                assertThat(points.search(near).groups())
-                    .as("" + near)
-                    .isEqualTo(exact.search(near).groups());
-              }
-            });
+        .run(random -> {
+          VectorCollection points = points();
+          ExactCollection exact =
+              new ExactDatabase().createCollection(CollectionSpec.of("exact", POINTS));
+          for (int part = 0; part < 4; part++) {
+            List<VectorRecord> records = new ArrayList<>();
+            for (int i = 0; i < 100; i++) {
+              records.add(grid(100 * part + i, random));
+            }
+            points.upsert(records);
+            exact.upsert(records);
+            points.delete(ids(100 * part + 5));
+            exact.delete(ids(100 * part + 5));
+            points.flush();
+          }
+          for (int i = 0; i < 40; i++) {
+            SearchRequest request =
+                SearchRequest.nearest("v", VectorGenerator.grid(2, random), 1 + i)
+                    .in(SearchMode.EXACT)
+                    .returning(Projection.ALL)
+                    .groupBy(i % 2 == 0 ? "number" : "text", 1 + random.nextInt(5))
+                    .offset(random.nextInt(6));
+            assertThat(points.search(request).groups())
+                .as("" + request)
+                .isEqualTo(exact.search(request).groups());
+            SearchRequest near = request.within(1 + random.nextInt(3));
+            assertThat(points.search(near).groups())
+                .as("" + near)
+                .isEqualTo(exact.search(near).groups());
+          }
+        });
   }
 
   @Test
   default void groupsByEveryScalarType() {
     Seed.ofRun()
-        .run(
-            random -> {
-              CollectionSchema schema = SchemaGenerator.everything(IdType.STRING);
-              VectorCollection collection = create("everything", schema);
-              ExactCollection exact =
-                  new ExactDatabase().createCollection(CollectionSpec.of("exact", schema));
-              List<VectorRecord> records = new ArrayList<>();
-              for (int i = 0; i < 150; i++) {
-                records.add(RecordGenerator.any(schema, RecordGenerator.id(schema, i), random));
+        .run(random -> {
+          CollectionSchema schema = SchemaGenerator.everything(IdType.STRING);
+          VectorCollection collection = create("everything", schema);
+          ExactCollection exact =
+              new ExactDatabase().createCollection(CollectionSpec.of("exact", schema));
+          List<VectorRecord> records = new ArrayList<>();
+          for (int i = 0; i < 150; i++) {
+            records.add(RecordGenerator.any(schema, RecordGenerator.id(schema, i), random));
+          }
+          collection.upsert(records.subList(0, 100));
+          collection.flush();
+          collection.upsert(records.subList(100, 150));
+          exact.upsert(records);
+          for (Attribute attribute : schema.attributes()) {
+            if (attribute.type() instanceof ScalarType type && type != ScalarType.JSON) {
+              for (VectorField field : schema.vectorFields()) {
+                DenseVector query = VectorGenerator.uniform(field.dimension(), random);
+                SearchRequest request =
+                    SearchRequest.nearest(field.name(), query, 5)
+                        .in(SearchMode.EXACT)
+                        .groupBy(attribute.name(), 3);
+                SearchAgreement.checkGroups(
+                    collection.search(request), request, exact, field.name());
               }
-              collection.upsert(records.subList(0, 100));
-              collection.flush();
-              collection.upsert(records.subList(100, 150));
-              exact.upsert(records);
-              for (Attribute attribute : schema.attributes()) {
-                if (attribute.type() instanceof ScalarType type && type != ScalarType.JSON) {
-                  for (VectorField field : schema.vectorFields()) {
-                    DenseVector query = VectorGenerator.uniform(field.dimension(), random);
-                    SearchRequest request =
-                        SearchRequest.nearest(field.name(), query, 5)
-                            .in(SearchMode.EXACT)
-                            .groupBy(attribute.name(), 3);
-                    SearchAgreement.checkGroups(
-                        collection.search(request), request, exact, field.name());
-                  }
-                }
-              }
-            });
+            }
+          }
+        });
   }
 
   @Test
@@ -221,11 +219,9 @@ interface GroupContract extends DatabaseUnderTest {
                 List.of(new Attribute("m", ScalarType.JSON, true))));
     documents.upsert(
         IntStream.range(0, values.size())
-            .mapToObj(
-                id ->
-                    point(id, (float) id, 0)
-                        .withAttributes(
-                            Map.of("m", "{\"x\": [{}], \"a b\": " + values.get(id) + "}")))
+            .mapToObj(id ->
+                point(id, (float) id, 0)
+                    .withAttributes(Map.of("m", "{\"x\": [{}], \"a b\": " + values.get(id) + "}")))
             .toList());
     String path = "m.\"a b\"";
 

@@ -63,36 +63,35 @@ interface MmrContract extends DatabaseUnderTest {
       names = {"EUCLIDEAN", "DOT", "MANHATTAN"})
   default void agreesWithTheDefinitionOfMmr(Metric metric) {
     Seed.ofRun()
-        .run(
-            random -> {
-              CollectionSchema schema = ofMetric(metric, 4);
-              VectorCollection collection = create("c", schema);
-              ExactCollection exact =
-                  new ExactDatabase().createCollection(CollectionSpec.of("exact", schema));
-              List<VectorRecord> records = new ArrayList<>();
-              for (int i = 0; i < 200; i++) {
-                // Whole numbers, so that scores are equal where they should be.
-                DenseVector v = VectorGenerator.grid(4, random);
-                records.add(VectorRecord.of(RecordId.of((i * 7L) % 200), "v", v));
-              }
-              collection.upsert(records.subList(0, 120));
-              collection.flush();
-              collection.upsert(records.subList(120, 200));
-              exact.upsert(records);
-              for (double lambda : new double[] {0, 0.25, 0.5, 0.75, 1}) {
-                for (int i = 0; i < 6; i++) {
-                  SearchRequest request =
-                      SearchRequest.nearest("v", VectorGenerator.grid(4, random), 1 + i * 4)
-                          .in(SearchMode.EXACT)
-                          .returning(Projection.ALL)
-                          .offset(random.nextInt(5))
-                          .mmr(lambda, 25 + random.nextInt(200));
-                  assertThat(collection.search(request).neighbors())
-                      .as("" + request)
-                      .isEqualTo(exact.search(request).neighbors());
-                }
-              }
-            });
+        .run(random -> {
+          CollectionSchema schema = ofMetric(metric, 4);
+          VectorCollection collection = create("c", schema);
+          ExactCollection exact =
+              new ExactDatabase().createCollection(CollectionSpec.of("exact", schema));
+          List<VectorRecord> records = new ArrayList<>();
+          for (int i = 0; i < 200; i++) {
+            // Whole numbers, so that scores are equal where they should be.
+            DenseVector v = VectorGenerator.grid(4, random);
+            records.add(VectorRecord.of(RecordId.of((i * 7L) % 200), "v", v));
+          }
+          collection.upsert(records.subList(0, 120));
+          collection.flush();
+          collection.upsert(records.subList(120, 200));
+          exact.upsert(records);
+          for (double lambda : new double[] {0, 0.25, 0.5, 0.75, 1}) {
+            for (int i = 0; i < 6; i++) {
+              SearchRequest request =
+                  SearchRequest.nearest("v", VectorGenerator.grid(4, random), 1 + i * 4)
+                      .in(SearchMode.EXACT)
+                      .returning(Projection.ALL)
+                      .offset(random.nextInt(5))
+                      .mmr(lambda, 25 + random.nextInt(200));
+              assertThat(collection.search(request).neighbors())
+                  .as("" + request)
+                  .isEqualTo(exact.search(request).neighbors());
+            }
+          }
+        });
   }
 
   /** Of several vectors in one direction one is enough, however long they are. */

@@ -109,11 +109,10 @@ public final class MockEndpoint implements AutoCloseable {
 
   /** Plans the response to one more request: JSON with single quotes, or any text. */
   public MockEndpoint thenResponds(int status, String body, Map<String, String> headers) {
-    planned.add(
-        (exchange, request) -> {
-          headers.forEach(exchange.getResponseHeaders()::add);
-          respond(exchange, status, body);
-        });
+    planned.add((exchange, request) -> {
+      headers.forEach(exchange.getResponseHeaders()::add);
+      respond(exchange, status, body);
+    });
     return this;
   }
 

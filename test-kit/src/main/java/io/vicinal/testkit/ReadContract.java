@@ -58,19 +58,18 @@ interface ReadContract extends DatabaseUnderTest {
             Projection.of("number", "v"),
             new VectorRecord(point.id(), point.vectors(), Map.of("number", 2L)));
 
-    expected.forEach(
-        (projection, record) -> {
-          String where = projection.toString();
-          assertThat(points.get(ids(1), projection)).as(where).containsExactly(record);
-          assertThat(DatabaseUnderTest.all(points.scan(ScanRequest.ALL.returning(projection))))
-              .as(where)
-              .containsExactly(record);
-          SearchRequest nearest = SearchRequest.nearest("v", DenseVector.of(0, 0), 1);
-          assertThat(points.search(nearest.returning(projection)).neighbors())
-              .as(where)
-              .extracting(Neighbor::record)
-              .containsExactly(record);
-        });
+    expected.forEach((projection, record) -> {
+      String where = projection.toString();
+      assertThat(points.get(ids(1), projection)).as(where).containsExactly(record);
+      assertThat(DatabaseUnderTest.all(points.scan(ScanRequest.ALL.returning(projection))))
+          .as(where)
+          .containsExactly(record);
+      SearchRequest nearest = SearchRequest.nearest("v", DenseVector.of(0, 0), 1);
+      assertThat(points.search(nearest.returning(projection)).neighbors())
+          .as(where)
+          .extracting(Neighbor::record)
+          .containsExactly(record);
+    });
   }
 
   @Test
@@ -99,13 +98,12 @@ interface ReadContract extends DatabaseUnderTest {
     assertThat(statistics.sequenceNumber()).isGreaterThanOrEqualTo(last);
     assertThat(statistics.fields()).containsOnlyKeys("v");
     assertThat(statistics.fields().values())
-        .allSatisfy(
-            field -> {
-              assertThat(field.triedRows()).isZero();
-              IndexMemory memory = field.memory();
-              assertThat(memory.vectors()).isNotNegative();
-              assertThat(memory.codes()).isZero();
-              assertThat(memory.graph()).isNotNegative();
-            });
+        .allSatisfy(field -> {
+          assertThat(field.triedRows()).isZero();
+          IndexMemory memory = field.memory();
+          assertThat(memory.vectors()).isNotNegative();
+          assertThat(memory.codes()).isZero();
+          assertThat(memory.graph()).isNotNegative();
+        });
   }
 }

@@ -54,9 +54,8 @@ interface ScanContract extends DatabaseUnderTest {
 
     assertThat(all(points.scan(high.limit(4))))
         .hasSize(4)
-        .allSatisfy(
-            record ->
-                assertThat((Long) record.attributes().get("number")).isGreaterThanOrEqualTo(90));
+        .allSatisfy(record ->
+            assertThat((Long) record.attributes().get("number")).isGreaterThanOrEqualTo(90));
     assertThat(all(points.scan(high.limit(40)))).hasSize(10);
   }
 

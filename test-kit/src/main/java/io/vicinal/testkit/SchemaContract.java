@@ -131,10 +131,8 @@ interface SchemaContract extends DatabaseUnderTest {
             new MakeNullable("id"), "primary key",
             new Rename("number", "v"), "'v'",
             new Add(new Attribute("year", ScalarType.INT32).notNull()), "NOT NULL")
-        .forEach(
-            (change, why) ->
-                assertRefused(
-                    ErrorCode.INVALID_ARGUMENT, () -> alter(new Drop("text"), change), why));
+        .forEach((change, why) ->
+            assertRefused(ErrorCode.INVALID_ARGUMENT, () -> alter(new Drop("text"), change), why));
     assertRefused(ErrorCode.UNKNOWN_FIELD, () -> alter(new Drop("Text")), "'Text'", "text");
 
     assertThat(database().collection("points").schema())

@@ -125,28 +125,26 @@ interface SearchContract extends DatabaseUnderTest {
   @EnumSource(Metric.class)
   default void findsExactlyTheNearestInExactMode(Metric metric) {
     Seed.ofRun()
-        .run(
-            random -> {
-              CollectionSchema schema = ofMetric(metric, 6);
-              VectorCollection collection = create("c", schema);
-              ExactCollection exact = exact(schema);
-              for (int i = 0; i < 4; i++) {
-                List<VectorRecord> some = uniform(100 * i, 100, 6, random);
-                collection.upsert(some);
-                exact.upsert(some);
-                collection.delete(ids(100 * i + 7));
-                exact.delete(ids(100 * i + 7));
-                collection.flush();
-              }
-              for (int q = 0; q < 10; q++) {
-                SearchRequest request =
-                    SearchRequest.nearest("v", VectorGenerator.uniform(6, random), 1 + 7 * q)
-                        .in(SearchMode.EXACT)
-                        .returning(Projection.ALL);
-                SearchAgreement.checkExact(
-                    collection.search(request), request, exact, "query " + q);
-              }
-            });
+        .run(random -> {
+          CollectionSchema schema = ofMetric(metric, 6);
+          VectorCollection collection = create("c", schema);
+          ExactCollection exact = exact(schema);
+          for (int i = 0; i < 4; i++) {
+            List<VectorRecord> some = uniform(100 * i, 100, 6, random);
+            collection.upsert(some);
+            exact.upsert(some);
+            collection.delete(ids(100 * i + 7));
+            exact.delete(ids(100 * i + 7));
+            collection.flush();
+          }
+          for (int q = 0; q < 10; q++) {
+            SearchRequest request =
+                SearchRequest.nearest("v", VectorGenerator.uniform(6, random), 1 + 7 * q)
+                    .in(SearchMode.EXACT)
+                    .returning(Projection.ALL);
+            SearchAgreement.checkExact(collection.search(request), request, exact, "query " + q);
+          }
+        });
   }
 
   @ParameterizedTest
@@ -155,31 +153,30 @@ interface SearchContract extends DatabaseUnderTest {
       names = {"EUCLIDEAN", "DOT", "MANHATTAN"})
   default void givesTiesToTheSmallerIdInExactMode(Metric metric) {
     Seed.ofRun()
-        .run(
-            random -> {
-              CollectionSchema schema = ofMetric(metric, 3);
-              VectorCollection collection = create("c", schema);
-              ExactCollection exact = exact(schema);
-              List<VectorRecord> records = new ArrayList<>();
-              for (int i = 0; i < 300; i++) {
-                // Every id comes once, in an order that is not its own.
-                RecordId id = RecordId.of((i * 101L) % 300);
-                records.add(VectorRecord.of(id, "v", VectorGenerator.grid(3, random)));
-              }
-              for (int from = 0; from < 300; from += 60) {
-                collection.upsert(records.subList(from, from + 60));
-                collection.flush();
-              }
-              exact.upsert(records);
-              for (int q = 0; q < 20; q++) {
-                SearchRequest request =
-                    SearchRequest.nearest("v", VectorGenerator.grid(3, random), 1 + 5 * q)
-                        .in(SearchMode.EXACT);
-                assertThat(collection.search(request).neighbors())
-                    .as("query " + q)
-                    .isEqualTo(exact.search(request).neighbors());
-              }
-            });
+        .run(random -> {
+          CollectionSchema schema = ofMetric(metric, 3);
+          VectorCollection collection = create("c", schema);
+          ExactCollection exact = exact(schema);
+          List<VectorRecord> records = new ArrayList<>();
+          for (int i = 0; i < 300; i++) {
+            // Every id comes once, in an order that is not its own.
+            RecordId id = RecordId.of((i * 101L) % 300);
+            records.add(VectorRecord.of(id, "v", VectorGenerator.grid(3, random)));
+          }
+          for (int from = 0; from < 300; from += 60) {
+            collection.upsert(records.subList(from, from + 60));
+            collection.flush();
+          }
+          exact.upsert(records);
+          for (int q = 0; q < 20; q++) {
+            SearchRequest request =
+                SearchRequest.nearest("v", VectorGenerator.grid(3, random), 1 + 5 * q)
+                    .in(SearchMode.EXACT);
+            assertThat(collection.search(request).neighbors())
+                .as("query " + q)
+                .isEqualTo(exact.search(request).neighbors());
+          }
+        });
   }
 
   @ParameterizedTest
@@ -271,22 +268,21 @@ interface SearchContract extends DatabaseUnderTest {
   @FullRunSource({"EUCLIDEAN", "DOT", "MANHATTAN"})
   default void findsNearlyAllNeighborsApproximately(Metric metric) {
     Seed.ofRun()
-        .run(
-            random -> {
-              CollectionSchema schema = ofMetric(metric, 16);
-              VectorCollection collection = create("c", schema);
-              ExactCollection exact = exact(schema);
-              fill(collection, exact, VectorGenerator.clustered(1200, 16, 12, random));
-              double recall = 0;
-              for (DenseVector query : VectorGenerator.clustered(40, 16, 12, random)) {
-                SearchRequest request = SearchRequest.nearest("v", query, 10).withEf(100);
-                SearchResult result = collection.search(request);
-                SearchAgreement.checkOrder(result, 10, "approximately");
-                assertThat(result.neighbors()).hasSize(10);
-                recall += SearchAgreement.recall(result, exact.search(request)) / 40;
-              }
-              assertThat(recall).as("recall@10").isGreaterThanOrEqualTo(RECALL);
-            });
+        .run(random -> {
+          CollectionSchema schema = ofMetric(metric, 16);
+          VectorCollection collection = create("c", schema);
+          ExactCollection exact = exact(schema);
+          fill(collection, exact, VectorGenerator.clustered(1200, 16, 12, random));
+          double recall = 0;
+          for (DenseVector query : VectorGenerator.clustered(40, 16, 12, random)) {
+            SearchRequest request = SearchRequest.nearest("v", query, 10).withEf(100);
+            SearchResult result = collection.search(request);
+            SearchAgreement.checkOrder(result, 10, "approximately");
+            assertThat(result.neighbors()).hasSize(10);
+            recall += SearchAgreement.recall(result, exact.search(request)) / 40;
+          }
+          assertThat(recall).as("recall@10").isGreaterThanOrEqualTo(RECALL);
+        });
   }
 
   @ParameterizedTest
@@ -294,25 +290,24 @@ interface SearchContract extends DatabaseUnderTest {
   @FullRunSource({"EUCLIDEAN", "DOT", "MANHATTAN"})
   default void findsTheShareOfNeighborsThatIsAskedFor(Metric metric) {
     Seed.ofRun()
-        .run(
-            random -> {
-              CollectionSchema schema =
-                  new CollectionSchema(
-                      IdType.INT64,
-                      List.of(VectorField.of("v", 8, metric).withRecallTarget(0.5)),
-                      List.of());
-              VectorCollection collection = create("c", schema);
-              ExactCollection exact = exact(schema);
-              fill(collection, exact, VectorGenerator.clustered(800, 8, 12, random));
-              double recall = 0;
-              for (DenseVector query : VectorGenerator.clustered(40, 8, 12, random)) {
-                SearchRequest asked = SearchRequest.nearest("v", query, 10);
-                SearchResult result = collection.search(asked.withRecallTarget(0.99));
-                recall += SearchAgreement.recall(result, exact.search(asked)) / 40;
-                assertThat(collection.search(asked).neighbors()).hasSize(10);
-              }
-              assertThat(recall).as("recall@10").isGreaterThanOrEqualTo(0.985);
-            });
+        .run(random -> {
+          CollectionSchema schema =
+              new CollectionSchema(
+                  IdType.INT64,
+                  List.of(VectorField.of("v", 8, metric).withRecallTarget(0.5)),
+                  List.of());
+          VectorCollection collection = create("c", schema);
+          ExactCollection exact = exact(schema);
+          fill(collection, exact, VectorGenerator.clustered(800, 8, 12, random));
+          double recall = 0;
+          for (DenseVector query : VectorGenerator.clustered(40, 8, 12, random)) {
+            SearchRequest asked = SearchRequest.nearest("v", query, 10);
+            SearchResult result = collection.search(asked.withRecallTarget(0.99));
+            recall += SearchAgreement.recall(result, exact.search(asked)) / 40;
+            assertThat(collection.search(asked).neighbors()).hasSize(10);
+          }
+          assertThat(recall).as("recall@10").isGreaterThanOrEqualTo(0.985);
+        });
   }
 
   @Test

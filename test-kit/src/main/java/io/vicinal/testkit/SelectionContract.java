@@ -133,28 +133,27 @@ interface SelectionContract extends DatabaseUnderTest {
   @EnumSource
   default void cutsTheOrderOfASearchIntoPages(SearchMode mode) {
     Seed.ofRun()
-        .run(
-            random -> {
-              VectorCollection points = points();
-              List<VectorRecord> records = new ArrayList<>();
-              for (int i = 0; i < 120; i++) {
-                // Few different places, so that pages begin and end among equals.
-                DenseVector v = VectorGenerator.grid(2, random);
-                records.add(VectorRecord.of(RecordId.of((i * 7L) % 120), "v", v));
-              }
-              points.upsert(records.subList(0, 70));
-              points.flush();
-              points.upsert(records.subList(70, 120));
-              SearchRequest request =
-                  SearchRequest.nearest("v", VectorGenerator.grid(2, random), 7).in(mode);
+        .run(random -> {
+          VectorCollection points = points();
+          List<VectorRecord> records = new ArrayList<>();
+          for (int i = 0; i < 120; i++) {
+            // Few different places, so that pages begin and end among equals.
+            DenseVector v = VectorGenerator.grid(2, random);
+            records.add(VectorRecord.of(RecordId.of((i * 7L) % 120), "v", v));
+          }
+          points.upsert(records.subList(0, 70));
+          points.flush();
+          points.upsert(records.subList(70, 120));
+          SearchRequest request =
+              SearchRequest.nearest("v", VectorGenerator.grid(2, random), 7).in(mode);
 
-              List<Neighbor> pages = new ArrayList<>();
-              for (int offset = 0; offset < 120; offset += 7) {
-                pages.addAll(points.search(request.offset(offset)).neighbors());
-              }
+          List<Neighbor> pages = new ArrayList<>();
+          for (int offset = 0; offset < 120; offset += 7) {
+            pages.addAll(points.search(request.offset(offset)).neighbors());
+          }
 
-              SearchRequest all = SearchRequest.nearest("v", request.query(), 120).in(mode);
-              assertThat(pages).isEqualTo(points.search(all).neighbors());
-            });
+          SearchRequest all = SearchRequest.nearest("v", request.query(), 120).in(mode);
+          assertThat(pages).isEqualTo(points.search(all).neighbors());
+        });
   }
 }

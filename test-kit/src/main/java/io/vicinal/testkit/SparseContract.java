@@ -140,38 +140,37 @@ interface SparseContract extends DatabaseUnderTest {
   @Test
   default void agreesWithTheDefinitionOfHybridSearch() {
     Seed.ofRun()
-        .run(
-            random -> {
-              VectorCollection texts = create("texts", TEXTS);
-              ExactCollection exact =
-                  new ExactDatabase().createCollection(CollectionSpec.of("exact", TEXTS));
-              List<VectorRecord> records = new ArrayList<>();
-              for (int i = 0; i < 700; i++) {
-                SparseVector words = random.nextInt(5) == 0 ? null : VectorGenerator.sparse(random);
-                records.add(text((i * 7L) % 700, words));
-              }
-              texts.upsert(records.subList(0, 500));
-              texts.flush();
-              texts.upsert(records.subList(500, 700));
-              exact.upsert(records);
-              List<RecordId> gone = ids(3, 5, 77, 600);
-              texts.delete(gone);
-              exact.delete(gone);
-              for (int i = 0; i < 40; i++) {
-                SparseVector query = VectorGenerator.sparse(random);
-                SearchRequest sparse =
-                    SearchRequest.nearest("words", query, random.nextInt(1, 50))
-                        .offset(random.nextInt(5))
-                        .returning(Projection.ALL);
-                assertThat(texts.search(sparse).neighbors())
-                    .as("" + sparse)
-                    .isEqualTo(exact.search(sparse).neighbors());
-                FusedRequest hybrid = hybrid(query, random);
-                assertThat(texts.searchFused(hybrid).neighbors())
-                    .as("" + hybrid)
-                    .isEqualTo(exact.searchFused(hybrid).neighbors());
-              }
-            });
+        .run(random -> {
+          VectorCollection texts = create("texts", TEXTS);
+          ExactCollection exact =
+              new ExactDatabase().createCollection(CollectionSpec.of("exact", TEXTS));
+          List<VectorRecord> records = new ArrayList<>();
+          for (int i = 0; i < 700; i++) {
+            SparseVector words = random.nextInt(5) == 0 ? null : VectorGenerator.sparse(random);
+            records.add(text((i * 7L) % 700, words));
+          }
+          texts.upsert(records.subList(0, 500));
+          texts.flush();
+          texts.upsert(records.subList(500, 700));
+          exact.upsert(records);
+          List<RecordId> gone = ids(3, 5, 77, 600);
+          texts.delete(gone);
+          exact.delete(gone);
+          for (int i = 0; i < 40; i++) {
+            SparseVector query = VectorGenerator.sparse(random);
+            SearchRequest sparse =
+                SearchRequest.nearest("words", query, random.nextInt(1, 50))
+                    .offset(random.nextInt(5))
+                    .returning(Projection.ALL);
+            assertThat(texts.search(sparse).neighbors())
+                .as("" + sparse)
+                .isEqualTo(exact.search(sparse).neighbors());
+            FusedRequest hybrid = hybrid(query, random);
+            assertThat(texts.searchFused(hybrid).neighbors())
+                .as("" + hybrid)
+                .isEqualTo(exact.searchFused(hybrid).neighbors());
+          }
+        });
   }
 
   @Test

@@ -157,17 +157,16 @@ interface WriteContract extends DatabaseUnderTest {
   @MethodSource("io.vicinal.testkit.SchemaGenerator#widest")
   default void returnsValuesOfEveryTypeAsTheyWereWritten(CollectionSchema schema) {
     Seed.ofRun()
-        .run(
-            random -> {
-              VectorCollection collection = create("everything", schema);
-              List<VectorRecord> written = anyRecords(schema, 200, random);
-              collection.upsert(written);
+        .run(random -> {
+          VectorCollection collection = create("everything", schema);
+          List<VectorRecord> written = anyRecords(schema, 200, random);
+          collection.upsert(written);
 
-              List<RecordId> ids = written.stream().map(VectorRecord::id).toList();
-              assertThat(collection.get(ids, Projection.ALL)).isEqualTo(written);
-              collection.flush();
-              assertThat(collection.get(ids, Projection.ALL)).isEqualTo(written);
-            });
+          List<RecordId> ids = written.stream().map(VectorRecord::id).toList();
+          assertThat(collection.get(ids, Projection.ALL)).isEqualTo(written);
+          collection.flush();
+          assertThat(collection.get(ids, Projection.ALL)).isEqualTo(written);
+        });
   }
 
   @Test

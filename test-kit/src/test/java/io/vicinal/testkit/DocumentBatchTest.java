@@ -173,11 +173,10 @@ class DocumentBatchTest {
     write(remembering, late, new Mutation.Merge(newest.only(Set.of("Body", "version"))));
     assertThat(DatabaseUnderTest.records(remembering).values())
         .singleElement()
-        .satisfies(
-            chunk ->
-                assertThat(chunk.attributes())
-                    .containsEntry("Body", text("b"))
-                    .doesNotContainKey("title"));
+        .satisfies(chunk ->
+            assertThat(chunk.attributes())
+                .containsEntry("Body", text("b"))
+                .doesNotContainKey("title"));
   }
 
   @Test
@@ -222,10 +221,9 @@ class DocumentBatchTest {
             Map.of(),
             Map.of("Body", "cats purr", "version", 1L, Chunking.DIGEST, 77L));
 
-    assertThatThrownBy(
-            () ->
-                new DocumentBatch(chunks, new Words(model))
-                    .addChunks(Mutation.Replace.by(List.of(own))))
+    assertThatThrownBy(() ->
+            new DocumentBatch(chunks, new Words(model))
+                .addChunks(Mutation.Replace.by(List.of(own))))
         .hasMessageContainingAll("77", "'chunk_digest'", "rename");
   }
 
@@ -337,15 +335,13 @@ class DocumentBatchTest {
             "5",
             "chunking.text",
             "n")
-        .forEach(
-            (name, value) -> {
-              CollectionSchema schema =
-                  SchemaChange.applyAll(
-                      chunks.schema(),
-                      List.of(new SchemaChange.SetProperty(name, Optional.of(value))));
-              assertThatThrownBy(() -> Chunking.in(schema))
-                  .hasMessageContaining("'%s' is '%s'", name, value);
-            });
+        .forEach((name, value) -> {
+          CollectionSchema schema =
+              SchemaChange.applyAll(
+                  chunks.schema(), List.of(new SchemaChange.SetProperty(name, Optional.of(value))));
+          assertThatThrownBy(() -> Chunking.in(schema))
+              .hasMessageContaining("'%s' is '%s'", name, value);
+        });
   }
 
   private static SchemaChange model(String name) {

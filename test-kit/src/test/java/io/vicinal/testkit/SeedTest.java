@@ -18,13 +18,11 @@ class SeedTest {
     IllegalStateException failure = new IllegalStateException("step 3");
 
     assertThatExceptionOfType(AssertionError.class)
-        .isThrownBy(
-            () ->
-                new Seed(42)
-                    .run(
-                        random -> {
-                          throw failure;
-                        }))
+        .isThrownBy(() ->
+            new Seed(42)
+                .run(random -> {
+                  throw failure;
+                }))
         .withMessage("with -Dvicinal.seed=42: step 3")
         .withCause(failure);
   }

@@ -222,13 +222,12 @@ public final class FilterBinding {
     }
     LiteralPlace place =
         LiteralPlace.of(list.element(), filter.literal())
-            .orElseThrow(
-                () ->
-                    mismatch(
-                        field,
-                        type,
-                        describe(filter.literal()),
-                        LiteralPlace.expected(list.element())));
+            .orElseThrow(() ->
+                mismatch(
+                    field,
+                    type,
+                    describe(filter.literal()),
+                    LiteralPlace.expected(list.element())));
     Object value = place.value();
     if (value != null && place.exact()) {
       return new Filter.ArrayContains(field, value);

@@ -196,12 +196,11 @@ class FilterParserTest {
   void marksThePlaceInALongText() {
     String sql = "year = 1 OR ".repeat(50) + "year = !" + " AND year = 2".repeat(50);
     assertThatThrownBy(() -> FilterParser.parse(sql))
-        .satisfies(
-            e -> {
-              String[] lines = String.valueOf(e.getMessage()).split("\n", -1);
-              assertThat(lines[1].charAt(lines[2].indexOf('^'))).isEqualTo('!');
-              assertThat(lines[1]).hasSizeLessThan(100);
-            });
+        .satisfies(e -> {
+          String[] lines = String.valueOf(e.getMessage()).split("\n", -1);
+          assertThat(lines[1].charAt(lines[2].indexOf('^'))).isEqualTo('!');
+          assertThat(lines[1]).hasSizeLessThan(100);
+        });
   }
 
   @Test

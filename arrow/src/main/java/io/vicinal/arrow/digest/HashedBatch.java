@@ -50,9 +50,8 @@ public final class HashedBatch {
         ofAttributes.add(ColumnHash.of(column));
       }
     }
-    embedded.forEach(
-        (field, text) ->
-            ofVectors.add(ColumnHash.ofMismatch(batch.getVector(field), batch.getVector(text))));
+    embedded.forEach((field, text) ->
+        ofVectors.add(ColumnHash.ofMismatch(batch.getVector(field), batch.getVector(text))));
     this.attributes = ColumnHash.chain(ofAttributes);
     this.vectors = ColumnHash.chain(ofVectors);
   }

@@ -123,24 +123,22 @@ public final class NameHistory {
     Map<Integer, List<String>> paths = new HashMap<>();
     writer.forEach((path, id) -> paths.put(id, path));
     Map<List<String>, Map<String, String>> aliases = new HashMap<>();
-    owners.forEach(
-        (name, id) -> {
-          List<String> path = paths.get(id);
-          if (path != null && !name.equals(name(path, writer))) {
-            aliases
-                .computeIfAbsent(parent(path), parent -> new HashMap<>())
-                .put(name.name(), path.get(path.size() - 1));
-          }
-        });
+    owners.forEach((name, id) -> {
+      List<String> path = paths.get(id);
+      if (path != null && !name.equals(name(path, writer))) {
+        aliases
+            .computeIfAbsent(parent(path), parent -> new HashMap<>())
+            .put(name.name(), path.get(path.size() - 1));
+      }
+    });
     return aliases;
   }
 
   /** A path of a writer that has passed to a column which the writer lacks. */
   public Optional<List<String>> lostBy(Map<List<String>, Integer> writer) {
     return writer.keySet().stream()
-        .filter(
-            path ->
-                !writer.containsValue(owners.getOrDefault(name(path, writer), writer.get(path))))
+        .filter(path ->
+            !writer.containsValue(owners.getOrDefault(name(path, writer), writer.get(path))))
         .findFirst();
   }
 }

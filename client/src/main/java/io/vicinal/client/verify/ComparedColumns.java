@@ -83,19 +83,16 @@ public record ComparedColumns(List<String> fields, SortedMap<String, String> tex
     return EmbeddingSource.in(schema, field)
         .map(EmbeddingSource::column)
         .or(() -> Chunking.in(schema).filter(cut -> cut.vector().equals(field)).map(Chunking::text))
-        .or(
-            () ->
-                SourceProperties.lenientColumn(schema, field)
-                    .filter(stringColumns(schema)::contains));
+        .or(() ->
+            SourceProperties.lenientColumn(schema, field).filter(stringColumns(schema)::contains));
   }
 
   private static List<String> stringColumns(CollectionSchema schema) {
     return schema.columns().stream()
-        .filter(
-            column ->
-                column instanceof Attribute attribute
-                    && (attribute.type() == ScalarType.STRING
-                        || attribute.type() instanceof AttributeType.Text))
+        .filter(column ->
+            column instanceof Attribute attribute
+                && (attribute.type() == ScalarType.STRING
+                    || attribute.type() instanceof AttributeType.Text))
         .map(TableColumn::name)
         .toList();
   }
@@ -126,9 +123,8 @@ public record ComparedColumns(List<String> fields, SortedMap<String, String> tex
   /** The collection's columns that the source lacks. */
   public List<TableColumn> uncompared(CollectionSchema schema) {
     return schema.columns().stream()
-        .filter(
-            column ->
-                !fields.contains(column.name()) && !schema.key().names().contains(column.name()))
+        .filter(column ->
+            !fields.contains(column.name()) && !schema.key().names().contains(column.name()))
         .toList();
   }
 

@@ -45,11 +45,9 @@ public final class RepairVectors {
             .filter(field -> columns.texts().containsKey(field))
             .filter(
                 any -> ChunkDigest.hasColumn(schema) && !columns.fields().contains(Chunking.DIGEST))
-            .map(
-                field ->
-                    new ChunkDigest(
-                        schema.vectorField(field),
-                        EmbeddingModel.nameIn(schema, field).orElse("")));
+            .map(field ->
+                new ChunkDigest(
+                    schema.vectorField(field), EmbeddingModel.nameIn(schema, field).orElse("")));
   }
 
   /** Embeds the texts of some rows that have no vector yet. A blank text needs none. */

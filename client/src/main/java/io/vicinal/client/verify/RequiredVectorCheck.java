@@ -49,15 +49,14 @@ public final class RequiredVectorCheck {
 
   /** Adds a row that the repair will write. */
   public void add(VectorRecord row) {
-    pending.forEach(
-        (field, ids) -> {
-          if (columns.text(schema, field, row).isEmpty()) {
-            ids.add(row.id());
-          }
-          if (ids.size() == BATCH_RECORDS) {
-            check(field, ids);
-          }
-        });
+    pending.forEach((field, ids) -> {
+      if (columns.text(schema, field, row).isEmpty()) {
+        ids.add(row.id());
+      }
+      if (ids.size() == BATCH_RECORDS) {
+        check(field, ids);
+      }
+    });
   }
 
   /** Checks the last rows. */

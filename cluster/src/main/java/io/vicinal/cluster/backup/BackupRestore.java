@@ -117,14 +117,13 @@ public final class BackupRestore {
     // one that has its name by then.
     return source
         .snapshots()
-        .whileTheyStay(
-            snapshots ->
-                createWith(
-                    spec,
-                    schemas,
-                    () -> unchanged(source, present, snapshots),
-                    files -> replicas,
-                    files -> prepare(files, replicas, source, chosen, snapshots)));
+        .whileTheyStay(snapshots ->
+            createWith(
+                spec,
+                schemas,
+                () -> unchanged(source, present, snapshots),
+                files -> replicas,
+                files -> prepare(files, replicas, source, chosen, snapshots)));
   }
 
   /** The damage that a failure to read a collection is due to, if any. */
@@ -143,13 +142,12 @@ public final class BackupRestore {
     return lifecycle
         .entry(name)
         .filter(entry -> entry.uuid().equals(source.uuid()))
-        .orElseThrow(
-            () ->
-                lifecycle.wasSplit(source.uuid())
-                    ? CloseReason.SPLIT.error("collection '" + name + "'")
-                    : new VicinalException(
-                        ErrorCode.UNAVAILABLE,
-                        "collection '" + name + "' was dropped or replaced just now"));
+        .orElseThrow(() ->
+            lifecycle.wasSplit(source.uuid())
+                ? CloseReason.SPLIT.error("collection '" + name + "'")
+                : new VicinalException(
+                    ErrorCode.UNAVAILABLE,
+                    "collection '" + name + "' was dropped or replaced just now"));
   }
 
   /** Has the first records of each shard ready, where the others are to get them. */

@@ -78,12 +78,11 @@ final class LogCheck {
     log.emptied().ifPresent(file -> reportEmptied(file.toString()));
     log.faults().forEach(fault -> examination.failed(log.directory().toString(), fault, remedy));
     log.torn()
-        .forEach(
-            file ->
-                examination.note(
-                    file.toString(),
-                    "ends with what is no entry: a torn write, or damage to the last ones",
-                    "the next opening cuts it off"));
+        .forEach(file ->
+            examination.note(
+                file.toString(),
+                "ends with what is no entry: a torn write, or damage to the last ones",
+                "the next opening cuts it off"));
   }
 
   /** The file with the term and the vote. */

@@ -182,22 +182,21 @@ public final class NodeCheck {
             .flatMap(shard -> collection.subdirectory(shard).list().stream())
             .filter(SavedSnapshot::isName)
             .collect(Collectors.groupingBy(file -> file, TreeMap::new, Collectors.counting()));
-    parts.forEach(
-        (file, count) -> {
-          if (count < shards.size()) {
-            examination.note(
-                path(entry.directory()),
-                "has "
-                    + file
-                    + " for "
-                    + count
-                    + " of "
-                    + shards.size()
-                    + " shards: the snapshot"
-                    + " was not finished, or a file of it is lost",
-                "the next opening deletes the rest, unless the others are put back before");
-          }
-        });
+    parts.forEach((file, count) -> {
+      if (count < shards.size()) {
+        examination.note(
+            path(entry.directory()),
+            "has "
+                + file
+                + " for "
+                + count
+                + " of "
+                + shards.size()
+                + " shards: the snapshot"
+                + " was not finished, or a file of it is lost",
+            "the next opening deletes the rest, unless the others are put back before");
+      }
+    });
   }
 
   private String path(String name) {

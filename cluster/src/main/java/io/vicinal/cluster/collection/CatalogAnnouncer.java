@@ -55,10 +55,9 @@ public record CatalogAnnouncer(MetadataLog metadata, Peers peers, Membership mem
         new PeerRequest(Kind.FOLLOW_CATALOG, metadata.cluster(), ByteBuffer.allocate(0)).encode();
     return Futures.within(peers.ask(node, request).thenAccept(done -> {}), TIMEOUT)
         .thenApply(done -> Optional.<String>empty())
-        .exceptionally(
-            failure -> {
-              logger.debug("node {} has not confirmed the catalog", node, failure);
-              return Optional.of(node);
-            });
+        .exceptionally(failure -> {
+          logger.debug("node {} has not confirmed the catalog", node, failure);
+          return Optional.of(node);
+        });
   }
 }

@@ -224,10 +224,9 @@ public final class CollectionLayout {
   /** As {@link #follow}, of a task without a result. */
   public void followWith(Consumer<CollectionLayout> task) {
     boolean unused =
-        follow(
-            layout -> {
-              task.accept(layout);
-              return true;
-            });
+        follow(layout -> {
+          task.accept(layout);
+          return true;
+        });
   }
 }

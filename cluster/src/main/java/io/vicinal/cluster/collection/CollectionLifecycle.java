@@ -86,10 +86,9 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
     this.membership = context.membership();
     this.nodes = context.nodes();
     this.following =
-        new ReadBarrier(
-            () ->
-                CompletableFuture.completedFuture(null)
-                    .thenRunAsync(this::followLatest, context.openers()));
+        new ReadBarrier(() ->
+            CompletableFuture.completedFuture(null)
+                .thenRunAsync(this::followLatest, context.openers()));
     this.retention = new RetentionPolicy(collections.clock(), logs.peers());
     this.sharing = new SharingGuard(logs.peers());
     this.announcer = new CatalogAnnouncer(metadata, logs.peers(), membership);
@@ -98,11 +97,10 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
 
   /** From now on opens and drops here what other members create and drop. */
   public void followOthers(Executor executor) {
-    metadata.onChange(
-        () -> {
-          collections.endHandles(metadata.entries());
-          followLater(executor);
-        });
+    metadata.onChange(() -> {
+      collections.endHandles(metadata.entries());
+      followLater(executor);
+    });
     // What has changed since the collections were opened.
     followLater(executor);
   }
@@ -443,12 +441,11 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
     if (found.isEmpty()) {
       requireNotSplit(group);
     }
-    return found.orElseThrow(
-        () ->
-            Placement.isOf(metadata.entries(), group)
-                ? new VicinalException(ErrorCode.UNAVAILABLE, collections.whyNotOpen(group))
-                : new VicinalException(
-                    ErrorCode.UNKNOWN_COLLECTION, "the collection of log " + group + " is gone"));
+    return found.orElseThrow(() ->
+        Placement.isOf(metadata.entries(), group)
+            ? new VicinalException(ErrorCode.UNAVAILABLE, collections.whyNotOpen(group))
+            : new VicinalException(
+                ErrorCode.UNKNOWN_COLLECTION, "the collection of log " + group + " is gone"));
   }
 
   private void requireNotSplit(UUID group) {

@@ -72,14 +72,13 @@ public final class DiskRelief {
       context
           .openers()
           .execute(
-              DatabaseThreads.guarded(
-                  () -> {
-                    try {
-                      shard.log().resignTo(successors);
-                    } finally {
-                      resigning.remove(shard.group());
-                    }
-                  }));
+              DatabaseThreads.guarded(() -> {
+                try {
+                  shard.log().resignTo(successors);
+                } finally {
+                  resigning.remove(shard.group());
+                }
+              }));
     }
   }
 

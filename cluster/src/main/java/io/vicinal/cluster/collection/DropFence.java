@@ -115,11 +115,10 @@ record DropFence(
         .client(peers)
         .call(new PeerRequest(Kind.FENCE, shard.group(), entry))
         .thenApply(done -> Optional.<UUID>empty())
-        .exceptionally(
-            failure -> {
-              logger.warn("cannot fence {}: {}", name, FutureValue.cause(failure).toString());
-              return Optional.of(shard.group());
-            });
+        .exceptionally(failure -> {
+          logger.warn("cannot fence {}: {}", name, FutureValue.cause(failure).toString());
+          return Optional.of(shard.group());
+        });
   }
 
   /** A shard needs no fence if its nodes have confirmed since, or it is retained no more. */
@@ -148,10 +147,9 @@ record DropFence(
         shards.stream()
             .collect(groupingBy(Shard::drop, LinkedHashMap::new, mapping(Shard::number, toList())));
     return numbers.entrySet().stream()
-        .map(
-            each ->
-                "shards %s of '%s' with id %d"
-                    .formatted(each.getValue(), each.getKey().name(), each.getKey().id()))
+        .map(each ->
+            "shards %s of '%s' with id %d"
+                .formatted(each.getValue(), each.getKey().name(), each.getKey().id()))
         .collect(joining(", "));
   }
 }

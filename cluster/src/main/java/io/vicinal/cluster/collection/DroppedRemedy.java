@@ -12,11 +12,10 @@ final class DroppedRemedy {
   static String of(List<CatalogEntry> entries) {
     return entries.stream()
         .flatMap(entry -> entry.dropped().stream())
-        .map(
-            each ->
-                (". '%1$s' is dropped and retained; to give it up, run:"
-                        + " vicinal collections dropped delete %1$s --id %2$d --yes")
-                    .formatted(each.name(), each.id()))
+        .map(each ->
+            (". '%1$s' is dropped and retained; to give it up, run:"
+                    + " vicinal collections dropped delete %1$s --id %2$d --yes")
+                .formatted(each.name(), each.id()))
         .collect(Collectors.joining());
   }
 }

@@ -232,13 +232,12 @@ public final class OpenCollection {
    * shards of the layout lead to those others, also if another thread began the withdrawal.
    */
   void withdrawDamaged() {
-    here.forEach(
-        (number, replica) -> {
-          Optional<String> found = replica.shard().fault();
-          if (found.isPresent() && !home(number).others().isEmpty()) {
-            withdrawOnce(number, replica, found.get());
-          }
-        });
+    here.forEach((number, replica) -> {
+      Optional<String> found = replica.shard().fault();
+      if (found.isPresent() && !home(number).others().isEmpty()) {
+        withdrawOnce(number, replica, found.get());
+      }
+    });
   }
 
   /** Leaves the shard alone if its repair has replaced the damaged replica meanwhile. */
@@ -275,22 +274,17 @@ public final class OpenCollection {
   /** The replicas that are withdrawn, or have latent damage. */
   List<ReplicaDamage> damagedReplicas() {
     Map<Integer, String> problems = new TreeMap<>(withdrawn);
-    here.forEach(
-        (number, replica) ->
-            replica
-                .shard()
-                .engine()
-                .damage()
-                .latent()
-                .ifPresent(why -> problems.putIfAbsent(number, String.valueOf(why.getMessage()))));
+    here.forEach((number, replica) ->
+        replica
+            .shard()
+            .engine()
+            .damage()
+            .latent()
+            .ifPresent(why -> problems.putIfAbsent(number, String.valueOf(why.getMessage()))));
     return problems.entrySet().stream()
-        .map(
-            each ->
-                new ReplicaDamage(
-                    entry.spec().name(),
-                    each.getKey(),
-                    each.getValue(),
-                    isWithdrawn(each.getKey())))
+        .map(each ->
+            new ReplicaDamage(
+                entry.spec().name(), each.getKey(), each.getValue(), isWithdrawn(each.getKey())))
         .toList();
   }
 
@@ -332,11 +326,10 @@ public final class OpenCollection {
   public List<ShardLocation> unreadyShards() {
     return homes().stream()
         .filter(home -> !entry.isDropped() && home.isHere() && !isWithdrawn(home.shard()))
-        .filter(
-            home ->
-                shard(home.shard())
-                    .filter(each -> each.ready().isDone() && each.log().status().isReady())
-                    .isEmpty())
+        .filter(home ->
+            shard(home.shard())
+                .filter(each -> each.ready().isDone() && each.log().status().isReady())
+                .isEmpty())
         .toList();
   }
 

@@ -106,10 +106,9 @@ public final class OpenCollections {
         .findAny()
         .flatMap(entry -> find(entry.spec().name()))
         .filter(each -> each.entry().uuid().equals(layout))
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.UNAVAILABLE, "the collection " + layout + " is not open here"));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.UNAVAILABLE, "the collection " + layout + " is not open here"));
   }
 
   /** Those that are open. */
@@ -212,12 +211,11 @@ public final class OpenCollections {
    */
   void awaitLatest() {
     unopened()
-        .forEach(
-            each -> {
-              throw new VicinalException(
-                  ErrorCode.UNAVAILABLE,
-                  each.error().getMessage() + DroppedRemedy.of(List.of(each.entry())));
-            });
+        .forEach(each -> {
+          throw new VicinalException(
+              ErrorCode.UNAVAILABLE,
+              each.error().getMessage() + DroppedRemedy.of(List.of(each.entry())));
+        });
     for (ShardLocation home : missing()) {
       throw new VicinalException(ErrorCode.UNAVAILABLE, home.name() + " is not here yet");
     }
@@ -317,9 +315,8 @@ public final class OpenCollections {
             .toList());
     opening
         .opened()
-        .forEach(
-            (entry, shards) ->
-                next.put(entry.spec().name(), opened(entry, shards, logs.peers(), opening)));
+        .forEach((entry, shards) ->
+            next.put(entry.spec().name(), opened(entry, shards, logs.peers(), opening)));
     opening.unopened().forEach(each -> broken.put(each.name(), each));
     dropped.stream()
         .filter(each -> howEnded(each.entry(), catalog) == CloseReason.SPLIT)

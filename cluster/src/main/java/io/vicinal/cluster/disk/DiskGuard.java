@@ -225,9 +225,8 @@ public final class DiskGuard implements LogDisk {
     long able =
         members.stream()
             .filter(node -> !full.contains(node))
-            .filter(
-                node ->
-                    silences.getOrDefault(node, Duration.ZERO).compareTo(PeerDisks.VALIDITY) < 0)
+            .filter(node ->
+                silences.getOrDefault(node, Duration.ZERO).compareTo(PeerDisks.VALIDITY) < 0)
             .count();
     if (full.isEmpty() || able > members.size() / 2) {
       return Optional.empty();

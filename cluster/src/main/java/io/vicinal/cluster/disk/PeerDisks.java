@@ -58,15 +58,13 @@ final class PeerDisks {
       CompletableFuture<?> unused =
           peers
               .ask(node, request.encode())
-              .whenComplete(
-                  (response, failure) -> {
-                    if (failure == null) {
-                      note(node, DiskState.decode(response));
-                    } else {
-                      logger.debug(
-                          "node {} was not told that the disk is almost full", node, failure);
-                    }
-                  });
+              .whenComplete((response, failure) -> {
+                if (failure == null) {
+                  note(node, DiskState.decode(response));
+                } else {
+                  logger.debug("node {} was not told that the disk is almost full", node, failure);
+                }
+              });
     }
   }
 

@@ -80,13 +80,12 @@ public final class Heartbeats {
   /** The reports that arrived in this round or the one before, by node. */
   Map<String, HealthReport> recentReports() {
     Map<String, HealthReport> recent = new HashMap<>();
-    links.forEach(
-        (node, link) -> {
-          HealthReport report = link.report;
-          if (report != null && link.missed.get() <= 1) {
-            recent.put(node, report);
-          }
-        });
+    links.forEach((node, link) -> {
+      HealthReport report = link.report;
+      if (report != null && link.missed.get() <= 1) {
+        recent.put(node, report);
+      }
+    });
     return recent;
   }
 

@@ -167,14 +167,13 @@ public record Purges(LocalPurges local, Jobs jobs) {
     return answer
         .thenApply(bytes -> Optional.of(PeerJson.decode(bytes, State.class)))
         .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
-        .exceptionally(
-            failure -> {
-              logger.info(
-                  "node {} does not tell of its purge: {}",
-                  node,
-                  FutureValue.cause(failure).toString());
-              return Optional.empty();
-            })
+        .exceptionally(failure -> {
+          logger.info(
+              "node {} does not tell of its purge: {}",
+              node,
+              FutureValue.cause(failure).toString());
+          return Optional.empty();
+        })
         .join();
   }
 

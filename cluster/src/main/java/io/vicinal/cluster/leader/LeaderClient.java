@@ -139,19 +139,18 @@ public final class LeaderClient implements LeaderChannel {
     }
     CompletableFuture<?> unused =
         ask(call)
-            .whenComplete(
-                (applied, failure) -> {
-                  if (failure == null) {
-                    call.result().complete(applied);
-                    return;
-                  }
-                  Throwable cause = cause(call, failure);
-                  if (hadNoEffect(cause)) {
-                    AGAIN.execute(() -> call.trace().run(() -> retry(call, cause)));
-                  } else {
-                    call.result().completeExceptionally(cause);
-                  }
-                });
+            .whenComplete((applied, failure) -> {
+              if (failure == null) {
+                call.result().complete(applied);
+                return;
+              }
+              Throwable cause = cause(call, failure);
+              if (hadNoEffect(cause)) {
+                AGAIN.execute(() -> call.trace().run(() -> retry(call, cause)));
+              } else {
+                call.result().completeExceptionally(cause);
+              }
+            });
   }
 
   /** Checks the deadline after the delay, during which this process may have been paused. */
@@ -173,12 +172,11 @@ public final class LeaderClient implements LeaderChannel {
       String node = leader.get();
       CompletableFuture<Applied> answer =
           node.equals(self) ? askSelf(call.request()) : askOther(node, call.request());
-      return answer.whenComplete(
-          (applied, failure) -> {
-            if (failure != null && !isConflict(failure)) {
-              log.misled(node);
-            }
-          });
+      return answer.whenComplete((applied, failure) -> {
+        if (failure != null && !isConflict(failure)) {
+          log.misled(node);
+        }
+      });
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -225,15 +223,14 @@ public final class LeaderClient implements LeaderChannel {
   private static CompletableFuture<Applied> soon(String node, CompletableFuture<Applied> answer) {
     return answer
         .orTimeout(READ_SECONDS, TimeUnit.SECONDS)
-        .exceptionallyCompose(
-            failure ->
-                CompletableFuture.failedFuture(
-                    failure instanceof TimeoutException
-                        ? new VicinalException(
-                            ErrorCode.UNAVAILABLE,
-                            "node " + node + " did not respond within " + READ_SECONDS + " s",
-                            failure)
-                        : failure));
+        .exceptionallyCompose(failure ->
+            CompletableFuture.failedFuture(
+                failure instanceof TimeoutException
+                    ? new VicinalException(
+                        ErrorCode.UNAVAILABLE,
+                        "node " + node + " did not respond within " + READ_SECONDS + " s",
+                        failure)
+                    : failure));
   }
 
   /** Waits for a node's response, unless that node is given up first. */
@@ -242,21 +239,20 @@ public final class LeaderClient implements LeaderChannel {
     return answer
         .handle((applied, failure) -> true)
         .completeOnTimeout(false, LOOK_SECONDS, TimeUnit.SECONDS)
-        .thenCompose(
-            isAnswered -> {
-              if (isAnswered) {
-                return answer;
-              }
-              if (isGivenUp.getAsBoolean()) {
-                throw new VicinalException(
-                    ErrorCode.UNKNOWN_OUTCOME,
-                    "node "
-                        + node
-                        + " was sent a write, has not responded,"
-                        + " and is unreachable or lost the leadership");
-              }
-              return unless(isGivenUp, node, answer);
-            });
+        .thenCompose(isAnswered -> {
+          if (isAnswered) {
+            return answer;
+          }
+          if (isGivenUp.getAsBoolean()) {
+            throw new VicinalException(
+                ErrorCode.UNKNOWN_OUTCOME,
+                "node "
+                    + node
+                    + " was sent a write, has not responded,"
+                    + " and is unreachable or lost the leadership");
+          }
+          return unless(isGivenUp, node, answer);
+        });
   }
 
   /**

@@ -70,18 +70,17 @@ public final class ReadBarrier {
     }
     CompletableFuture<?> unused =
         Futures.within(question.get(), timeout)
-            .whenComplete(
-                (nothing, failure) -> {
-                  synchronized (this) {
-                    asking = false;
-                  }
-                  ask();
-                  if (failure == null) {
-                    waiting.complete(null);
-                  } else {
-                    waiting.completeExceptionally(explained(failure));
-                  }
-                });
+            .whenComplete((nothing, failure) -> {
+              synchronized (this) {
+                asking = false;
+              }
+              ask();
+              if (failure == null) {
+                waiting.complete(null);
+              } else {
+                waiting.completeExceptionally(explained(failure));
+              }
+            });
   }
 
   private Throwable explained(Throwable failure) {

@@ -138,27 +138,23 @@ public final class CatalogTransfer {
     SharedEntryCipher cipher = keys.sharedEntries(cluster);
     return cipher
         .decrypt(bytes, location)
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.UNAVAILABLE,
-                    "it is under another key; expected the same encryption.key here and on node "
-                        + node));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.UNAVAILABLE,
+                "it is under another key; expected the same encryption.key here and on node "
+                    + node));
   }
 
   private CompletableFuture<ByteBuffer> ask(String node, ByteBuffer body) {
     return peers
         .ask(node, new PeerRequest(Kind.CATALOG, cluster, body).encode())
         .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
-        .exceptionally(
-            failure -> {
-              throw FutureValue.cause(failure) instanceof VicinalException known
-                  ? known
-                  : new VicinalException(
-                      ErrorCode.UNAVAILABLE,
-                      "no response within " + ANSWER_SECONDS + " s",
-                      failure);
-            });
+        .exceptionally(failure -> {
+          throw FutureValue.cause(failure) instanceof VicinalException known
+              ? known
+              : new VicinalException(
+                  ErrorCode.UNAVAILABLE, "no response within " + ANSWER_SECONDS + " s", failure);
+        });
   }
 
   private static String text(Set<String> members) {

@@ -116,14 +116,13 @@ final class NameLease {
     CompletableFuture<?> unused =
         requests
             .pass()
-            .whenComplete(
-                (nothing, failure) -> {
-                  if (failure == null) {
-                    next.complete(names.get());
-                  } else {
-                    next.completeExceptionally(FutureValue.cause(failure));
-                  }
-                });
+            .whenComplete((nothing, failure) -> {
+              if (failure == null) {
+                next.complete(names.get());
+              } else {
+                next.completeExceptionally(FutureValue.cause(failure));
+              }
+            });
     return next;
   }
 

@@ -141,12 +141,11 @@ final class NameLeases {
     return revocation
         .apply(node)
         .orTimeout(Math.max(NOTICE_NANOS, expiry - System.nanoTime()), TimeUnit.NANOSECONDS)
-        .exceptionallyCompose(
-            failure -> {
-              logger.debug("node {} has not confirmed the end of its lease", node, failure);
-              return new CompletableFuture<Void>()
-                  .completeOnTimeout(null, expiry - System.nanoTime(), TimeUnit.NANOSECONDS);
-            });
+        .exceptionallyCompose(failure -> {
+          logger.debug("node {} has not confirmed the end of its lease", node, failure);
+          return new CompletableFuture<Void>()
+              .completeOnTimeout(null, expiry - System.nanoTime(), TimeUnit.NANOSECONDS);
+        });
   }
 
   private synchronized void finish(long unknownBefore, @Nullable Throwable failure) {

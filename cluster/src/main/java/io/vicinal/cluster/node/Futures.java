@@ -71,13 +71,12 @@ public final class Futures {
    */
   public static CompletableFuture<Void> inTime(CompletableFuture<Void> event, String what) {
     return within(event, Duration.ofSeconds(AGREEMENT_SECONDS))
-        .exceptionally(
-            timeout -> {
-              throw new VicinalException(
-                  ErrorCode.UNAVAILABLE,
-                  what + " has not been applied within " + AGREEMENT_SECONDS + " s; try again",
-                  timeout);
-            });
+        .exceptionally(timeout -> {
+          throw new VicinalException(
+              ErrorCode.UNAVAILABLE,
+              what + " has not been applied within " + AGREEMENT_SECONDS + " s; try again",
+              timeout);
+        });
   }
 
   /**

@@ -27,9 +27,8 @@ public final class PeerLog {
     long start = System.nanoTime();
     return CompletableFuture.completedFuture(request)
         .thenCompose(handler)
-        .whenComplete(
-            (answer, failure) ->
-                trace.run(() -> log(request.kind(), status(failure), System.nanoTime() - start)));
+        .whenComplete((answer, failure) ->
+            trace.run(() -> log(request.kind(), status(failure), System.nanoTime() - start)));
   }
 
   private static void log(PeerRequest.Kind kind, String status, long nanos) {

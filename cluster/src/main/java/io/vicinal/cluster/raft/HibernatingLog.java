@@ -209,15 +209,14 @@ final class HibernatingLog implements ReplicatedLog {
       answer = CompletableFuture.failedFuture(e);
     }
     CompletableFuture<?> unused =
-        answer.whenComplete(
-            (value, failure) -> {
-              release();
-              if (failure == null) {
-                call.result().complete(value);
-              } else {
-                call.result().completeExceptionally(failure);
-              }
-            });
+        answer.whenComplete((value, failure) -> {
+          release();
+          if (failure == null) {
+            call.result().complete(value);
+          } else {
+            call.result().completeExceptionally(failure);
+          }
+        });
   }
 
   private synchronized void release() {

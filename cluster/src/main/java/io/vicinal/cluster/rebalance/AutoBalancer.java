@@ -80,10 +80,9 @@ public final class AutoBalancer {
         && metadata.members().containsAll(nodes.names())
         && nodes.all().stream().noneMatch(ClusterNode::maintenance)
         && metadata.entries().stream()
-            .allMatch(
-                entry ->
-                    entry.splits().pending().isEmpty()
-                        && entry.nodes().stream().allMatch(ShardNodes::isSettled));
+            .allMatch(entry ->
+                entry.splits().pending().isEmpty()
+                    && entry.nodes().stream().allMatch(ShardNodes::isSettled));
   }
 
   /** The room on the disks, if all nodes answer and this one may still act afterwards. */

@@ -28,13 +28,12 @@ final class DiskRoom {
   /** The room on the nodes that have answered; others have none. */
   DiskRoom(Map<String, DiskUse> answers) {
     this.answers = Map.copyOf(answers);
-    answers.forEach(
-        (node, use) -> {
-          free.put(node, use.free() - StateDownload.RESERVE_BYTES);
-          use.shards().forEach((group, bytes) -> sizes.merge(group, bytes, Math::max));
-          live.putAll(use.led());
-          use.led().keySet().forEach(group -> leaders.put(group, node));
-        });
+    answers.forEach((node, use) -> {
+      free.put(node, use.free() - StateDownload.RESERVE_BYTES);
+      use.shards().forEach((group, bytes) -> sizes.merge(group, bytes, Math::max));
+      live.putAll(use.led());
+      use.led().keySet().forEach(group -> leaders.put(group, node));
+    });
   }
 
   boolean hasAnswered(String node) {
@@ -61,18 +60,16 @@ final class DiskRoom {
   /** Whether each node has room for a second copy of its shards of a collection. */
   boolean fitsRewriteOf(CatalogEntry entry) {
     return answers.entrySet().stream()
-        .allMatch(
-            node -> {
-              long held =
-                  IntStream.range(0, entry.spec().shards())
-                      .mapToLong(
-                          shard ->
-                              node.getValue()
-                                  .shards()
-                                  .getOrDefault(Placement.group(entry.uuid(), shard), 0L))
-                      .sum();
-              return held == 0 || held <= free.getOrDefault(node.getKey(), 0L);
-            });
+        .allMatch(node -> {
+          long held =
+              IntStream.range(0, entry.spec().shards())
+                  .mapToLong(shard ->
+                      node.getValue()
+                          .shards()
+                          .getOrDefault(Placement.group(entry.uuid(), shard), 0L))
+                  .sum();
+          return held == 0 || held <= free.getOrDefault(node.getKey(), 0L);
+        });
   }
 
   /** Whether a node has a working replica of a shard, and room for writes to it. */

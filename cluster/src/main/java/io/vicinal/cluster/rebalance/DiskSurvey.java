@@ -44,10 +44,9 @@ public record DiskSurvey(
         .ask(node, request)
         .thenApply(answer -> Optional.of(DiskUse.decode(answer, node)))
         .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
-        .exceptionally(
-            failure -> {
-              logger.debug("node {} does not tell its disk use", node, failure);
-              return Optional.empty();
-            });
+        .exceptionally(failure -> {
+          logger.debug("node {} does not tell its disk use", node, failure);
+          return Optional.empty();
+        });
   }
 }

@@ -59,11 +59,10 @@ public record DiskUse(long free, Map<UUID, Long> shards, Map<UUID, Long> led) {
     return (long)
         shard.engine().reader().contents().segments().stream()
             .filter(segment -> segment.records() > 0)
-            .mapToDouble(
-                segment ->
-                    (double) segment.bytes()
-                        * segment.records()
-                        / (segment.records() + segment.deletedRows()))
+            .mapToDouble(segment ->
+                (double) segment.bytes()
+                    * segment.records()
+                    / (segment.records() + segment.deletedRows()))
             .sum();
   }
 

@@ -52,10 +52,8 @@ final class LeaderPlan {
       }
     }
     return leaders.entrySet().stream()
-        .map(
-            each ->
-                new Transfer(
-                    each.getKey(), room.leader(each.getKey()).orElseThrow(), each.getValue()))
+        .map(each ->
+            new Transfer(each.getKey(), room.leader(each.getKey()).orElseThrow(), each.getValue()))
         .filter(transfer -> !transfer.from().equals(transfer.to()))
         .toList();
   }
@@ -63,11 +61,10 @@ final class LeaderPlan {
   private static List<UUID> settledShards(List<CatalogEntry> collections) {
     return collections.stream()
         .filter(entry -> !entry.isDropped() && entry.splits().pending().isEmpty())
-        .flatMap(
-            entry ->
-                IntStream.range(0, entry.nodes().size())
-                    .filter(shard -> entry.nodes().get(shard).isSettled())
-                    .mapToObj(shard -> Placement.group(entry.uuid(), shard)))
+        .flatMap(entry ->
+            IntStream.range(0, entry.nodes().size())
+                .filter(shard -> entry.nodes().get(shard).isSettled())
+                .mapToObj(shard -> Placement.group(entry.uuid(), shard)))
         .toList();
   }
 }

@@ -203,12 +203,11 @@ public final class NodeAdmin {
    */
   public void advance() {
     Set<String> present = metadata.members();
-    removals.forEach(
-        (node, gone) -> {
-          if (!present.contains(node)) {
-            gone.complete(true);
-          }
-        });
+    removals.forEach((node, gone) -> {
+      if (!present.contains(node)) {
+        gone.complete(true);
+      }
+    });
     if (metadata.isLeader() && !present.equals(Set.copyOf(nodes.names()))) {
       members.begin(metadata.cluster(), "the cluster's metadata", this::step);
     }

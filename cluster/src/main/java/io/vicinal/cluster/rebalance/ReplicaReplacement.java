@@ -66,9 +66,8 @@ public final class ReplicaReplacement {
   public void advance() {
     // While a node is of a former release, none can be put under maintenance.
     policy
-        .filter(
-            rules ->
-                lifecycle.metadata().isLeader() && peers.features().allows(Feature.MAINTENANCE))
+        .filter(rules ->
+            lifecycle.metadata().isLeader() && peers.features().allows(Feature.MAINTENANCE))
         .filter(rules -> isWorthPlanning(silent(rules)) && isPlanning.compareAndSet(false, true))
         .ifPresent(rules -> thread.execute(DatabaseThreads.guarded(() -> attempt(rules))));
   }

@@ -52,10 +52,9 @@ public final class ShardMoves {
         collection
             .shard(home.shard())
             .filter(shard -> shard.isLeader() && isDue(home.nodes(), shard))
-            .ifPresent(
-                shard ->
-                    members.begin(
-                        home.group(), home.name(), () -> step(collection, home.shard(), shard)));
+            .ifPresent(shard ->
+                members.begin(
+                    home.group(), home.name(), () -> step(collection, home.shard(), shard)));
       }
     }
   }

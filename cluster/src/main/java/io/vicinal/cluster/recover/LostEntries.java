@@ -62,9 +62,8 @@ final class LostEntries {
   private static long lastStored(ShardSource source, List<Survivor> survivors) {
     Consumer<DamagedFileException> reportedAlready = damage -> {};
     return survivors.stream()
-        .flatMap(
-            each ->
-                StoredState.find(each, source.entry(), source.shard(), reportedAlready).stream())
+        .flatMap(each ->
+            StoredState.find(each, source.entry(), source.shard(), reportedAlready).stream())
         .mapToLong(state -> state.position().sequenceNumber())
         .max()
         .orElse(0);

@@ -41,10 +41,8 @@ record ShardSource(
     List<ShardSource> candidates = new ArrayList<>();
     for (Survivor survivor : survivors) {
       for (StoredState state : StoredState.find(survivor, entry, shard, damage)) {
-        logs.forEach(
-            log ->
-                candidates.add(
-                    new ShardSource(entry, shard, state, log, log.end(state.position()))));
+        logs.forEach(log ->
+            candidates.add(new ShardSource(entry, shard, state, log, log.end(state.position()))));
       }
     }
     candidates.sort(MOST_ADVANCED_FIRST);
@@ -75,12 +73,11 @@ record ShardSource(
         .filter(other -> other.end.isAfter(end) && other.end.term() < end.term())
         .map(other -> other.log.survivor().node())
         .distinct()
-        .forEach(
-            node ->
-                warnings.accept(
-                    "the last entries of node '"
-                        + node
-                        + "' are not used: a later leader replaced them"));
+        .forEach(node ->
+            warnings.accept(
+                "the last entries of node '"
+                    + node
+                    + "' are not used: a later leader replaced them"));
   }
 
   private ShardSource verified(Consumer<String> warnings) {

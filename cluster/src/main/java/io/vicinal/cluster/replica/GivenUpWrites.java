@@ -65,12 +65,11 @@ final class GivenUpWrites {
   static void report(ShardLocation home, ReplicatedLogs logs, HistoryConflict conflict) {
     conflict
         .first()
-        .ifPresent(
-            first ->
-                new GivenUpWrites(
-                        home.name(), home.entry().schemas(), home.context().memory().allocator())
-                    .describe(logs, home.group(), first, conflict.last())
-                    .forEach(line -> logger.warn("{} is giving up {}", home.name(), line)));
+        .ifPresent(first ->
+            new GivenUpWrites(
+                    home.name(), home.entry().schemas(), home.context().memory().allocator())
+                .describe(logs, home.group(), first, conflict.last())
+                .forEach(line -> logger.warn("{} is giving up {}", home.name(), line)));
   }
 
   /**
@@ -121,14 +120,9 @@ final class GivenUpWrites {
       case WRITE ->
           entry
               .parts()
-              .forEach(
-                  part ->
-                      addBatch(
-                          part,
-                          EntryBatchFormat.schemaId(part, location),
-                          written,
-                          deleted,
-                          location));
+              .forEach(part ->
+                  addBatch(
+                      part, EntryBatchFormat.schemaId(part, location), written, deleted, location));
       case STAGE, DECIDE -> addStep(StepEntries.decode(entry, location), entry.type(), location);
       default -> others.add(entry.type().name());
     }

@@ -80,10 +80,9 @@ final class IdleLog {
       trimLater(now);
       CompletableFuture<?> unused =
           log.submit(FreezeEntries.noOp().encode())
-              .whenComplete(
-                  (entry, refusal) ->
-                      // Every replica but the leader is refused.
-                      logger.debug("the idle log of {} was asked for a new file", name, refusal));
+              .whenComplete((entry, refusal) ->
+                  // Every replica but the leader is refused.
+                  logger.debug("the idle log of {} was asked for a new file", name, refusal));
     } else if (next == Step.TRIM && now - dueAt >= 0) {
       // The entry does not advance the engine, so nothing else would trim.
       trimLater(now);

@@ -85,9 +85,8 @@ public abstract sealed class LocalSnapshots implements SnapshotAccess
 
   private boolean has(Snapshot wanted) {
     return list().stream()
-        .anyMatch(
-            each ->
-                each.name().equals(wanted.name()) && each.createdAt().equals(wanted.createdAt()));
+        .anyMatch(each ->
+            each.name().equals(wanted.name()) && each.createdAt().equals(wanted.createdAt()));
   }
 
   /**

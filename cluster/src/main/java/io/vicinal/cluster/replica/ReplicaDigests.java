@@ -113,12 +113,11 @@ final class ReplicaDigests implements AutoCloseable {
 
   /** Ends the sessions that nobody continues, as of a time of {@link System#nanoTime}. */
   void endAbandoned(long now) {
-    sessions.forEach(
-        (comparison, session) -> {
-          if (session.isCancelled() || now - session.usedAt() > ABANDONED.toNanos()) {
-            end(comparison);
-          }
-        });
+    sessions.forEach((comparison, session) -> {
+      if (session.isCancelled() || now - session.usedAt() > ABANDONED.toNanos()) {
+        end(comparison);
+      }
+    });
   }
 
   /** Has every session end at its next step or at {@link #endAbandoned}. It never waits. */

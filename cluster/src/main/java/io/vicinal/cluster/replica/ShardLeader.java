@@ -160,10 +160,9 @@ record ShardLeader(
   private void admit(Step step) {
     if (step instanceof Step.Stage piece && piece.segmentFile().isPresent()) {
       disk.refusal(name, log)
-          .ifPresent(
-              refusal -> {
-                throw refusal;
-              });
+          .ifPresent(refusal -> {
+            throw refusal;
+          });
     }
     room.admit(step);
     if (step instanceof Step.Claim || step instanceof Step.Commit) {

@@ -52,14 +52,13 @@ final class ShardReadiness {
   /** Has the shard become ready as soon as its log is. */
   void start() {
     CompletableFuture<?> unused =
-        replayed.whenComplete(
-            (nothing, failure) -> {
-              if (failure == null) {
-                becomeReady();
-              } else {
-                ready.completeExceptionally(failure);
-              }
-            });
+        replayed.whenComplete((nothing, failure) -> {
+          if (failure == null) {
+            becomeReady();
+          } else {
+            ready.completeExceptionally(failure);
+          }
+        });
   }
 
   CompletableFuture<Void> ready() {

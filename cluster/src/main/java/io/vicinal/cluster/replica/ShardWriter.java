@@ -197,17 +197,16 @@ public record ShardWriter(
         .during(name, recordBytes, () -> leader.call(request))
         .copy()
         .orTimeout(TIMEOUT_MINUTES, TimeUnit.MINUTES)
-        .exceptionallyCompose(
-            failure ->
-                CompletableFuture.failedFuture(
-                    failure instanceof TimeoutException
-                        ? new VicinalException(
-                            ErrorCode.UNKNOWN_OUTCOME,
-                            ("a write to %s was not applied within %d minutes;"
-                                    + " check its leader's disk and load")
-                                .formatted(name, TIMEOUT_MINUTES),
-                            failure)
-                        : failure));
+        .exceptionallyCompose(failure ->
+            CompletableFuture.failedFuture(
+                failure instanceof TimeoutException
+                    ? new VicinalException(
+                        ErrorCode.UNKNOWN_OUTCOME,
+                        ("a write to %s was not applied within %d minutes;"
+                                + " check its leader's disk and load")
+                            .formatted(name, TIMEOUT_MINUTES),
+                        failure)
+                    : failure));
   }
 
   @Override

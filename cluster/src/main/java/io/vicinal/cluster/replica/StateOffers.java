@@ -195,12 +195,11 @@ public final class StateOffers {
   /** Ends the offers that nobody has asked for in a while. */
   public void endAbandoned() {
     long now = System.nanoTime();
-    asked.forEach(
-        (offer, before) -> {
-          if (now - before > TIMEOUT_NANOS) {
-            end(offer);
-          }
-        });
+    asked.forEach((offer, before) -> {
+      if (now - before > TIMEOUT_NANOS) {
+        end(offer);
+      }
+    });
   }
 
   private void delete(String name) {

@@ -50,14 +50,13 @@ record WriterLimit(String shard, GroupCommit writes, Supplier<FeatureGate> featu
     CompletableFuture<?> unused =
         writes
             .step(StepEntries.encode(new Step.RaiseWriterLimit(RAISED)).encode())
-            .whenComplete(
-                (applied, failure) -> {
-                  if (failure != null) {
-                    logger.info(
-                        "Cannot raise the limit of writers of {}; the next commit tries again: {}",
-                        shard,
-                        failure.toString());
-                  }
-                });
+            .whenComplete((applied, failure) -> {
+              if (failure != null) {
+                logger.info(
+                    "Cannot raise the limit of writers of {}; the next commit tries again: {}",
+                    shard,
+                    failure.toString());
+              }
+            });
   }
 }

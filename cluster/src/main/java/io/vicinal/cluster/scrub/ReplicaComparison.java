@@ -94,11 +94,10 @@ final class ReplicaComparison {
       return new Result(Optional.empty(), nodes);
     }
     Map<String, List<String>> nodesByContent = new LinkedHashMap<>();
-    digests.forEach(
-        (node, each) -> {
-          String content = each.records() + " records with digest " + each.digest();
-          nodesByContent.computeIfAbsent(content, key -> new ArrayList<>()).add(node);
-        });
+    digests.forEach((node, each) -> {
+      String content = each.records() + " records with digest " + each.digest();
+      nodesByContent.computeIfAbsent(content, key -> new ArrayList<>()).add(node);
+    });
     List<String> omitted = nodes.stream().filter(node -> !digests.containsKey(node)).toList();
     if (nodesByContent.size() < 2) {
       return new Result(Optional.empty(), omitted);
@@ -116,18 +115,17 @@ final class ReplicaComparison {
     Map<String, CompletableFuture<Progress>> pending = new LinkedHashMap<>();
     asked.forEach(node -> pending.put(node, ask(node, action, argument)));
     Map<String, Progress> answers = new LinkedHashMap<>();
-    pending.forEach(
-        (node, answer) -> {
-          try {
-            answers.put(node, await(answer));
-          } catch (CompletionException e) {
-            logger.info(
-                "the replica of {} on node {} is not compared: {}",
-                shard,
-                node,
-                String.valueOf(e.getCause()));
-          }
-        });
+    pending.forEach((node, answer) -> {
+      try {
+        answers.put(node, await(answer));
+      } catch (CompletionException e) {
+        logger.info(
+            "the replica of {} on node {} is not compared: {}",
+            shard,
+            node,
+            String.valueOf(e.getCause()));
+      }
+    });
     return answers;
   }
 

@@ -33,11 +33,9 @@ record ReplicaScrub(ReplicatedLogs logs, LongConsumer pace) {
     try {
       Optional<VicinalException> damage =
           confirmed(() -> engine.snapshots().scrub(pace))
-              .or(
-                  () ->
-                      confirmed(
-                          () ->
-                              inLog(shard.group(), shard::highWaterMark, engine::durableSequence)));
+              .or(() ->
+                  confirmed(
+                      () -> inLog(shard.group(), shard::highWaterMark, engine::durableSequence)));
       engine.damage().recordLatent(damage);
       return damage;
     } catch (VicinalException e) {

@@ -148,9 +148,8 @@ final class ScatterGather implements HitSource {
     if (!elsewhere.isEmpty()) {
       remote
           .apply(List.copyOf(elsewhere.keySet()))
-          .forEach(
-              (target, hits) ->
-                  answers.add(Objects.requireNonNull(elsewhere.get(target)).answer(hits)));
+          .forEach((target, hits) ->
+              answers.add(Objects.requireNonNull(elsewhere.get(target)).answer(hits)));
     }
     ResultMerge<R> merge = merges.get();
     if (options.partial() || options.shardTimeout().isPresent()) {
@@ -173,16 +172,15 @@ final class ScatterGather implements HitSource {
       Supplier<ResultMerge<R>> merges,
       BiConsumer<LocalSearch, ResultMerge<R>> local) {
     List<CompletableFuture<Optional<List<R>>>> found = new ArrayList<>();
-    here.forEach(
-        (shard, searcher) ->
-            found.add(
-                shard.later(
-                    () -> {
-                      ResultMerge<R> own = merges.get();
-                      local.accept(LocalSearch.of(Map.of(shard.number(), searcher), pool), own);
-                      return own.finish();
-                    },
-                    pool)));
+    here.forEach((shard, searcher) ->
+        found.add(
+            shard.later(
+                () -> {
+                  ResultMerge<R> own = merges.get();
+                  local.accept(LocalSearch.of(Map.of(shard.number(), searcher), pool), own);
+                  return own.finish();
+                },
+                pool)));
     // Fails only when all have ended: the caller then closes what they read.
     FutureValue.of(CompletableFuture.allOf(found.toArray(CompletableFuture[]::new)));
     return found.stream().flatMap(each -> each.join().stream()).toList();

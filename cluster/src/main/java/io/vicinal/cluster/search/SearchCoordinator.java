@@ -87,10 +87,9 @@ public record SearchCoordinator(
   public void awaitLevel(IntPredicate wanted) {
     for (ShardRead read : reach(options(), wanted, false)) {
       read.failure()
-          .ifPresent(
-              failure -> {
-                throw failure;
-              });
+          .ifPresent(failure -> {
+            throw failure;
+          });
     }
   }
 

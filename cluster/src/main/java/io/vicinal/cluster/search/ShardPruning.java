@@ -21,8 +21,7 @@ record ShardPruning(CollectionSpec spec) {
     // Binding turns the literal of day = '2026-01-31' into a date.
     return ShardKeys.of(schema)
         .namedIn(schema.partitionKey().isPresent() ? FilterBinding.bind(filter, schema) : filter)
-        .map(
-            keys ->
-                keys.mapToObj(key -> KeyShards.of(key, spec.shards())).collect(Collectors.toSet()));
+        .map(keys ->
+            keys.mapToObj(key -> KeyShards.of(key, spec.shards())).collect(Collectors.toSet()));
   }
 }

@@ -134,11 +134,10 @@ final class ShardRead {
 
   private <T> CompletableFuture<Optional<T>> tolerant(CompletableFuture<T> step) {
     return step.thenApply(Optional::ofNullable)
-        .exceptionally(
-            cause -> {
-              tolerate(cause);
-              return Optional.empty();
-            });
+        .exceptionally(cause -> {
+          tolerate(cause);
+          return Optional.empty();
+        });
   }
 
   Optional<VicinalException> failure() {
@@ -191,24 +190,23 @@ final class ShardRead {
     }
     return step.copy()
         .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS)
-        .exceptionally(
-            thrown -> {
-              if (FutureValue.cause(thrown) instanceof TimeoutException) {
-                work.abandon();
-                throw new VicinalException(
-                    ErrorCode.UNAVAILABLE,
-                    "collection '"
-                        + collection
-                        + "', shard "
-                        + number
-                        + " "
-                        + late
-                        + " within "
-                        + limit.toMillis()
-                        + " ms",
-                    thrown);
-              }
-              throw new CompletionException(FutureValue.cause(thrown));
-            });
+        .exceptionally(thrown -> {
+          if (FutureValue.cause(thrown) instanceof TimeoutException) {
+            work.abandon();
+            throw new VicinalException(
+                ErrorCode.UNAVAILABLE,
+                "collection '"
+                    + collection
+                    + "', shard "
+                    + number
+                    + " "
+                    + late
+                    + " within "
+                    + limit.toMillis()
+                    + " ms",
+                thrown);
+          }
+          throw new CompletionException(FutureValue.cause(thrown));
+        });
   }
 }

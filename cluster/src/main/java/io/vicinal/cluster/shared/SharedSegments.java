@@ -144,10 +144,8 @@ public final class SharedSegments implements AutoCloseable {
         new SharedVersions(
             lifecycle,
             collections,
-            parts.map(
-                some ->
-                    new SharedVersions.Parts(
-                        some.access(), some.versions(), offers, some.backing())),
+            parts.map(some ->
+                new SharedVersions.Parts(some.access(), some.versions(), offers, some.backing())),
             shard -> Optional.ofNullable(replicas.get(shard)).flatMap(ShardSharing::uploadFailure));
   }
 
@@ -230,17 +228,16 @@ public final class SharedSegments implements AutoCloseable {
     long failing = replicas.values().stream().filter(ShardSharing::isFailing).count();
     Duration pauses = collections.throttle().paused();
     return parts
-        .map(
-            some ->
-                new Statistics(
-                    some.access().store().uploadedBytes(),
-                    some.access().store().downloadedBytes(),
-                    some.backing().evicted().fetchedBytes(),
-                    some.cache().use().localBytes(),
-                    some.cache().use().evictedBytes(),
-                    failing,
-                    versions.lag(),
-                    pauses))
+        .map(some ->
+            new Statistics(
+                some.access().store().uploadedBytes(),
+                some.access().store().downloadedBytes(),
+                some.backing().evicted().fetchedBytes(),
+                some.cache().use().localBytes(),
+                some.cache().use().evictedBytes(),
+                failing,
+                versions.lag(),
+                pauses))
         .orElse(new Statistics(0, 0, 0, 0, 0, failing, Duration.ZERO, pauses));
   }
 

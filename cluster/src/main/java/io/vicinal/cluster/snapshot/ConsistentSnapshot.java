@@ -162,13 +162,12 @@ final class ConsistentSnapshot {
     return shards
         .send(part.shard, Action.KEEP, SnapshotResponse.withProperties(at))
         .thenApply(Applied::result)
-        .thenAccept(
-            result -> {
-              part.mayExist = SnapshotEntries.isDone(result) || SnapshotEntries.isNameTaken(result);
-              if (SnapshotEntries.isDone(result)) {
-                part.kept = Optional.of(SnapshotEntries.counted(part.wanted, result));
-              }
-            });
+        .thenAccept(result -> {
+          part.mayExist = SnapshotEntries.isDone(result) || SnapshotEntries.isNameTaken(result);
+          if (SnapshotEntries.isDone(result)) {
+            part.kept = Optional.of(SnapshotEntries.counted(part.wanted, result));
+          }
+        });
   }
 
   /** Waits for a third of a lease at most. */

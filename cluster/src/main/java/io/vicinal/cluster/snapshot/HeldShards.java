@@ -132,12 +132,11 @@ public final class HeldShards {
   public void release(Shard shard) {
     CompletableFuture<?> unused =
         send(shard, Action.RELEASE, null)
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure != null) {
-                    logger.debug("a hold ends with its lease", failure);
-                  }
-                });
+            .whenComplete((done, failure) -> {
+              if (failure != null) {
+                logger.debug("a hold ends with its lease", failure);
+              }
+            });
   }
 
   CompletableFuture<Applied> send(Shard shard, Action action, @Nullable SnapshotResponse snapshot) {

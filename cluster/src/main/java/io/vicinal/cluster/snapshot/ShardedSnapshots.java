@@ -198,12 +198,11 @@ public final class ShardedSnapshots {
   public Snapshot choose(SnapshotAddress address) {
     return address
         .named(readable())
-        .orElseGet(
-            () -> {
-              // Another node may have just made it.
-              ShardAccess.awaitLatest(shards);
-              return address.named(readable()).orElseGet(() -> address.choose(list()));
-            });
+        .orElseGet(() -> {
+          // Another node may have just made it.
+          ShardAccess.awaitLatest(shards);
+          return address.named(readable()).orElseGet(() -> address.choose(list()));
+        });
   }
 
   /** Deletes what a crash left on some of the shards, where that can be told. */

@@ -84,14 +84,13 @@ final class WriteHold {
     CompletableFuture<?> unused =
         CompletableFuture.completedFuture(write.starting())
             .thenCompose(Supplier::get)
-            .whenComplete(
-                (applied, failure) -> {
-                  underway.remove(write);
-                  if (failure == null) {
-                    write.result().complete(applied);
-                  } else {
-                    write.result().completeExceptionally(FutureValue.cause(failure));
-                  }
-                });
+            .whenComplete((applied, failure) -> {
+              underway.remove(write);
+              if (failure == null) {
+                write.result().complete(applied);
+              } else {
+                write.result().completeExceptionally(FutureValue.cause(failure));
+              }
+            });
   }
 }

@@ -51,19 +51,17 @@ record MajorityQuorum(SplitParticipant here, String self, Peers peers) implement
         .sorted(Comparator.comparing(self::equals))
         .forEachOrdered(node -> answers.put(node, ask(node, request)));
     List<String> done = new ArrayList<>();
-    answers.forEach(
-        (node, answer) -> {
-          try {
-            FutureValue.of(answer);
-            done.add(node);
-          } catch (VicinalException e) {
-            if (!isUnavailable(e)) {
-              throw new VicinalException(e.code(), "node '" + node + "': " + e.getMessage(), e);
-            }
-            logger.info(
-                "node {} takes no part in split {}: {}", node, request.group(), e.getMessage());
-          }
-        });
+    answers.forEach((node, answer) -> {
+      try {
+        FutureValue.of(answer);
+        done.add(node);
+      } catch (VicinalException e) {
+        if (!isUnavailable(e)) {
+          throw new VicinalException(e.code(), "node '" + node + "': " + e.getMessage(), e);
+        }
+        logger.info("node {} takes no part in split {}: {}", node, request.group(), e.getMessage());
+      }
+    });
     replicas(collection).forEach(ofShard -> requireMajority(ofShard, done));
     return done;
   }

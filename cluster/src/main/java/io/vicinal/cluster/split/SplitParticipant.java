@@ -195,10 +195,8 @@ public final class SplitParticipant implements AutoCloseable {
         LocalShard shard =
             collection
                 .shard(home.shard())
-                .orElseThrow(
-                    () ->
-                        new VicinalException(
-                            ErrorCode.UNAVAILABLE, home.name() + " is not here yet"));
+                .orElseThrow(() ->
+                    new VicinalException(ErrorCode.UNAVAILABLE, home.name() + " is not here yet"));
         shard.awaitApplied(frozenAt.getLong(home.shard() * Long.BYTES));
         writeChildren(home, shard, target, entry, files.directory(draft));
       }

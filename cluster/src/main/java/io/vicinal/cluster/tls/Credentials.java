@@ -44,9 +44,8 @@ record Credentials(
     Optional<List<X509Certificate>> authorities =
         files
             .authorities()
-            .map(
-                file ->
-                    read("authorities", file, Credentials::certificates, "certificates in PEM"));
+            .map(file ->
+                read("authorities", file, Credentials::certificates, "certificates in PEM"));
     return new Credentials(certificate, key, authorities);
   }
 

@@ -20,11 +20,10 @@ final class CommitTimes {
       return;
     }
     Map<String, Seen> next = new HashMap<>();
-    writers.forEachNumber(
-        (writer, number) -> {
-          Seen seen = byWriter.get(writer);
-          next.put(writer, seen != null && seen.number() == number ? seen : new Seen(number, now));
-        });
+    writers.forEachNumber((writer, number) -> {
+      Seen seen = byWriter.get(writer);
+      next.put(writer, seen != null && seen.number() == number ? seen : new Seen(number, now));
+    });
     byWriter = next;
     observed = writers;
   }

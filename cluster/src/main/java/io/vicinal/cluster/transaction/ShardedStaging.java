@@ -145,13 +145,11 @@ public final class ShardedStaging implements Staging {
   public StagedPart stage(List<Mutation> mutations, Duration keepFor) {
     CollectionSchema schema = newest().spec.schema();
     mutations.forEach(mutation -> mutation.check(schema));
-    return withMemory(
-        allocator -> {
-          try (VectorSchemaRoot batch =
-              WriteBatches.of(schema).encodeCompact(mutations, allocator)) {
-            return stageBatch(batch, keepFor);
-          }
-        });
+    return withMemory(allocator -> {
+      try (VectorSchemaRoot batch = WriteBatches.of(schema).encodeCompact(mutations, allocator)) {
+        return stageBatch(batch, keepFor);
+      }
+    });
   }
 
   /** As {@link #stage}, of a batch with the columns of one of {@link WriteBatches#schemas}. */
@@ -161,12 +159,11 @@ public final class ShardedStaging implements Staging {
 
   private StagedPart stageInNewest(VectorSchemaRoot batch, Duration keepFor) {
     // A split may have changed the columns.
-    return follow(
-        layout ->
-            layout.spec.schema().equals(spec.schema())
-                ? layout.stageHere(batch, keepFor)
-                : WriteBatches.of(layout.spec.schema())
-                    .completed(batch, all -> layout.stageHere(all, keepFor)));
+    return follow(layout ->
+        layout.spec.schema().equals(spec.schema())
+            ? layout.stageHere(batch, keepFor)
+            : WriteBatches.of(layout.spec.schema())
+                .completed(batch, all -> layout.stageHere(all, keepFor)));
   }
 
   private StagedPart stageHere(VectorSchemaRoot batch, Duration keepFor) {
@@ -215,10 +212,9 @@ public final class ShardedStaging implements Staging {
       sender.accept(upload);
       // A frozen layout is tried many times.
       Map<CollectionSpec, SegmentUpload.Verified> verified = new HashMap<>();
-      return follow(
-          layout ->
-              layout.stageVerified(
-                  verified.computeIfAbsent(layout.spec, each -> layout.verify(upload)), keepFor));
+      return follow(layout ->
+          layout.stageVerified(
+              verified.computeIfAbsent(layout.spec, each -> layout.verify(upload)), keepFor));
     }
   }
 
@@ -236,12 +232,9 @@ public final class ShardedStaging implements Staging {
     List<RecordId> ids = segment.evicted();
     return IntStream.iterate(0, from -> from < ids.size(), from -> from + EVICTED_AT_ONCE)
         .mapToObj(from -> ids.subList(from, Math.min(ids.size(), from + EVICTED_AT_ONCE)))
-        .map(
-            some ->
-                withMemory(
-                    allocator ->
-                        StagedBatch.evictions(
-                            some, segment.rowsByShard().keySet(), spec, allocator)));
+        .map(some ->
+            withMemory(allocator ->
+                StagedBatch.evictions(some, segment.rowsByShard().keySet(), spec, allocator)));
   }
 
   @Override

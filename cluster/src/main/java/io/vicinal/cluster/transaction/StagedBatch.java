@@ -108,9 +108,8 @@ record StagedBatch(
     try (BatchSplit split = BatchSplit.of(batch, spec, allocator)) {
       split
           .parts()
-          .forEach(
-              (shard, part) ->
-                  messages.put(shard, EntryBatchFormat.encode(EntryBatch.of(part.columns()))));
+          .forEach((shard, part) ->
+              messages.put(shard, EntryBatchFormat.encode(EntryBatch.of(part.columns()))));
     }
     return new StagedBatch(List.of(messages), bytes(messages), StagedBatchHeader.Role.PLAIN);
   }
@@ -155,9 +154,8 @@ record StagedBatch(
     FieldVector ids = WriteBatches.ids(batch);
     Map<RecordId, Integer> owners = new HashMap<>();
     rowsOf(batch, WriteBatches.UPSERT)
-        .forEach(
-            row ->
-                owners.put(Keys.id(ids, row), KeyShards.of(keys.applyAsLong(row), spec.shards())));
+        .forEach(row ->
+            owners.put(Keys.id(ids, row), KeyShards.of(keys.applyAsLong(row), spec.shards())));
     return owners;
   }
 

@@ -55,10 +55,9 @@ public record StoreUploads(
   public JobFolder begin(Request request) {
     require(request);
     StoredSegment.obstacle(spec.schema())
-        .ifPresent(
-            why -> {
-              throw refusal(why);
-            });
+        .ifPresent(why -> {
+          throw refusal(why);
+        });
     UUID id = request.owner().newId();
     return folder(request, commits.reserveFolder(id, request.shard(), request.keepFor()));
   }

@@ -128,26 +128,24 @@ public final class TransactionMaintenance {
     List<UUID> abandoned = new ArrayList<>();
     transactions
         .parts()
-        .forEach(
-            (id, part) -> {
-              if (now - firstSeen.computeIfAbsent(id, each -> now)
-                  > part.header().keepFor().toNanos()) {
-                abandoned.add(id);
-              }
-            });
+        .forEach((id, part) -> {
+          if (now - firstSeen.computeIfAbsent(id, each -> now)
+              > part.header().keepFor().toNanos()) {
+            abandoned.add(id);
+          }
+        });
     return abandoned;
   }
 
   private void watch(CompletableFuture<?> work) {
     underway =
-        work.whenComplete(
-            (done, failure) -> {
-              if (failure != null && !engine.hasEnded()) {
-                logger.warn(
-                    "transactions of {} are not finished, and will be retried: {}",
-                    shard,
-                    FutureValue.cause(failure).toString());
-              }
-            });
+        work.whenComplete((done, failure) -> {
+          if (failure != null && !engine.hasEnded()) {
+            logger.warn(
+                "transactions of {} are not finished, and will be retried: {}",
+                shard,
+                FutureValue.cause(failure).toString());
+          }
+        });
   }
 }

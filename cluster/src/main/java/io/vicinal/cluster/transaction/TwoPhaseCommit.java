@@ -230,15 +230,14 @@ public final class TwoPhaseCommit {
   void abandon(List<UUID> parts) {
     CompletableFuture<?> unused =
         discard(parts)
-            .exceptionally(
-                failure -> {
-                  logger.warn(
-                      "staged batches {} of collection '{}' may stay until they expire: {}",
-                      parts,
-                      collection,
-                      FutureValue.cause(failure).toString());
-                  return List.of();
-                });
+            .exceptionally(failure -> {
+              logger.warn(
+                  "staged batches {} of collection '{}' may stay until they expire: {}",
+                  parts,
+                  collection,
+                  FutureValue.cause(failure).toString());
+              return List.of();
+            });
   }
 
   /** Has every shard let go of parts. */
@@ -356,11 +355,10 @@ public final class TwoPhaseCommit {
   private CompletableFuture<Void> forget(Step finish) {
     return submit(0, finish)
         .thenAccept(done -> {})
-        .exceptionallyCompose(
-            failure ->
-                Freeze.isCauseOf(FutureValue.cause(failure))
-                    ? CompletableFuture.completedFuture(null)
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Freeze.isCauseOf(FutureValue.cause(failure))
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(failure));
   }
 
   /** Completes when every shard can be read at a commit. */

@@ -71,13 +71,12 @@ public final class GatedLogs extends ForwardingLogs {
         return ifAgreed(request.body(), () -> way.ask(node, bytes));
       }
       return way.ask(node, bytes)
-          .exceptionallyCompose(
-              failure ->
-                  CompletableFuture.failedFuture(
-                      PeerRequest.isUnknownKind(failure)
-                          ? agreement.refusal(
-                              "this request (" + request.kind() + ")", Feature.NEWEST_VERSION)
-                          : failure));
+          .exceptionallyCompose(failure ->
+              CompletableFuture.failedFuture(
+                  PeerRequest.isUnknownKind(failure)
+                      ? agreement.refusal(
+                          "this request (" + request.kind() + ")", Feature.NEWEST_VERSION)
+                      : failure));
     }
 
     @Override

@@ -81,10 +81,9 @@ public final class VersionAgreement implements FeatureGate {
       // Only for the status: nobody waits for the answers.
       others(all)
           .filter(node -> !heard.containsKey(node))
-          .forEach(
-              node -> {
-                CompletableFuture<?> unused = ask(node, own(all, agreed()));
-              });
+          .forEach(node -> {
+            CompletableFuture<?> unused = ask(node, own(all, agreed()));
+          });
       return;
     }
     int common = lowest(all, MembersFile.BASE_VERSION, VersionMessage::supported);
@@ -122,17 +121,16 @@ public final class VersionAgreement implements FeatureGate {
         .ask(node, new PeerRequest(PeerRequest.Kind.VERSIONS, NO_GROUP, question.encode()).encode())
         .thenApply(VersionMessage::decode)
         .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
-        .handle(
-            (answer, failure) -> {
-              if (failure == null) {
-                heard.put(node, answer.supported());
-              } else if (PeerRequest.isUnknownKind(failure)) {
-                heard.put(node, MembersFile.BASE_VERSION);
-              } else {
-                logger.debug("node {} does not tell its version", node, failure);
-              }
-              return Optional.ofNullable(answer);
-            });
+        .handle((answer, failure) -> {
+          if (failure == null) {
+            heard.put(node, answer.supported());
+          } else if (PeerRequest.isUnknownKind(failure)) {
+            heard.put(node, MembersFile.BASE_VERSION);
+          } else {
+            logger.debug("node {} does not tell its version", node, failure);
+          }
+          return Optional.ofNullable(answer);
+        });
   }
 
   /**

@@ -20,11 +20,10 @@ public final class OverloadRetry {
 
   /** Pauses the calling thread while other writers have the budget. */
   public static final OverloadRetry BLOCKING =
-      new OverloadRetry(
-          millis ->
-              new CompletableFuture<Boolean>()
-                  .completeOnTimeout(true, millis, TimeUnit.MILLISECONDS)
-                  .join());
+      new OverloadRetry(millis ->
+          new CompletableFuture<Boolean>()
+              .completeOnTimeout(true, millis, TimeUnit.MILLISECONDS)
+              .join());
 
   private static final long FIRST_PAUSE_MILLIS = 10;
 
@@ -82,11 +81,10 @@ public final class OverloadRetry {
   }
 
   private static boolean isOverloaded(CompletableFuture<?> part) {
-    return part.handle(
-            (result, failure) ->
-                failure != null
-                    && FutureValue.cause(failure) instanceof VicinalException known
-                    && known.code() == ErrorCode.OVERLOADED)
+    return part.handle((result, failure) ->
+            failure != null
+                && FutureValue.cause(failure) instanceof VicinalException known
+                && known.code() == ErrorCode.OVERLOADED)
         .join();
   }
 }

@@ -46,9 +46,8 @@ record ShardedWrite(CollectionSpec spec, Map<Integer, CompletableFuture<WriteRes
       split.parts().keySet().forEach(shard -> shards.get(shard).requireWritable());
       split
           .parts()
-          .forEach(
-              (shard, part) ->
-                  parts.put(shard, write(shards.get(shard), batch.with(part.columns()))));
+          .forEach((shard, part) ->
+              parts.put(shard, write(shards.get(shard), batch.with(part.columns()))));
     }
     return new ShardedWrite(spec, parts);
   }
@@ -124,11 +123,10 @@ record ShardedWrite(CollectionSpec spec, Map<Integer, CompletableFuture<WriteRes
   }
 
   private static boolean isRefused(CompletableFuture<WriteResult> part, LayoutEpoch<?> epoch) {
-    return part.handle(
-            (result, failure) ->
-                failure != null
-                    && FutureValue.cause(failure) instanceof RuntimeException cause
-                    && epoch.explains(cause))
+    return part.handle((result, failure) ->
+            failure != null
+                && FutureValue.cause(failure) instanceof RuntimeException cause
+                && epoch.explains(cause))
         .join();
   }
 

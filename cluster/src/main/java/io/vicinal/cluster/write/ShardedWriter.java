@@ -90,11 +90,10 @@ public final class ShardedWriter {
 
   /** Applies the first batch, and as many of the next as can share its log entry. */
   public List<WriteResult> writeLeading(List<VectorSchemaRoot> batches) {
-    return follow(
-        layout ->
-            hasSameSchema(layout)
-                ? layout.submitLeading(batches)
-                : List.of(submitTo(layout, batches.get(0), EntryBatch::of)));
+    return follow(layout ->
+        hasSameSchema(layout)
+            ? layout.submitLeading(batches)
+            : List.of(submitTo(layout, batches.get(0), EntryBatch::of)));
   }
 
   private <T> T follow(Function<ShardedWriter, T> call) {
@@ -121,9 +120,8 @@ public final class ShardedWriter {
   public WriteResult fill(EmbeddingSource source, List<VectorFill> fills) {
     List<Mutation> patches =
         fills.stream()
-            .<Mutation>map(
-                fill ->
-                    new Mutation.Patch(VectorRecord.of(fill.id(), source.field(), fill.vector())))
+            .<Mutation>map(fill ->
+                new Mutation.Patch(VectorRecord.of(fill.id(), source.field(), fill.vector())))
             .toList();
     patches.forEach(patch -> patch.check(spec.schema()));
     retainMemory();

@@ -155,10 +155,8 @@ class AlterationsTest {
 
     before.write(
         LongStream.range(0, 20)
-            .<Mutation>mapToObj(
-                id ->
-                    new Mutation.Patch(
-                        new VectorRecord(RecordId.of(id), Map.of(), Map.of("n", id))))
+            .<Mutation>mapToObj(id ->
+                new Mutation.Patch(new VectorRecord(RecordId.of(id), Map.of(), Map.of("n", id))))
             .toList());
 
     for (long id = 0; id < 20; id++) {

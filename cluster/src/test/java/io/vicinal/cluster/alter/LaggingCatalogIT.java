@@ -212,11 +212,10 @@ class LaggingCatalogIT {
 
     await()
         .atMost(PATIENCE)
-        .until(
-            () ->
-                change == EntryType.ALTER_COLLECTION
-                    ? sound.collection("points").schemaId() == 1
-                    : sound.collectionNames().contains("green"));
+        .until(() ->
+            change == EntryType.ALTER_COLLECTION
+                ? sound.collection("points").schemaId() == 1
+                : sound.collectionNames().contains("green"));
   }
 
   private void assertLaggingLeaderAcknowledgesNothing(boolean replaces) {
@@ -319,9 +318,8 @@ class LaggingCatalogIT {
     ShardedDatabase repaired = cluster.node(damaged);
     await()
         .atMost(PATIENCE)
-        .until(
-            () ->
-                repaired.status().repairs() == 1 && repaired.status().damagedReplicas().isEmpty());
+        .until(() ->
+            repaired.status().repairs() == 1 && repaired.status().damagedReplicas().isEmpty());
     assertThat(shard(behind).frozen().fences()).hasSize(1);
     repaired.deleteDroppedCollection("points", repaired.droppedCollections().get(0).id());
     release();
@@ -468,14 +466,13 @@ class LaggingCatalogIT {
   private String separateShardLeader() {
     await()
         .atMost(PATIENCE)
-        .until(
-            () -> {
-              boolean isSeparate = !leader(SHARD).equals(leader(METADATA));
-              if (!isSeparate) {
-                shard(leader(SHARD)).log().resign();
-              }
-              return isSeparate;
-            });
+        .until(() -> {
+          boolean isSeparate = !leader(SHARD).equals(leader(METADATA));
+          if (!isSeparate) {
+            shard(leader(SHARD)).log().resign();
+          }
+          return isSeparate;
+        });
     return leader(SHARD);
   }
 
@@ -498,12 +495,11 @@ class LaggingCatalogIT {
 
     @Override
     public void answer(PeerHandler handler) {
-      super.answer(
-          request -> {
-            boolean isHeartbeat = PeerRequest.decode(request).kind() == PeerRequest.Kind.HEARTBEAT;
-            return (node.equals(unreachable) && !isHeartbeat ? PeerHandler.NONE : handler)
-                .answer(request);
-          });
+      super.answer(request -> {
+        boolean isHeartbeat = PeerRequest.decode(request).kind() == PeerRequest.Kind.HEARTBEAT;
+        return (node.equals(unreachable) && !isHeartbeat ? PeerHandler.NONE : handler)
+            .answer(request);
+      });
     }
 
     @Override

@@ -39,10 +39,9 @@ class FailedRestoreTest {
   @Test
   void theReplacedCollectionTakesNoWritesAfterAWantOfMemory() {
     try (ShardedDatabase database =
-        failingBy(
-            () -> {
-              throw new OutOfMemoryError("simulated");
-            })) {
+        failingBy(() -> {
+          throw new OutOfMemoryError("simulated");
+        })) {
       ShardedCollection replaced = fill(database);
       assertThatThrownBy(() -> restore(database)).isInstanceOf(OutOfMemoryError.class);
       assertReplaced(replaced);
@@ -52,10 +51,9 @@ class FailedRestoreTest {
   @Test
   void aFailureOfTheDiskDoesNotPassForARefusal() {
     try (ShardedDatabase database =
-        failingBy(
-            () -> {
-              throw new VicinalException(ErrorCode.STORAGE_FAILURE, "simulated");
-            })) {
+        failingBy(() -> {
+          throw new VicinalException(ErrorCode.STORAGE_FAILURE, "simulated");
+        })) {
       ShardedCollection replaced = fill(database);
       assertRefused(ErrorCode.UNKNOWN_OUTCOME, () -> restore(database), "simulated");
       assertReplaced(replaced);

@@ -59,10 +59,9 @@ class RestoreOverLostShardsIT {
     node.admin().retainDropped(Duration.ofHours(1));
 
     var failure =
-        assertThatThrownBy(
-                () ->
-                    node.clusterBackups(store)
-                        .restore(backup, RestoreOptions.of(Existing.REPLACED), Optional.empty()))
+        assertThatThrownBy(() ->
+                node.clusterBackups(store)
+                    .restore(backup, RestoreOptions.of(Existing.REPLACED), Optional.empty()))
             .isInstanceOfSatisfying(
                 VicinalException.class,
                 e -> assertThat(e.code()).isEqualTo(ErrorCode.UNKNOWN_OUTCOME));

@@ -377,10 +377,9 @@ class NodeCheckTest {
     Membership membership = new Membership("shop", "a", members, 0, "", Optional.empty());
 
     // The node reads the file before it listens or connects.
-    assertThatThrownBy(
-            () ->
-                ShardedDatabase.open(
-                    path, ShardedOptions.DEFAULT, membership, DatabaseMemory.newAllocator()))
+    assertThatThrownBy(() ->
+            ShardedDatabase.open(
+                path, ShardedOptions.DEFAULT, membership, DatabaseMemory.newAllocator()))
         .hasMessageContaining("node.json")
         .hasMessageEndingWith(DamageRemedy.ofMember("a"));
   }

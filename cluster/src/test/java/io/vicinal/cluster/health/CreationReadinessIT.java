@@ -42,12 +42,11 @@ class CreationReadinessIT {
         await()
             .pollInterval(Duration.ofMillis(20))
             .forever()
-            .until(
-                () -> {
-                  nodes.forEach(node -> seen.add(node.status().health()));
-                  return created.isDone()
-                      && nodes.stream().allMatch(node -> node.status().isCaughtUp());
-                });
+            .until(() -> {
+              nodes.forEach(node -> seen.add(node.status().health()));
+              return created.isDone()
+                  && nodes.stream().allMatch(node -> node.status().isCaughtUp());
+            });
         created.join();
         writer.awaitProgress();
       }

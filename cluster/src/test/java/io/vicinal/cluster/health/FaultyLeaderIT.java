@@ -59,10 +59,9 @@ class FaultyLeaderIT {
     VectorCollection points = sound.collection("points");
     await()
         .atMost(TestCluster.PATIENCE)
-        .until(
-            () ->
-                sound.status().logs().stream()
-                    .noneMatch(log -> log.leader().orElse(faulty).equals(faulty)));
+        .until(() ->
+            sound.status().logs().stream()
+                .noneMatch(log -> log.leader().orElse(faulty).equals(faulty)));
     points.upsert(Points.points(id, id + 1));
   }
 

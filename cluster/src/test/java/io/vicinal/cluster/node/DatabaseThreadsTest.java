@@ -52,11 +52,10 @@ class DatabaseThreadsTest {
         List.of(new IllegalStateException("broken"), new OutOfMemoryError("no memory"))) {
       AtomicInteger runs = new AtomicInteger();
       Runnable task =
-          DatabaseThreads.guarded(
-              () -> {
-                runs.incrementAndGet();
-                throwUnchecked(thrown);
-              });
+          DatabaseThreads.guarded(() -> {
+            runs.incrementAndGet();
+            throwUnchecked(thrown);
+          });
       task.run();
       task.run();
       assertThat(runs).hasValue(2);

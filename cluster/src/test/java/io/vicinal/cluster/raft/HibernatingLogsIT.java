@@ -259,11 +259,10 @@ class HibernatingLogsIT {
     await()
         .atMost(TestCluster.PATIENCE)
         .pollInterval(Duration.ofMillis(5))
-        .until(
-            () -> {
-              pass(HibernatingLogs.IDLE);
-              return logs.hibernating() == 1;
-            });
+        .until(() -> {
+          pass(HibernatingLogs.IDLE);
+          return logs.hibernating() == 1;
+        });
   }
 
   private static long submit(ReplicatedLog log, String text) {

@@ -207,11 +207,10 @@ public final class SimulatedMember implements ReplicatedLogs {
     leading = false;
     List<CompletableFuture<Applied>> unanswered = new ArrayList<>(submitted.values());
     submitted.clear();
-    unanswered.forEach(
-        each ->
-            each.completeExceptionally(
-                new VicinalException(
-                    ErrorCode.UNKNOWN_OUTCOME, "an entry may be in " + log + " or not")));
+    unanswered.forEach(each ->
+        each.completeExceptionally(
+            new VicinalException(
+                ErrorCode.UNKNOWN_OUTCOME, "an entry may be in " + log + " or not")));
   }
 
   private long append(Optional<ByteBuffer> bytes) {

@@ -43,10 +43,9 @@ class AutoBalancerIT {
 
       await()
           .atMost(TestCluster.PATIENCE)
-          .until(
-              () ->
-                  shards(a).stream()
-                      .anyMatch(each -> each.isSettled() && each.replicas().contains("d")));
+          .until(() ->
+              shards(a).stream()
+                  .anyMatch(each -> each.isSettled() && each.replicas().contains("d")));
       assertThat(shards(a)).hasSize(2);
       ShardedCollection there = cluster.node("d").collection("points");
       there.awaitLatest();
@@ -61,22 +60,19 @@ class AutoBalancerIT {
       b.createCollection(Points.spec(3)).upsert(Points.points(0, 30));
       await()
           .atMost(TestCluster.PATIENCE)
-          .untilAsserted(
-              () -> {
-                Stream.of("b", "c")
-                    .flatMap(
-                        node -> Layouts.shards(cluster.node(node).collection("points")).stream())
-                    .forEach(shard -> ((LocalShard) shard).log().transferLeadership("a"));
-                assertThat(leaders(b)).containsExactly("a", "a", "a");
-              });
+          .untilAsserted(() -> {
+            Stream.of("b", "c")
+                .flatMap(node -> Layouts.shards(cluster.node(node).collection("points")).stream())
+                .forEach(shard -> ((LocalShard) shard).log().transferLeadership("a"));
+            assertThat(leaders(b)).containsExactly("a", "a", "a");
+          });
 
       await()
           .atMost(TestCluster.PATIENCE)
-          .untilAsserted(
-              () -> {
-                assertThat(b.admin().balance()).isZero();
-                assertThat(leaders(b)).containsExactlyInAnyOrder("a", "b", "c");
-              });
+          .untilAsserted(() -> {
+            assertThat(b.admin().balance()).isZero();
+            assertThat(leaders(b)).containsExactlyInAnyOrder("a", "b", "c");
+          });
     }
   }
 

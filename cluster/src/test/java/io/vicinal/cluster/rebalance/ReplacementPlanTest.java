@@ -93,14 +93,13 @@ class ReplacementPlanTest {
       sizes.put(Placement.group(COLLECTION, shard), SHARD_BYTES);
     }
     Map<String, DiskUse> answers = new HashMap<>();
-    room.forEach(
-        (node, count) -> {
-          Map<UUID, Long> open = new HashMap<>(sizes);
-          open.keySet().removeIf(group -> node.equals("b") && closedOnB.contains(group));
-          DiskUse use =
-              new DiskUse(StateDownload.RESERVE_BYTES + 2 * SHARD_BYTES * count, open, Map.of());
-          answers.put(node, DiskUse.decode(use.encode(), node));
-        });
+    room.forEach((node, count) -> {
+      Map<UUID, Long> open = new HashMap<>(sizes);
+      open.keySet().removeIf(group -> node.equals("b") && closedOnB.contains(group));
+      DiskUse use =
+          new DiskUse(StateDownload.RESERVE_BYTES + 2 * SHARD_BYTES * count, open, Map.of());
+      answers.put(node, DiskUse.decode(use.encode(), node));
+    });
     Set<String> lost = new HashSet<>(NODES);
     lost.removeAll(room.keySet());
     return new MovePlan(targets, zones, List.of(entry))

@@ -120,11 +120,10 @@ class ShardMoveIT {
     cluster.stop(before.get(1));
     await()
         .atMost(TestCluster.PATIENCE)
-        .until(
-            () -> {
-              ((LocalShard) firstShard(before.get(2))).log().resign();
-              return ((LocalShard) firstShard(to)).isLeader();
-            });
+        .until(() -> {
+          ((LocalShard) firstShard(before.get(2))).log().resign();
+          return ((LocalShard) firstShard(to)).isLeader();
+        });
 
     assertThat(remote).isInstanceOf(RemoteShard.class);
     assertThatNoException().isThrownBy(remote.latest()::run);
@@ -158,20 +157,19 @@ class ShardMoveIT {
     points("a").flush();
     AtomicBoolean done = new AtomicBoolean();
     CompletableFuture<Integer> written =
-        CompletableFuture.supplyAsync(
-            () -> {
-              int count = 2000;
-              for (; !done.get(); count++) {
-                String node = NODES.get(count % 4);
-                points(node).upsert(Points.points(count, count + 1));
-                assertThat(
-                        points(NODES.get((count + 1) % 4))
-                            .get(List.of(RecordId.of(count)), Projection.ALL))
-                    .containsExactly(Points.point(count));
-                assertThat(Points.all(points(node))).hasSize(count + 1);
-              }
-              return count;
-            });
+        CompletableFuture.supplyAsync(() -> {
+          int count = 2000;
+          for (; !done.get(); count++) {
+            String node = NODES.get(count % 4);
+            points(node).upsert(Points.points(count, count + 1));
+            assertThat(
+                    points(NODES.get((count + 1) % 4))
+                        .get(List.of(RecordId.of(count)), Projection.ALL))
+                .containsExactly(Points.point(count));
+            assertThat(Points.all(points(node))).hasSize(count + 1);
+          }
+          return count;
+        });
     try {
       List<String> replicas = nodes("a").replicas();
       for (String asked : NODES.subList(0, 3)) {
@@ -245,11 +243,10 @@ class ShardMoveIT {
 
     await()
         .atMost(TestCluster.PATIENCE)
-        .until(
-            () ->
-                left.stream()
-                    .map(shard -> shard.log().silences().getOrDefault(lost, Duration.ZERO))
-                    .anyMatch(silence -> silence.toSeconds() >= 15));
+        .until(() ->
+            left.stream()
+                .map(shard -> shard.log().silences().getOrDefault(lost, Duration.ZERO))
+                .anyMatch(silence -> silence.toSeconds() >= 15));
     assertThat(left).allMatch(shard -> shard.frozen().fences().size() == 1);
 
     ReplacementPolicy atOnce = new ReplacementPolicy(Duration.ofSeconds(5), 1);

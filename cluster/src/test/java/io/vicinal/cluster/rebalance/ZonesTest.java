@@ -49,13 +49,12 @@ class ZonesTest {
   /** The zones of each shard, as in "xxy". */
   private static Stream<String> zones(CatalogEntry entry) {
     return entry.replicas().stream()
-        .map(
-            nodes ->
-                nodes.stream()
-                    .distinct()
-                    .map(node -> node.substring(0, 1))
-                    .sorted()
-                    .collect(Collectors.joining()));
+        .map(nodes ->
+            nodes.stream()
+                .distinct()
+                .map(node -> node.substring(0, 1))
+                .sorted()
+                .collect(Collectors.joining()));
   }
 
   private static long load(CatalogEntry entry, String node) {

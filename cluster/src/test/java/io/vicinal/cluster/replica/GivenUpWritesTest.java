@@ -81,12 +81,11 @@ class GivenUpWritesTest {
         new ForwardingLogs(SimulatedReplicatedLogs.create()) {
           @Override
           public void read(UUID group, long from, ObjLongConsumer<Optional<ByteBuffer>> visitor) {
-            entries.forEach(
-                (number, bytes) -> {
-                  if (number >= from) {
-                    visitor.accept(Optional.of(bytes), number);
-                  }
-                });
+            entries.forEach((number, bytes) -> {
+              if (number >= from) {
+                visitor.accept(Optional.of(bytes), number);
+              }
+            });
           }
         };
     return new GivenUpWrites("shard 0", SchemaHistory.of(SCHEMA), allocator)

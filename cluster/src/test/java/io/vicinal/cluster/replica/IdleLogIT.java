@@ -68,11 +68,10 @@ class IdleLogIT {
       AtomicLong now = new AtomicLong();
       await()
           .atMost(TestCluster.PATIENCE)
-          .until(
-              () -> {
-                maintenance.run(now.addAndGet(IdleLog.PAUSE.toNanos()));
-                return log.storage().bytes() < 200_000 && log.status().applied() > sealed();
-              });
+          .until(() -> {
+            maintenance.run(now.addAndGet(IdleLog.PAUSE.toNanos()));
+            return log.storage().bytes() < 200_000 && log.status().applied() > sealed();
+          });
       log.close();
 
       assertThat(delete(open(logs), 1)).isGreaterThan(sealed());

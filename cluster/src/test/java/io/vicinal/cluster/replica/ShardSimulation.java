@@ -359,13 +359,12 @@ final class ShardSimulation implements AutoCloseable {
   private void ask(Kind kind, ByteBuffer body) {
     leadingShard()
         .filter(shard -> kind == Kind.FREEZE || shard.frozen().split().isEmpty())
-        .ifPresent(
-            shard -> {
-              CompletableFuture<?> unused =
-                  shard
-                      .answer(new PeerRequest(kind, shard.group(), body))
-                      .thenAccept(this::acknowledge);
-            });
+        .ifPresent(shard -> {
+          CompletableFuture<?> unused =
+              shard
+                  .answer(new PeerRequest(kind, shard.group(), body))
+                  .thenAccept(this::acknowledge);
+        });
   }
 
   private List<SimulatedSharing.Node> censusMembers() {

@@ -139,12 +139,11 @@ class CoordinatedSearchTest {
   void showsEachWriteAtOnceWhileAnotherThreadFillsTheCache() {
     AtomicBoolean done = new AtomicBoolean();
     CompletableFuture<Void> other =
-        CompletableFuture.runAsync(
-            () -> {
-              while (!done.get()) {
-                points.search(NEAR);
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          while (!done.get()) {
+            points.search(NEAR);
+          }
+        });
     try {
       for (long n = 0; n < 100; n++) {
         points.upsert(List.of(Points.point(0, n)));
@@ -163,12 +162,11 @@ class CoordinatedSearchTest {
   void cachedAndPartialSearchesSeeTransactionsWhole() {
     SearchRequest all = NEAR.withK(6);
     CompletableFuture<Void> writer =
-        CompletableFuture.runAsync(
-            () -> {
-              for (long n = 1; n <= 30; n++) {
-                commit(n);
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          for (long n = 1; n <= 30; n++) {
+            commit(n);
+          }
+        });
     for (int i = 0; !writer.isDone(); i++) {
       ReadOptions options =
           i % 2 == 0 ? ReadOptions.DEFAULT : ReadOptions.DEFAULT.allowingPartial();
@@ -271,14 +269,10 @@ class CoordinatedSearchTest {
             399,
             "id <= 7",
             8)
-        .forEach(
-            (filter, count) ->
-                assertThat(
-                        points
-                            .search(NEAR.withK(400).where(FilterParser.parse(filter)))
-                            .neighbors())
-                    .as(filter)
-                    .hasSize(count));
+        .forEach((filter, count) ->
+            assertThat(points.search(NEAR.withK(400).where(FilterParser.parse(filter))).neighbors())
+                .as(filter)
+                .hasSize(count));
   }
 
   /** Of each search, the second shard that is handed to a thread never gets one. */

@@ -58,22 +58,21 @@ class PagingTest {
     CollectionSpec spec =
         new CollectionSpec("points", partitioned ? schema.withPartitionKey("n") : schema, shards);
     Seed.ofRun()
-        .run(
-            random -> {
-              PageRequest first = PageRequest.first(50);
-              List<VectorRecord> found =
-                  pageWhileChanging(
-                      spec, byText ? first.orderedBy(SortField.descending("text")) : first, random);
+        .run(random -> {
+          PageRequest first = PageRequest.first(50);
+          List<VectorRecord> found =
+              pageWhileChanging(
+                  spec, byText ? first.orderedBy(SortField.descending("text")) : first, random);
 
-              assertThat(found)
-                  .isSortedAccordingTo(
-                      Comparator.comparing((VectorRecord record) -> byText ? text(record) : "")
-                          .reversed()
-                          .thenComparing(VectorRecord::id));
-              Set<RecordId> seen = found.stream().map(VectorRecord::id).collect(Collectors.toSet());
-              assertThat(seen).hasSameSizeAs(found);
-              assertThat(IntStream.range(0, RECORDS)).allMatch(i -> seen.contains(id(ids, 2 * i)));
-            });
+          assertThat(found)
+              .isSortedAccordingTo(
+                  Comparator.comparing((VectorRecord record) -> byText ? text(record) : "")
+                      .reversed()
+                      .thenComparing(VectorRecord::id));
+          Set<RecordId> seen = found.stream().map(VectorRecord::id).collect(Collectors.toSet());
+          assertThat(seen).hasSameSizeAs(found);
+          assertThat(IntStream.range(0, RECORDS)).allMatch(i -> seen.contains(id(ids, 2 * i)));
+        });
   }
 
   /** Even ids stay, and change their partition. Odd ones come and go. */

@@ -13,12 +13,11 @@ class ShardWorkTest {
   @Test
   void whatIsAbandonedWhileItRunsIsClosedAfterIt() {
     work.on(Runnable::run)
-        .execute(
-            () -> {
-              work.abandon();
-              work.close(() -> events.add("closed"));
-              events.add("searched");
-            });
+        .execute(() -> {
+          work.abandon();
+          work.close(() -> events.add("closed"));
+          events.add("searched");
+        });
 
     assertThat(events).containsExactly("searched", "closed");
   }

@@ -41,11 +41,10 @@ final class Bucket {
     Map<Integer, Integer> records = new TreeMap<>();
     version
         .segmentOfKey()
-        .forEach(
-            (key, id) ->
-                Optional.ofNullable(segments.get(id))
-                    .map(segment -> segment.values().get(key))
-                    .ifPresent(value -> records.put(key, value)));
+        .forEach((key, id) ->
+            Optional.ofNullable(segments.get(id))
+                .map(segment -> segment.values().get(key))
+                .ifPresent(value -> records.put(key, value)));
     return records;
   }
 }

@@ -163,12 +163,11 @@ class EvictionIT extends EvictingCluster {
     await().atMost(PATIENCE).until(() -> isEvicted("a"));
     Set<JobFolder> first = storedFolders();
     way("a")
-        .before(
-            (verb, key) -> {
-              if (verb.equals("delete") && JobFolder.ofKey(key).isPresent()) {
-                throw new VicinalException(ErrorCode.STORAGE_FAILURE, "access is denied");
-              }
-            });
+        .before((verb, key) -> {
+          if (verb.equals("delete") && JobFolder.ofKey(key).isPresent()) {
+            throw new VicinalException(ErrorCode.STORAGE_FAILURE, "access is denied");
+          }
+        });
     notes("a").upsert(records(0, ROWS, "second"));
     assertThatThrownBy(this::purge).hasMessageContaining("access is denied");
 
@@ -502,15 +501,14 @@ class EvictionIT extends EvictingCluster {
     AtomicReference<String> spoiled = new AtomicReference<>();
     start(List.of("a"), 0);
     way("a")
-        .before(
-            (verb, key) -> {
-              if (verb.equals("get")
-                  && key.endsWith("/rows.arrow")
-                  && spoiled.compareAndSet(null, key)) {
-                ByteBuffer bytes = store.get(key).orElseThrow();
-                store.put(key, bytes.put(100_000, (byte) ~bytes.get(100_000)));
-              }
-            });
+        .before((verb, key) -> {
+          if (verb.equals("get")
+              && key.endsWith("/rows.arrow")
+              && spoiled.compareAndSet(null, key)) {
+            ByteBuffer bytes = store.get(key).orElseThrow();
+            store.put(key, bytes.put(100_000, (byte) ~bytes.get(100_000)));
+          }
+        });
     loadAlone();
     return spoiled;
   }

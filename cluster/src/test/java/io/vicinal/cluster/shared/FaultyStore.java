@@ -26,10 +26,9 @@ public final class FaultyStore implements SegmentStore {
 
   /** Fails each request, until another action is set. */
   void refuseAll() {
-    before(
-        (verb, key) -> {
-          throw down();
-        });
+    before((verb, key) -> {
+      throw down();
+    });
   }
 
   public static VicinalException down() {

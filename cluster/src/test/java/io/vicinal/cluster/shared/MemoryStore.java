@@ -55,11 +55,10 @@ record MemoryStore(SortedMap<String, byte[]> objects, Optional<SegmentStore> rea
   private Map<String, byte[]> listed(String prefix) {
     hook.run();
     Map<String, byte[]> found = new TreeMap<>(objects.subMap(prefix, prefix + Character.MAX_VALUE));
-    real.ifPresent(
-        store ->
-            assertThat(store.list(prefix))
-                .extracting(Entry::key)
-                .containsExactlyElementsOf(found.keySet()));
+    real.ifPresent(store ->
+        assertThat(store.list(prefix))
+            .extracting(Entry::key)
+            .containsExactlyElementsOf(found.keySet()));
     hook.run();
     return found;
   }

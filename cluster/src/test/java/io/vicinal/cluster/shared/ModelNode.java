@@ -94,39 +94,37 @@ final class ModelNode {
 
   /** Uploads the private rows. */
   void flush() {
-    begin(
-        job -> {
-          Bucket.Segment segment =
-              new Bucket.Segment(
-                  memory.applied, memory.values(row -> row.segment() == ReplicaState.PRIVATE));
-          Entry publish = new Entry.PublishFlush(job, ledger().flushed, memory.asVersion(job));
-          put(() -> bucket.segments.put(job, segment), () -> propose(publish));
-        });
+    begin(job -> {
+      Bucket.Segment segment =
+          new Bucket.Segment(
+              memory.applied, memory.values(row -> row.segment() == ReplicaState.PRIVATE));
+      Entry publish = new Entry.PublishFlush(job, ledger().flushed, memory.asVersion(job));
+      put(() -> bucket.segments.put(job, segment), () -> propose(publish));
+    });
   }
 
   /** Merges some live segments. A faulty merge loses a row. */
   void merge(Predicate<Integer> isInput, boolean isFaulty, ModelNode verifier) {
-    begin(
-        job -> {
-          Set<Integer> inputs = ledger().live.stream().filter(isInput).collect(Collectors.toSet());
-          if (inputs.isEmpty() || !bucket.serves(inputs)) {
-            return;
-          }
-          NavigableMap<Integer, Integer> values =
-              new TreeMap<>(memory.values(row -> inputs.contains(row.segment())));
-          if (isFaulty) {
-            values.pollFirstEntry();
-          }
-          Bucket.Segment segment = new Bucket.Segment(memory.applied, values);
-          put(
-              () -> bucket.segments.put(job, segment),
-              () -> {
-                if (!rules.contains(Rule.SECOND_REPLICA_VERIFIES)
-                    || verifier.verifies(segment, inputs)) {
-                  propose(new Entry.PublishMerge(job, inputs));
-                }
-              });
-        });
+    begin(job -> {
+      Set<Integer> inputs = ledger().live.stream().filter(isInput).collect(Collectors.toSet());
+      if (inputs.isEmpty() || !bucket.serves(inputs)) {
+        return;
+      }
+      NavigableMap<Integer, Integer> values =
+          new TreeMap<>(memory.values(row -> inputs.contains(row.segment())));
+      if (isFaulty) {
+        values.pollFirstEntry();
+      }
+      Bucket.Segment segment = new Bucket.Segment(memory.applied, values);
+      put(
+          () -> bucket.segments.put(job, segment),
+          () -> {
+            if (!rules.contains(Rule.SECOND_REPLICA_VERIFIES)
+                || verifier.verifies(segment, inputs)) {
+              propose(new Entry.PublishMerge(job, inputs));
+            }
+          });
+    });
   }
 
   private boolean verifies(Bucket.Segment segment, Set<Integer> inputs) {
@@ -140,18 +138,17 @@ final class ModelNode {
 
   private void begin(IntConsumer build) {
     int job = log.append(new Entry.Begin());
-    steps.add(
-        () -> {
-          applyUpTo(job);
-          if (!rules.contains(Rule.BUILDER_HAS_ADOPTED)) {
-            build.accept(job);
-            return;
-          }
-          adopt();
-          if (memory.applied >= job && memory.adopted == memory.applied) {
-            build.accept(job);
-          }
-        });
+    steps.add(() -> {
+      applyUpTo(job);
+      if (!rules.contains(Rule.BUILDER_HAS_ADOPTED)) {
+        build.accept(job);
+        return;
+      }
+      adopt();
+      if (memory.applied >= job && memory.adopted == memory.applied) {
+        build.accept(job);
+      }
+    });
   }
 
   /** Releases what neither this replica nor one other uses, without waiting for the third. */
@@ -183,18 +180,16 @@ final class ModelNode {
   void sweep() {
     if (rules.contains(Rule.OWNER_IS_READ_LAST)) {
       List<Runnable> deletes = chooseGarbage();
-      steps.add(
-          () -> {
-            if (ownsBucket()) {
-              steps.add(() -> network.addAll(deletes));
-            }
-          });
+      steps.add(() -> {
+        if (ownsBucket()) {
+          steps.add(() -> network.addAll(deletes));
+        }
+      });
     } else if (ownsBucket()) {
-      steps.add(
-          () -> {
-            applyUpTo(log.end());
-            network.addAll(chooseGarbage());
-          });
+      steps.add(() -> {
+        applyUpTo(log.end());
+        network.addAll(chooseGarbage());
+      });
     }
   }
 
@@ -222,12 +217,11 @@ final class ModelNode {
   /** While the store is down, a put takes effect but gets no answer. */
   private void put(Runnable effect, Runnable afterAnswer) {
     int sender = restarts;
-    network.add(
-        () -> {
-          effect.run();
-          if (!bucket.isDown && sender == restarts) {
-            steps.add(afterAnswer);
-          }
-        });
+    network.add(() -> {
+      effect.run();
+      if (!bucket.isDown && sender == restarts) {
+        steps.add(afterAnswer);
+      }
+    });
   }
 }

@@ -42,14 +42,11 @@ final class ProtocolSimulation {
     // Each simulation has weights of its own, and leaves out some kinds of fault.
     List<Runnable> urn = new ArrayList<>();
     work()
-        .forEach(
-            each ->
-                urn.addAll(
-                    Collections.nCopies(each.weight() * random.nextInt(1, 4), each.action())));
+        .forEach(each ->
+            urn.addAll(Collections.nCopies(each.weight() * random.nextInt(1, 4), each.action())));
     faults()
-        .forEach(
-            each ->
-                urn.addAll(Collections.nCopies(each.weight() * random.nextInt(3), each.action())));
+        .forEach(each ->
+            urn.addAll(Collections.nCopies(each.weight() * random.nextInt(3), each.action())));
     int promotion = random.nextInt(3 * EVENTS);
     for (int event = 0; event < EVENTS; event++) {
       if (event == promotion) {

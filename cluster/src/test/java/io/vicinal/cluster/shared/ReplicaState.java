@@ -61,11 +61,10 @@ final class ReplicaState {
     }
     for (int id : added) {
       Bucket.Segment segment = bucket.existing(id);
-      rows.replaceAll(
-          (key, row) ->
-              row.position() <= segment.position() && segment.values().containsKey(key)
-                  ? new Row(id, segment.position(), segment.values().get(key))
-                  : row);
+      rows.replaceAll((key, row) ->
+          row.position() <= segment.position() && segment.values().containsKey(key)
+              ? new Row(id, segment.position(), segment.values().get(key))
+              : row);
     }
     rows.values().removeIf(row -> row.segment() != PRIVATE && !ledger.live.contains(row.segment()));
     segments = ledger.live;

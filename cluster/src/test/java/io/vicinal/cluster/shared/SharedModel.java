@@ -122,11 +122,10 @@ public final class SharedModel implements AutoCloseable {
       }
       await()
           .atMost(PATIENCE)
-          .until(
-              () ->
-                  NODES.stream()
-                      .map(node -> replica(node, collection))
-                      .allMatch(SharingFixture::followsLedger));
+          .until(() ->
+              NODES.stream()
+                  .map(node -> replica(node, collection))
+                  .allMatch(SharingFixture::followsLedger));
       VersionFolder version =
           database().admin().shared().versions().publish(collection, Duration.ZERO);
       assertThat(SharingFixture.records(database(), version, pages))

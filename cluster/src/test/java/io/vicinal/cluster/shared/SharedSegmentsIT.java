@@ -127,13 +127,12 @@ class SharedSegmentsIT extends SharingCluster {
     CompletableFuture<String> held = new CompletableFuture<>();
     CompletableFuture<Void> woken = new CompletableFuture<>();
     way(former)
-        .before(
-            (verb, key) -> {
-              if (verb.equals("put") && key.startsWith(JobFolder.ALL) && held.complete(key)) {
-                woken.join();
-              }
-              assertThat(verb).isNotEqualTo("delete");
-            });
+        .before((verb, key) -> {
+          if (verb.equals("put") && key.startsWith(JobFolder.ALL) && held.complete(key)) {
+            woken.join();
+          }
+          assertThat(verb).isNotEqualTo("delete");
+        });
     try {
       write(0, 20, "first");
       shard(former).flush();
@@ -141,11 +140,10 @@ class SharedSegmentsIT extends SharingCluster {
       UUID job = JobFolder.ofKey(held.join()).orElseThrow().job();
       await()
           .atMost(PATIENCE)
-          .until(
-              () -> {
-                shard(former).log().resign();
-                return !shard(former).isLeader();
-              });
+          .until(() -> {
+            shard(former).log().resign();
+            return !shard(former).isLeader();
+          });
       write(5, 25, "second");
       shard(leader()).flush();
       await().atMost(PATIENCE).until(() -> !exchange(leader()).ledger().segments().isEmpty());
@@ -192,13 +190,12 @@ class SharedSegmentsIT extends SharingCluster {
     awaitShared();
     AtomicLong attempts = new AtomicLong();
     for (FaultyStore way : ways.values()) {
-      way.before(
-          (verb, key) -> {
-            if (verb.equals("put") && key.endsWith("/segment.json")) {
-              attempts.incrementAndGet();
-              throw FaultyStore.down();
-            }
-          });
+      way.before((verb, key) -> {
+        if (verb.equals("put") && key.endsWith("/segment.json")) {
+          attempts.incrementAndGet();
+          throw FaultyStore.down();
+        }
+      });
     }
     write(0, 10, "replaced");
     shard(leader()).flush();

@@ -156,10 +156,9 @@ abstract class SharingCluster {
   List<VectorRecord> records(long from, long to, String note) {
     List<VectorRecord> records =
         LongStream.range(from, to)
-            .mapToObj(
-                id ->
-                    VectorRecord.of(RecordId.of(id), "v", vector(id))
-                        .withAttributes(Map.of("note", note)))
+            .mapToObj(id ->
+                VectorRecord.of(RecordId.of(id), "v", vector(id))
+                    .withAttributes(Map.of("note", note)))
             .toList();
     records.forEach(record -> model.put(record.id(), record));
     return records;
@@ -173,13 +172,12 @@ abstract class SharingCluster {
   void awaitShared() {
     await()
         .atMost(PATIENCE)
-        .untilAsserted(
-            () -> {
-              if (NODES.stream().anyMatch(node -> statistics(node).failingShards() > 0)) {
-                skipped.addAndGet(ShardSharing.RETRY.toNanos());
-              }
-              assertShared();
-            });
+        .untilAsserted(() -> {
+          if (NODES.stream().anyMatch(node -> statistics(node).failingShards() > 0)) {
+            skipped.addAndGet(ShardSharing.RETRY.toNanos());
+          }
+          assertShared();
+        });
     assertRecords();
   }
 
@@ -209,12 +207,11 @@ abstract class SharingCluster {
   void awaitSkipping(Duration time, Callable<Boolean> condition) {
     await()
         .atMost(PATIENCE)
-        .until(
-            () -> {
-              boolean isMet = condition.call();
-              skipped.addAndGet(isMet ? 0 : time.toNanos());
-              return isMet;
-            });
+        .until(() -> {
+          boolean isMet = condition.call();
+          skipped.addAndGet(isMet ? 0 : time.toNanos());
+          return isMet;
+        });
   }
 
   void assertRecords() {
@@ -251,13 +248,12 @@ abstract class SharingCluster {
         .map(ObjectStore.Entry::key)
         // Closing a file in which this process holds a lock would release the lock.
         .filter(key -> !key.endsWith("lock"))
-        .filter(
-            key ->
-                files
-                    .get(key)
-                    .map(bytes -> StandardCharsets.ISO_8859_1.decode(bytes).toString())
-                    .filter(content -> content.contains(text))
-                    .isPresent())
+        .filter(key ->
+            files
+                .get(key)
+                .map(bytes -> StandardCharsets.ISO_8859_1.decode(bytes).toString())
+                .filter(content -> content.contains(text))
+                .isPresent())
         .toList();
   }
 

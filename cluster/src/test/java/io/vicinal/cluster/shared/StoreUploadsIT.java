@@ -144,12 +144,11 @@ class StoreUploadsIT extends EvictingCluster {
     JobFolder uploaded = upload(records(0, ROWS, "late"));
     AtomicBoolean isFirst = new AtomicBoolean(true);
     way("a")
-        .before(
-            (verb, key) -> {
-              if (key.endsWith("rows.arrow") && isFirst.getAndSet(false)) {
-                discard(uploaded);
-              }
-            });
+        .before((verb, key) -> {
+          if (key.endsWith("rows.arrow") && isFirst.getAndSet(false)) {
+            discard(uploaded);
+          }
+        });
 
     assertThatThrownBy(() -> stage(uploaded, REQUEST)).isInstanceOf(VicinalException.class);
 

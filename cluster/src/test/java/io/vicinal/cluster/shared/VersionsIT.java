@@ -181,12 +181,11 @@ class VersionsIT extends EvictingCluster {
     CompletableFuture<String> paused = new CompletableFuture<>();
     CompletableFuture<Void> resumed = new CompletableFuture<>();
     way(former)
-        .before(
-            (verb, key) -> {
-              if (verb.equals("put") && key.contains("/manifest-") && paused.complete(key)) {
-                resumed.join();
-              }
-            });
+        .before((verb, key) -> {
+          if (verb.equals("put") && key.contains("/manifest-") && paused.complete(key)) {
+            resumed.join();
+          }
+        });
     CompletableFuture<VersionFolder> late =
         CompletableFuture.supplyAsync(
             () -> versions(former).publish(NAME, Duration.ZERO), TestCluster.THREADS);

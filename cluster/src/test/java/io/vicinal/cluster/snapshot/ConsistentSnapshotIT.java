@@ -143,12 +143,10 @@ class ConsistentSnapshotIT {
               }
             });
 
-    assertThatThrownBy(
-            () ->
-                ConsistentSnapshot.take(
-                    List.of(
-                        new ConsistentSnapshot.Subject(
-                            shards, subject.wanted(), subject.deletion()))))
+    assertThatThrownBy(() ->
+            ConsistentSnapshot.take(
+                List.of(
+                    new ConsistentSnapshot.Subject(shards, subject.wanted(), subject.deletion()))))
         .matches(Freeze::isCauseOf);
 
     assertThat(split.createSnapshot("s", Optional.empty()).records()).isEqualTo(20);

@@ -70,12 +70,11 @@ class ConsistentSnapshotTest {
     LocalShard last = (LocalShard) Layouts.shards(points).get(2);
     List<Long> appliedWhenHeld = new ArrayList<>();
 
-    take(
-        step -> {
-          if (step.action() == SnapshotStep.Action.HOLD) {
-            appliedWhenHeld.add(last.engine().transactions().applied());
-          }
-        });
+    take(step -> {
+      if (step.action() == SnapshotStep.Action.HOLD) {
+        appliedWhenHeld.add(last.engine().transactions().applied());
+      }
+    });
 
     assertThat(appliedWhenHeld).containsExactly(1L);
   }
@@ -98,16 +97,15 @@ class ConsistentSnapshotTest {
   /** The hold of the last shard ends early so many times, and 20 points are written each time. */
   private void takeWithLapses(int times) {
     ShardAccess last = Layouts.shards(points).get(2);
-    take(
-        step -> {
-          if (step.action() == SnapshotStep.Action.KEEP && lapses < times) {
-            last.snapshots()
-                .step(new SnapshotStep(SnapshotStep.Action.RELEASE, step.cut(), 0, null))
-                .join();
-            lapses++;
-            points.upsert(Points.points(20L * (lapses - 1), 20L * lapses));
-          }
-        });
+    take(step -> {
+      if (step.action() == SnapshotStep.Action.KEEP && lapses < times) {
+        last.snapshots()
+            .step(new SnapshotStep(SnapshotStep.Action.RELEASE, step.cut(), 0, null))
+            .join();
+        lapses++;
+        points.upsert(Points.points(20L * (lapses - 1), 20L * lapses));
+      }
+    });
   }
 
   private void take(Consumer<SnapshotStep> beforeLastShard) {

@@ -182,17 +182,15 @@ class ShardSplitIT {
 
     // While this runs, z-1 writes no new shards, and so the split cannot finish.
     CompletableFuture<Void> interrupted =
-        freeze.whileThawed(
-            () -> {
-              CompletableFuture<Void> call =
-                  CompletableFuture.runAsync(
-                      () -> asked.admin().split("left", 2), TestCluster.THREADS);
-              await().atMost(TestCluster.PATIENCE).until(() -> freeze.split().isPresent());
-              assertThatThrownBy(() -> asked.admin().setReplicas("left", 4))
-                  .hasMessageContaining("is being split");
-              cluster.stop("y-1");
-              return call;
-            });
+        freeze.whileThawed(() -> {
+          CompletableFuture<Void> call =
+              CompletableFuture.runAsync(() -> asked.admin().split("left", 2), TestCluster.THREADS);
+          await().atMost(TestCluster.PATIENCE).until(() -> freeze.split().isPresent());
+          assertThatThrownBy(() -> asked.admin().setReplicas("left", 4))
+              .hasMessageContaining("is being split");
+          cluster.stop("y-1");
+          return call;
+        });
     left.upsert(Points.points(100, 120));
     assertThatThrownBy(interrupted::join).hasMessageContaining("may finish later");
     assertThat(left.spec().shards()).isEqualTo(2);

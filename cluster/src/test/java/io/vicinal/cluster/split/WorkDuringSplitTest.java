@@ -217,12 +217,11 @@ class WorkDuringSplitTest {
           new FutureTask<>(() -> database.clusterBackups(store).create("monday"));
       Layouts.of(points)
           .snapshots()
-          .whileTheyStay(
-              none -> {
-                awaitIn(start(backup), "createTogether");
-                database.admin().split("points", 4);
-                return none;
-              });
+          .whileTheyStay(none -> {
+            awaitIn(start(backup), "createTogether");
+            database.admin().split("points", 4);
+            return none;
+          });
       backup.get();
 
       ShardSplitTest.assertHas(
@@ -243,12 +242,11 @@ class WorkDuringSplitTest {
 
     Layouts.of(points)
         .snapshots()
-        .whileTheyStay(
-            all -> {
-              awaitIn(start(restore), "whileTheyStay");
-              database.admin().split("points", 4);
-              return all;
-            });
+        .whileTheyStay(all -> {
+          awaitIn(start(restore), "whileTheyStay");
+          database.admin().split("points", 4);
+          return all;
+        });
 
     ShardSplitTest.assertHas(restore.get(), Points.points(0, 40));
     assertThat(restore.get().spec().shards()).isEqualTo(4);
@@ -304,10 +302,9 @@ class WorkDuringSplitTest {
   private static void awaitIn(Thread thread, String method) {
     await()
         .atMost(TestCluster.PATIENCE)
-        .until(
-            () ->
-                Arrays.stream(thread.getStackTrace())
-                    .anyMatch(frame -> frame.getMethodName().equals(method)));
+        .until(() ->
+            Arrays.stream(thread.getStackTrace())
+                .anyMatch(frame -> frame.getMethodName().equals(method)));
   }
 
   private static boolean waitsForASplit(Thread thread) {

@@ -52,9 +52,8 @@ class ClusterTransactionIT {
       ShardedCollection points = cluster.node("a").createCollection(Points.spec(4));
       List<StagedPart> parts =
           Points.segments(points.spec(), 0, 100, -1, folder).stream()
-              .map(
-                  segment ->
-                      points.staging().ownedBy(OWNER).stageSegment(segment, Duration.ofHours(1)))
+              .map(segment ->
+                  points.staging().ownedBy(OWNER).stageSegment(segment, Duration.ofHours(1)))
               .toList();
       points.commit(new TransactionId("first", 1), Points.upserts(0, RECORDS, 0));
       readWhileTwoWrite(
@@ -118,13 +117,10 @@ class ClusterTransactionIT {
     return CompletableFuture.runAsync(
         () ->
             LongStream.range(first, first + Sample.of(6, 15))
-                .forEach(
-                    n ->
-                        repeated(
-                            () ->
-                                node.commit(
-                                    new TransactionId("w" + first, n),
-                                    Points.upserts(0, RECORDS, n)))),
+                .forEach(n ->
+                    repeated(() ->
+                        node.commit(
+                            new TransactionId("w" + first, n), Points.upserts(0, RECORDS, n)))),
         THREADS);
   }
 
@@ -133,11 +129,10 @@ class ClusterTransactionIT {
     return await()
         .pollDelay(Duration.ZERO)
         .atMost(TestCluster.PATIENCE)
-        .ignoreExceptionsMatching(
-            e ->
-                e instanceof VicinalException known
-                    && (known.code() == ErrorCode.UNKNOWN_OUTCOME
-                        || known.code() == ErrorCode.UNAVAILABLE))
+        .ignoreExceptionsMatching(e ->
+            e instanceof VicinalException known
+                && (known.code() == ErrorCode.UNKNOWN_OUTCOME
+                    || known.code() == ErrorCode.UNAVAILABLE))
         .until(call, Objects::nonNull);
   }
 

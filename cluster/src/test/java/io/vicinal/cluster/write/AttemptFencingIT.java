@@ -67,10 +67,9 @@ class AttemptFencingIT {
     return await()
         .pollDelay(Duration.ZERO)
         .atMost(TestCluster.PATIENCE)
-        .ignoreExceptionsMatching(
-            e ->
-                e instanceof VicinalException known
-                    && (known.code() == ErrorCode.UNKNOWN_OUTCOME
-                        || known.code() == ErrorCode.UNAVAILABLE));
+        .ignoreExceptionsMatching(e ->
+            e instanceof VicinalException known
+                && (known.code() == ErrorCode.UNKNOWN_OUTCOME
+                    || known.code() == ErrorCode.UNAVAILABLE));
   }
 }

@@ -252,14 +252,13 @@ class GroupCommitTest {
   private static void join(
       CompletableFuture<WriteResult> result, CompletableFuture<WriteResult> told) {
     CompletableFuture<?> unused =
-        result.whenComplete(
-            (value, error) -> {
-              if (error == null) {
-                told.complete(value);
-              } else {
-                told.completeExceptionally(error);
-              }
-            });
+        result.whenComplete((value, error) -> {
+          if (error == null) {
+            told.complete(value);
+          } else {
+            told.completeExceptionally(error);
+          }
+        });
   }
 
   /** Holds the first entry back until it may go, at the latest until the first slice has gone. */

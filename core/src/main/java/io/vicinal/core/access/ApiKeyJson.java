@@ -30,9 +30,8 @@ public final class ApiKeyJson {
     json.put("createdAt", key.createdAt().toString());
     key.limits()
         .expiry()
-        .ifPresent(
-            end ->
-                json.put(EXPIRES_AT, end.at().toString()).put(LIFETIME, end.lifetime().toString()));
+        .ifPresent(end ->
+            json.put(EXPIRES_AT, end.at().toString()).put(LIFETIME, end.lifetime().toString()));
     key.limits().rate().ifPresent(rate -> json.put(RATE_LIMIT, rate));
     if (!key.formerSecrets().isEmpty()) {
       ArrayNode secrets = json.putArray(FORMER_SECRETS);

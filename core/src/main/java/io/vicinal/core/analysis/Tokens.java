@@ -172,11 +172,10 @@ public final class Tokens {
           return true;
         });
     Map<String, String> words = new HashMap<>();
-    written.forEach(
-        (term, word) ->
-            unfinishedWord(analysis, word)
-                .filter(whole -> whole.term().startsWith(term))
-                .ifPresent(whole -> words.put(term, whole.term())));
+    written.forEach((term, word) ->
+        unfinishedWord(analysis, word)
+            .filter(whole -> whole.term().startsWith(term))
+            .ifPresent(whole -> words.put(term, whole.term())));
     return words;
   }
 

@@ -50,14 +50,13 @@ public final class AttributeFormat implements IndexFormat<AttributeColumns, Stor
                 owner,
                 columns,
                 (field, runs) -> sort(columns, field, options, runs)));
-    return new StoredAttributes(
-        field -> {
-          List<SortedRun> runs = new ArrayList<>();
-          if (columns.fields().contains(field)) {
-            sort(columns, field, options, runs::add);
-          }
-          return runs;
-        });
+    return new StoredAttributes(field -> {
+      List<SortedRun> runs = new ArrayList<>();
+      if (columns.fields().contains(field)) {
+        sort(columns, field, options, runs::add);
+      }
+      return runs;
+    });
   }
 
   private static void sort(
@@ -92,10 +91,9 @@ public final class AttributeFormat implements IndexFormat<AttributeColumns, Stor
       AttributeColumns columns, IndexInput input, VerifyOptions options) {
     List<IndexFault> faults = new ArrayList<>();
     runs(columns, input)
-        .forEach(
-            (field, runs) ->
-                firstFault(field, runs, columns.keys().apply(field))
-                    .ifPresent(fault -> faults.add(new IndexFault(input.name(EXTENSION), fault))));
+        .forEach((field, runs) ->
+            firstFault(field, runs, columns.keys().apply(field))
+                .ifPresent(fault -> faults.add(new IndexFault(input.name(EXTENSION), fault))));
     return faults;
   }
 

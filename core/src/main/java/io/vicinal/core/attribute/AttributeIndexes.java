@@ -137,12 +137,11 @@ public final class AttributeIndexes {
 
   private synchronized @Nullable AttributeIndex add(Record field, MemoryBudget budget) {
     if (indexes.size() >= MOST_FIELDS) {
-      indexes.forEach(
-          (each, index) -> {
-            if (index.isEmpty()) {
-              remove(each);
-            }
-          });
+      indexes.forEach((each, index) -> {
+        if (index.isEmpty()) {
+          remove(each);
+        }
+      });
     }
     return closed || indexes.size() >= MOST_FIELDS
         ? null

@@ -141,11 +141,10 @@ record BackupChunkStore(EncryptedObjects objects, String collection) {
     if (clearUploads(chunks, idleSince)) {
       garbage.removeAll(used.get());
       for (String chunk : garbage) {
-        requests.submit(
-            () -> {
-              objects.store().delete(key(chunk));
-              return chunk;
-            });
+        requests.submit(() -> {
+          objects.store().delete(key(chunk));
+          return chunk;
+        });
       }
       requests.awaitAll();
     }
@@ -179,11 +178,10 @@ record BackupChunkStore(EncryptedObjects objects, String collection) {
   private void deleteSpentLists() {
     Map<String, List<String>> lists = retiredLists();
     Set<String> stored = lists.isEmpty() ? Set.of() : names();
-    lists.forEach(
-        (key, chunks) -> {
-          if (chunks.stream().noneMatch(stored::contains)) {
-            objects.store().delete(key);
-          }
-        });
+    lists.forEach((key, chunks) -> {
+      if (chunks.stream().noneMatch(stored::contains)) {
+        objects.store().delete(key);
+      }
+    });
   }
 }

@@ -26,11 +26,10 @@ public record CancellableStore(ObjectStore store, Executor executor, Progress pr
 
   @Override
   public void put(String key, ByteBuffer content) {
-    call(
-        () -> {
-          store.put(key, content);
-          return key;
-        });
+    call(() -> {
+      store.put(key, content);
+      return key;
+    });
   }
 
   @Override
@@ -45,11 +44,10 @@ public record CancellableStore(ObjectStore store, Executor executor, Progress pr
 
   @Override
   public void delete(String key) {
-    call(
-        () -> {
-          store.delete(key);
-          return key;
-        });
+    call(() -> {
+      store.delete(key);
+      return key;
+    });
   }
 
   private <T> T call(Supplier<T> request) {

@@ -85,12 +85,11 @@ final class ChunkWriter implements BackupRepository.Writer {
   private String send(String content, ByteBuffer bytes) {
     String chunk = ObjectLayout.chunkName(content, upload);
     ByteBuffer stored = objects.encrypt(chunkStore.key(chunk), compression.copyOf(bytes));
-    requests.submit(
-        () -> {
-          objects.store().put(chunkStore.key(chunk), stored);
-          copier.progress().addSent(stored.remaining());
-          return chunk;
-        });
+    requests.submit(() -> {
+      objects.store().put(chunkStore.key(chunk), stored);
+      copier.progress().addSent(stored.remaining());
+      return chunk;
+    });
     addedBytes += bytes.remaining();
     return chunk;
   }

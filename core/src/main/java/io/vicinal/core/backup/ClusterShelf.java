@@ -138,9 +138,8 @@ public final class ClusterShelf {
   public void end(ClusterBackup backup) {
     if (!names().contains(backup.name())) {
       access.call(() -> parts(repository, List.of(backup.name()))).values().stream()
-          .filter(
-              part ->
-                  part.createdAt().equals(backup.collections().get(part.address().collection())))
+          .filter(part ->
+              part.createdAt().equals(backup.collections().get(part.address().collection())))
           .forEach(part -> store.delete(part.address()));
     }
     access.run(() -> repository.deleteDocument(UNFINISHED + backup.name() + SUFFIX));
@@ -155,11 +154,10 @@ public final class ClusterShelf {
   public void add(ClusterBackup backup) {
     synchronized (access) {
       requireNone(backup.name());
-      access.run(
-          () -> {
-            requireWhole(backup, repository, parts(repository, List.of(backup.name())));
-            repository.writeDocument(file(backup.name()), backup.toJson());
-          });
+      access.run(() -> {
+        requireWhole(backup, repository, parts(repository, List.of(backup.name())));
+        repository.writeDocument(file(backup.name()), backup.toJson());
+      });
     }
   }
 

@@ -204,29 +204,26 @@ final class ObjectRepository implements BackupRepository {
     Map<String, List<Chunk>> pools =
         ObjectLayout.chunksIn(store.list(ObjectLayout.CHUNKS)).stream()
             .collect(Collectors.groupingBy(Chunk::collection));
-    pools.forEach(
-        (collection, chunks) -> {
-          Set<String> resumable =
-              collections.contains(collection)
-                  ? Set.of()
-                  : BackupChunkStore.uploadsSince(idleSince, chunks);
-          List<Chunk> candidates =
-              chunks.stream()
-                  .filter(
-                      chunk ->
-                          released.contains(chunk.name()) || !resumable.contains(chunk.upload()))
-                  .toList();
-          if (!candidates.isEmpty()) {
-            try (RequestWindow<String> requests =
-                new RequestWindow<>(executor, copier::checkStopped)) {
-              new BackupChunkStore(objects, collection)
-                  .collectGarbage(
-                      chunks, candidates, () -> usedChunks(collection), idleSince, requests);
-            } catch (DamagedFileException | UnsupportedFormatException e) {
-              logger.warn("unused chunks of '{}' stay: {}", collection, e.getMessage());
-            }
-          }
-        });
+    pools.forEach((collection, chunks) -> {
+      Set<String> resumable =
+          collections.contains(collection)
+              ? Set.of()
+              : BackupChunkStore.uploadsSince(idleSince, chunks);
+      List<Chunk> candidates =
+          chunks.stream()
+              .filter(
+                  chunk -> released.contains(chunk.name()) || !resumable.contains(chunk.upload()))
+              .toList();
+      if (!candidates.isEmpty()) {
+        try (RequestWindow<String> requests = new RequestWindow<>(executor, copier::checkStopped)) {
+          new BackupChunkStore(objects, collection)
+              .collectGarbage(
+                  chunks, candidates, () -> usedChunks(collection), idleSince, requests);
+        } catch (DamagedFileException | UnsupportedFormatException e) {
+          logger.warn("unused chunks of '{}' stay: {}", collection, e.getMessage());
+        }
+      }
+    });
     released.clear();
   }
 

@@ -29,10 +29,9 @@ public record ShelvedBackup(
 
   /** The backup, or what is wrong with it. */
   Backup orThrow() {
-    damage.ifPresent(
-        why -> {
-          throw why;
-        });
+    damage.ifPresent(why -> {
+      throw why;
+    });
     return readable.orElseThrow();
   }
 }

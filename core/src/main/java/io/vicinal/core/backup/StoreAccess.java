@@ -62,11 +62,10 @@ final class StoreAccess {
 
   /** As {@link #call}. */
   void run(Runnable work) {
-    call(
-        () -> {
-          work.run();
-          return work;
-        });
+    call(() -> {
+      work.run();
+      return work;
+    });
   }
 
   /** Refuses other work on a backup meanwhile. */

@@ -62,12 +62,11 @@ public final class SegmentUpload implements AutoCloseable {
     /** The rows that other shards than the given one own. */
     public BitSet foreignRows(int shard) {
       BitSet foreign = new BitSet();
-      rowsByShard.forEach(
-          (owner, rows) -> {
-            if (owner != shard) {
-              rows.stream().forEach(foreign::set);
-            }
-          });
+      rowsByShard.forEach((owner, rows) -> {
+        if (owner != shard) {
+          rows.stream().forEach(foreign::set);
+        }
+      });
       return foreign;
     }
   }

@@ -112,9 +112,8 @@ record StoredSegmentVerification(
     require(index.size() == keys.length, index.size() + " keys for " + keys.length + " rows");
     index
         .firstFault(keys.length, row -> keys[row], row -> true)
-        .ifPresent(
-            fault -> {
-              throw Invalid.argument(KeyIndex.FILE + ": " + fault);
-            });
+        .ifPresent(fault -> {
+          throw Invalid.argument(KeyIndex.FILE + ": " + fault);
+        });
   }
 }

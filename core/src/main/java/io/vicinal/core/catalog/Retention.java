@@ -31,10 +31,9 @@ public record Retention(Instant from, Instant until) {
   public static Optional<Retention> read(StoredJson entry) {
     return entry
         .findObject(KEY)
-        .map(
-            json ->
-                new Retention(
-                    Instant.ofEpochSecond(json.number("from")),
-                    Instant.ofEpochSecond(json.number("until"))));
+        .map(json ->
+            new Retention(
+                Instant.ofEpochSecond(json.number("from")),
+                Instant.ofEpochSecond(json.number("until"))));
   }
 }

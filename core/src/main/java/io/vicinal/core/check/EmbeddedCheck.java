@@ -46,11 +46,10 @@ public final class EmbeddedCheck {
       Examination examination, StorageDirectory directory, BufferAllocator allocator) {
     EmbeddedCheck check = new EmbeddedCheck(examination, directory, allocator);
     Optional<Catalog> catalog = catalog(examination, directory);
-    catalog.ifPresent(
-        found -> {
-          examination.verify(directory.location(), CATALOG_REMEDY, found::requireNewest);
-          found.entries().forEach(check::checkCollection);
-        });
+    catalog.ifPresent(found -> {
+      examination.verify(directory.location(), CATALOG_REMEDY, found::requireNewest);
+      found.entries().forEach(check::checkCollection);
+    });
   }
 
   /** The catalog of a data directory of either kind, with notes about what it does not name. */
@@ -99,10 +98,9 @@ public final class EmbeddedCheck {
     Optional<StorageDirectory> data = open(entry, CollectionHome::data);
     Optional<StorageDirectory> log = open(entry, CollectionHome::log);
     Optional<EngineCheck> engine =
-        data.map(
-            files ->
-                new EngineCheck(
-                    examination, name, OptionalInt.empty(), files, entry.schemas(), allocator));
+        data.map(files ->
+            new EngineCheck(
+                examination, name, OptionalInt.empty(), files, entry.schemas(), allocator));
     Optional<LogPosition> position = engine.flatMap(EngineCheck::run);
     FindingCounts beforeLog = examination.findings();
     log.ifPresent(files -> checkLog(entry, files, position));

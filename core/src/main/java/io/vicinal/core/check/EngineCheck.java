@@ -181,10 +181,8 @@ public final class EngineCheck {
     }
     liveKeys
         .duplicate()
-        .ifPresent(
-            id ->
-                examination.problem(
-                    directory.location(), "two live rows have the id " + id, REMEDY));
+        .ifPresent(id ->
+            examination.problem(directory.location(), "two live rows have the id " + id, REMEDY));
   }
 
   /** As of a snapshot of another collection, which has segments of the same numbers. */

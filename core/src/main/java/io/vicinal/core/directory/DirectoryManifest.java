@@ -157,9 +157,8 @@ public record DirectoryManifest(
     CollectionSpec spec = SpecJson.read(collection.node());
     Optional<VersionOrigin> origin =
         json.findObject("origin")
-            .map(
-                some ->
-                    VersionOrigin.read(some, SchemaJson.read(collection.node(), spec.schema())));
+            .map(some ->
+                VersionOrigin.read(some, SchemaJson.read(collection.node(), spec.schema())));
     return new DirectoryManifest(
         spec,
         origin.isPresent() ? ShippedSegmentJson.readShared(json) : ShippedSegmentJson.read(json),

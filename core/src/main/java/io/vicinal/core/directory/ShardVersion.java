@@ -96,10 +96,9 @@ public record ShardVersion(Manifest manifest, List<ShippedSegment> segments, lon
       Optional<ManifestDeletes> deletes =
           entry
               .deletes()
-              .map(
-                  named ->
-                      DeletesFile.write(
-                          target, named.file(), owner, entry.rows(), shipped.deleted(root)));
+              .map(named ->
+                  DeletesFile.write(
+                      target, named.file(), owner, entry.rows(), shipped.deleted(root)));
       restored.add(new ManifestSegment(entry.id(), entry.rows(), descriptor, deletes));
     }
     manifest.tombstones().ifPresent(named -> copy(root, tombstones, named, target));

@@ -65,11 +65,10 @@ public record RowGroupLimits(int rows, long bytes) {
   public static RowGroupLimits ofBatches(Schema columns) {
     long bytesPerRow =
         columns.getFields().stream()
-            .mapToLong(
-                column ->
-                    column.getType() instanceof ArrowType.FixedSizeList vectors
-                        ? (long) vectors.getListSize() * Float.BYTES
-                        : 0)
+            .mapToLong(column ->
+                column.getType() instanceof ArrowType.FixedSizeList vectors
+                    ? (long) vectors.getListSize() * Float.BYTES
+                    : 0)
             .sum();
     long bytes = Math.min(MOST_BATCH_BYTES, RequestMeter.current().batchBytes());
     long rows = bytes / Math.max(1, bytesPerRow);

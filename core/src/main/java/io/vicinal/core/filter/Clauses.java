@@ -130,15 +130,14 @@ final class Clauses {
       Function<List<Filter>, Filter> joinFilters,
       Function<List<KeyRanges>, KeyRanges> joinKeys) {
     return lookups.values().stream()
-        .map(
-            same ->
-                same.size() == 1
-                    ? same.get(0)
-                    : new Lookup(
-                        joinFilters.apply(filters(same)),
-                        testCost(same),
-                        same.get(0).field(),
-                        joinKeys.apply(same.stream().map(Lookup::keys).toList())))
+        .map(same ->
+            same.size() == 1
+                ? same.get(0)
+                : new Lookup(
+                    joinFilters.apply(filters(same)),
+                    testCost(same),
+                    same.get(0).field(),
+                    joinKeys.apply(same.stream().map(Lookup::keys).toList())))
         .toList();
   }
 

@@ -27,14 +27,13 @@ record IndexedRows(
         field ->
             segment
                 .storedName(field.name())
-                .flatMap(
-                    name ->
-                        segment
-                            .textIndexes()
-                            .coveringIfAtHand(
-                                name,
-                                StringColumn.of(rows, field.name(), TextAnalysis.of(field)),
-                                budget)));
+                .flatMap(name ->
+                    segment
+                        .textIndexes()
+                        .coveringIfAtHand(
+                            name,
+                            StringColumn.of(rows, field.name(), TextAnalysis.of(field)),
+                            budget)));
   }
 
   int count() {

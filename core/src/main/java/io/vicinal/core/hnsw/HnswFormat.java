@@ -221,9 +221,8 @@ public final class HnswFormat implements VectorIndexFormat {
     }
     input
         .metadata()
-        .ifPresent(
-            json ->
-                index.readCalibration(CalibrationJson.read(json, column.field(), column.size())));
+        .ifPresent(json ->
+            index.readCalibration(CalibrationJson.read(json, column.field(), column.size())));
     return index;
   }
 

@@ -126,14 +126,13 @@ public record RecallCurves(List<RecallCurve> recall) {
       ArrayNode points = node.putArray("points");
       curve
           .points()
-          .forEach(
-              point ->
-                  points
-                      .addObject()
-                      .put("ef", point.ef())
-                      .put("trials", point.trials())
-                      .put("recall", point.recall())
-                      .put("error", point.error()));
+          .forEach(point ->
+              points
+                  .addObject()
+                  .put("ef", point.ef())
+                  .put("trials", point.trials())
+                  .put("recall", point.recall())
+                  .put("error", point.error()));
     }
   }
 

@@ -146,10 +146,9 @@ public final class IvfFormat implements VectorIndexFormat {
     return IndexVectors.sample(options.sample(), column.size())
         .filter(ordinal -> !hasItsCode(file, column, ordinal))
         .limit(1)
-        .mapToObj(
-            ordinal ->
-                new IndexFault(
-                    input.name(LISTS), "the code of row " + ordinal + " is not that of its vector"))
+        .mapToObj(ordinal ->
+            new IndexFault(
+                input.name(LISTS), "the code of row " + ordinal + " is not that of its vector"))
         .toList();
   }
 

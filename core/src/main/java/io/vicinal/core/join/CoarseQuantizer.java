@@ -103,10 +103,8 @@ public final class CoarseQuantizer implements Serializable {
     List<float[]> prepared = prepared(metric, queries);
     List<Ranking> rankings = byDistance().ranked(prepared, lists);
     return IntStream.range(0, queries.size())
-        .mapToObj(
-            i ->
-                function.apply(
-                    rankings.get(i).centroids(), gaps(prepared.get(i), rankings.get(i))));
+        .mapToObj(i ->
+            function.apply(rankings.get(i).centroids(), gaps(prepared.get(i), rankings.get(i))));
   }
 
   private float[] gaps(float[] query, Ranking ranking) {

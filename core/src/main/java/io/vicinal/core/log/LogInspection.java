@@ -42,10 +42,9 @@ public record LogInspection(
   /** Whether a record was ever written to the log in a directory, be it that it was truncated. */
   public static boolean hasRecords(StorageDirectory directory) {
     return LogFile.names(directory).stream()
-        .anyMatch(
-            name ->
-                !name.equals(LogFile.name(1))
-                    || directory.length(name) > LogDescriptor.FILE_HEADER_LENGTH);
+        .anyMatch(name ->
+            !name.equals(LogFile.name(1))
+                || directory.length(name) > LogDescriptor.FILE_HEADER_LENGTH);
   }
 
   private static final class Reading {

@@ -108,10 +108,9 @@ public final class ManifestStore {
    */
   private void deleteUnfinished() {
     Set<String> unfinished =
-        stored(
-            name ->
-                SegmentDescriptor.id(name) > 0
-                    && !directory.subdirectory(name).list().contains(SegmentDescriptor.FILE));
+        stored(name ->
+            SegmentDescriptor.id(name) > 0
+                && !directory.subdirectory(name).list().contains(SegmentDescriptor.FILE));
     if (!unfinished.isEmpty()) {
       attempt(directory, () -> deleteUnneeded(unfinished));
     }
@@ -327,11 +326,10 @@ public final class ManifestStore {
     }
     return snapshots
         .manifests()
-        .map(
-            kept -> {
-              manifests.addAll(kept);
-              return Manifest.namedBy(manifests);
-            });
+        .map(kept -> {
+          manifests.addAll(kept);
+          return Manifest.namedBy(manifests);
+        });
   }
 
   /** Those of some manifests that can be read. The state is in the newest one only. */

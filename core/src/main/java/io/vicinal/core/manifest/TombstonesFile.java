@@ -53,20 +53,18 @@ public final class TombstonesFile {
     FileHeader header = new FileHeader(FileKind.TOMBSTONES, VERSIONS.newest(), NO_OWNER);
     try (ChecksummedOutput output = ChecksummedOutput.createFramed(directory, name, header)) {
       output.putInt(count);
-      alive.forEach(
-          (id, tombstone) -> {
-            output.putLong(tombstone.version());
-            output.putLong(tombstone.expiresAt());
-            writeId(id, output);
-          });
-      purged.forEach(
-          (digest, tombstone) -> {
-            output.putLong(tombstone.version());
-            output.putLong(tombstone.expiresAt());
-            output.putInt(DIGEST);
-            output.putLong(digest.high());
-            output.putLong(digest.low());
-          });
+      alive.forEach((id, tombstone) -> {
+        output.putLong(tombstone.version());
+        output.putLong(tombstone.expiresAt());
+        writeId(id, output);
+      });
+      purged.forEach((digest, tombstone) -> {
+        output.putLong(tombstone.version());
+        output.putLong(tombstone.expiresAt());
+        output.putInt(DIGEST);
+        output.putLong(digest.high());
+        output.putLong(digest.low());
+      });
       output.finish();
       return Optional.of(new ManifestDeletes(name, count, output.fileChecksum()));
     }

@@ -80,13 +80,12 @@ public final class CodesFile {
     CodeShape shape =
         CodeShape.of(kind, components, bits)
             .filter(known -> version >= CodesFormat.FIRST_WITH_PARTS || !known.isOfParts())
-            .orElseThrow(
-                () ->
-                    new DamagedFileException(
-                        input.location(),
-                        CodesFormat.BITS_OFFSET,
-                        "known bits and kind of quantization",
-                        bits + " and " + kind));
+            .orElseThrow(() ->
+                new DamagedFileException(
+                    input.location(),
+                    CodesFormat.BITS_OFFSET,
+                    "known bits and kind of quantization",
+                    bits + " and " + kind));
     int needed =
         version < CodesFormat.FIRST_WITH_INTS ? shape.ints() / CodesFormat.LINE_INTS : shape.ints();
     if (length != needed) {

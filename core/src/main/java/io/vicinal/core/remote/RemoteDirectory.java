@@ -30,9 +30,8 @@ final class RemoteDirectory extends ReadOnlyDirectory {
       SortedMap<String, RemoteFile> found = new TreeMap<>();
       store
           .list(folder)
-          .forEach(
-              (name, length) ->
-                  found.put(name, new RemoteFile(store, path(name), length, fetcher)));
+          .forEach((name, length) ->
+              found.put(name, new RemoteFile(store, path(name), length, fetcher)));
       listing = found;
     }
     return listing;

@@ -69,12 +69,11 @@ public record StoreErrors(String credentials, String trust, String address, Stri
       return new VicinalException(ErrorCode.UNAVAILABLE, "cannot " + request + ": interrupted");
     }
     return Causes.find(failure, VicinalException.class)
-        .orElseGet(
-            () ->
-                new VicinalException(
-                    answer.isTemporary() ? ErrorCode.UNAVAILABLE : ErrorCode.STORAGE_FAILURE,
-                    "cannot %s: %s; %s"
-                        .formatted(request, answer.reason(failure), remedy(failure, answer))));
+        .orElseGet(() ->
+            new VicinalException(
+                answer.isTemporary() ? ErrorCode.UNAVAILABLE : ErrorCode.STORAGE_FAILURE,
+                "cannot %s: %s; %s"
+                    .formatted(request, answer.reason(failure), remedy(failure, answer))));
   }
 
   /** The error for a store, such as {@code s3}, whose credentials cannot be found or read. */

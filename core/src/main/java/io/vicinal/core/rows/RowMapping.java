@@ -45,11 +45,10 @@ public record RowMapping(SchemaRef target, List<ColumnMapping> columns) {
   /** Those of some columns that the segment stores as they are, under its names. */
   List<Field> stored(List<Field> wanted) {
     return wanted.stream()
-        .flatMap(
-            column ->
-                unconverted(column.getName())
-                    .map(name -> new Field(name, column.getFieldType(), column.getChildren()))
-                    .stream())
+        .flatMap(column ->
+            unconverted(column.getName())
+                .map(name -> new Field(name, column.getFieldType(), column.getChildren()))
+                .stream())
         .toList();
   }
 }

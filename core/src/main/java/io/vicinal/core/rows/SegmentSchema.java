@@ -55,10 +55,9 @@ public final class SegmentSchema {
   public static Optional<VectorField> unrounded(StorageDirectory segment, CollectionSchema schema) {
     List<Field> stored = RowsFile.fields(segment);
     return schema.vectorFields().stream()
-        .filter(
-            field ->
-                field.precision() == Precision.FLOAT16
-                    && stored.contains(of(field.with(Precision.FLOAT32))))
+        .filter(field ->
+            field.precision() == Precision.FLOAT16
+                && stored.contains(of(field.with(Precision.FLOAT32))))
         .findFirst();
   }
 

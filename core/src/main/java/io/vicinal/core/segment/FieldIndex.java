@@ -247,11 +247,10 @@ final class FieldIndex implements Resident {
 
   /** Has it closed and forgotten when the rows are freed; before it joins the residents. */
   void leaveWithRows(Residents residents) {
-    rows.beforeFreed(
-        () -> {
-          close();
-          residents.remove(this);
-        });
+    rows.beforeFreed(() -> {
+      close();
+      residents.remove(this);
+    });
   }
 
   /** Waits for a move under way, which reads the rows; later ones do nothing. */

@@ -22,11 +22,10 @@ final class KeyRuns implements AutoCloseable {
   void add(KeyIndex sorted) {
     ScratchFile run = output.scratch("run-" + runs.size());
     runs.add(run);
-    sorted.forEach(
-        (key, row) -> {
-          run.output().putLong(key);
-          run.output().putInt(row);
-        });
+    sorted.forEach((key, row) -> {
+      run.output().putLong(key);
+      run.output().putInt(row);
+    });
     run.finish();
     size += sorted.size();
   }

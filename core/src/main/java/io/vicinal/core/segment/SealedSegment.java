@@ -88,12 +88,8 @@ public final class SealedSegment implements Segment {
       sparseIndexes.put(field.name(), files.postings(field, rows, inputs).open());
     }
     this.attributeIndexes =
-        new AttributeIndexes(
-            () ->
-                files
-                    .attributes(rows, inputs)
-                    .map(StoredIndex::open)
-                    .orElse(StoredAttributes.NONE));
+        new AttributeIndexes(() ->
+            files.attributes(rows, inputs).map(StoredIndex::open).orElse(StoredAttributes.NONE));
     Map<TextIndexes.Key, Supplier<TextIndex>> texts = new HashMap<>();
     files.texts(rows, inputs).forEach((key, index) -> texts.put(key, index::open));
     this.textIndexes = TextIndexes.sealed(texts);

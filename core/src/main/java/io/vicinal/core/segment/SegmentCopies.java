@@ -167,9 +167,8 @@ public final class SegmentCopies {
     return segment.exists(SegmentDescriptor.FILE)
         && SegmentDescriptor.read(segment).files().keySet().stream()
             .filter(IndexFormats::isInvertedFile)
-            .anyMatch(
-                name ->
-                    beginsInvertedFile(name, header(BackedDirectory.of(segment), name), revision));
+            .anyMatch(name ->
+                beginsInvertedFile(name, header(BackedDirectory.of(segment), name), revision));
   }
 
   /** Whether a chunk of a segment's file is the start of an inverted file of a revision. */

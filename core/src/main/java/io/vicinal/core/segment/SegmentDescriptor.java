@@ -138,11 +138,10 @@ public record SegmentDescriptor(
     ObjectNode list = json.putObject("files");
     files.keySet().stream()
         .sorted()
-        .forEach(
-            name ->
-                list.putObject(name)
-                    .put("length", checksum(name).length())
-                    .put("crc32c", checksum(name).hex()));
+        .forEach(name ->
+            list.putObject(name)
+                .put("length", checksum(name).length())
+                .put("crc32c", checksum(name).hex()));
     if (layout.isPresent()) {
       new TreeMap<>(layout.get().formats()).forEach(json.putObject("indexes")::put);
       layout.get().batchRows().forEach(json.putArray("batchRows")::add);

@@ -234,15 +234,14 @@ public final class SegmentFiles {
    */
   VectorIndexFormat format(VectorField field) {
     return IndexFormats.stored(field, descriptor)
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.FORMAT_TOO_NEW,
-                    "%s indexes '%s' in the unknown format '%s'; use the release that wrote it"
-                        .formatted(
-                            directory.location(),
-                            field.name(),
-                            descriptor.layout().orElseThrow().formats().get(field.name()))));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.FORMAT_TOO_NEW,
+                "%s indexes '%s' in the unknown format '%s'; use the release that wrote it"
+                    .formatted(
+                        directory.location(),
+                        field.name(),
+                        descriptor.layout().orElseThrow().formats().get(field.name()))));
   }
 
   /** Whether it can be read by range: its large files have block checksums. */
@@ -312,12 +311,11 @@ public final class SegmentFiles {
       metadata(column)
           .flatMap(TextFormat::analysis)
           .map(analysis -> StringColumn.of(rows, column.name(), analysis))
-          .ifPresent(
-              strings ->
-                  texts.put(
-                      new TextIndexes.Key(column.name(), strings.analysis()),
-                      new StoredIndex<>(
-                          IndexFormats.TEXT, strings, input(column, inputs), row -> row)));
+          .ifPresent(strings ->
+              texts.put(
+                  new TextIndexes.Key(column.name(), strings.analysis()),
+                  new StoredIndex<>(
+                      IndexFormats.TEXT, strings, input(column, inputs), row -> row)));
     }
     return texts;
   }

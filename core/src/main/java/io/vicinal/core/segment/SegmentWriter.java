@@ -272,11 +272,10 @@ public final class SegmentWriter {
       Map<String, FileChecksum> files = new LinkedHashMap<>(keys.files());
       files.put(RowsFile.FILE, rowsFile);
       Map<String, JsonNode> metadata = new LinkedHashMap<>();
-      byField.forEach(
-          (field, output) -> {
-            files.putAll(output.files());
-            output.metadata().ifPresent(document -> metadata.put(field, document));
-          });
+      byField.forEach((field, output) -> {
+        files.putAll(output.files());
+        output.metadata().ifPresent(document -> metadata.put(field, document));
+      });
       return new SegmentDescriptor(
           id,
           owner,

@@ -71,11 +71,10 @@ public final class LedgerJson {
     json.put("files", segment.files()).put("position", segment.position());
     segment
         .source()
-        .ifPresent(
-            folder ->
-                json.putObject(SOURCE)
-                    .put(GROUP, folder.group().toString())
-                    .put(JOB, folder.job().toString()));
+        .ifPresent(folder ->
+            json.putObject(SOURCE)
+                .put(GROUP, folder.group().toString())
+                .put(JOB, folder.job().toString()));
   }
 
   private static void writeRetired(List<UUID> jobs, ObjectNode json) {

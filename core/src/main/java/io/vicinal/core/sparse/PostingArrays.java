@@ -96,12 +96,11 @@ record PostingArrays(
     }
     int[] postingRows = sorted;
     float[] values = new float[postingRows.length];
-    entries.forEach(
-        (row, index, value) -> {
-          int place = ends[Arrays.binarySearch(indices, index) + 1]++;
-          postingRows[place] = row;
-          values[place] = value;
-        });
+    entries.forEach((row, index, value) -> {
+      int place = ends[Arrays.binarySearch(indices, index) + 1]++;
+      postingRows[place] = row;
+      values[place] = value;
+    });
     return of(indices, ends, postingRows, values);
   }
 

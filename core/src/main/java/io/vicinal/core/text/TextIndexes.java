@@ -29,9 +29,8 @@ public final class TextIndexes {
     /** The indexes that a schema declares. */
     public static List<Key> of(CollectionSchema schema) {
       return TextProperties.declared(schema).stream()
-          .flatMap(
-              name ->
-                  TextProperties.analysis(schema, name).map(each -> new Key(name, each)).stream())
+          .flatMap(name ->
+              TextProperties.analysis(schema, name).map(each -> new Key(name, each)).stream())
           .toList();
     }
 

@@ -79,9 +79,8 @@ public record TextStatistics(
     Stream<Variant> others =
         variants(term).stream()
             .filter(each -> each.kind() != Variant.Kind.WHOLE_WORD)
-            .filter(
-                each ->
-                    each.kind() != Variant.Kind.STEM || each.rows() > STEM_ODDS * frequency(term));
+            .filter(each ->
+                each.kind() != Variant.Kind.STEM || each.rows() > STEM_ODDS * frequency(term));
     return best(Stream.concat(best(others, SEARCHED_VARIANTS), words), PROPOSED_VARIANTS).toList();
   }
 

@@ -62,11 +62,10 @@ final class TextVerification {
       }
       int hash = Arrays.hashCode(term);
       int length = hasWords && WholeWords.isWord(new String(term, UTF_8)) ? 0 : 1;
-      source.addTo(
-          (row, position) -> {
-            lengths[row] += length;
-            difference += row % stride == 0 ? hash(hash, row, position) : 0;
-          });
+      source.addTo((row, position) -> {
+        lengths[row] += length;
+        difference += row % stride == 0 ? hash(hash, row, position) : 0;
+      });
     }
     return true;
   }

@@ -44,9 +44,8 @@ record WeightedTerm(byte[] bytes, float weight, List<Integer> positions) {
     for (WeightedTerm term : terms) {
       dictionary
           .find(term.bytes)
-          .map(
-              stored ->
-                  new ScoredTerm(new PostingCursor(index, stored), term.weight, term.positions))
+          .map(stored ->
+              new ScoredTerm(new PostingCursor(index, stored), term.weight, term.positions))
           .ifPresent(found::add);
     }
     return needsAll && found.size() < terms.size() ? List.of() : found;

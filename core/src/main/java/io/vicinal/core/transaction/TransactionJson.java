@@ -113,21 +113,18 @@ public final class TransactionJson {
     ObjectNode summaries = json.putObject(SUMMARIES);
     writers
         .summaries()
-        .forEach(
-            (writer, summary) ->
-                writeProperties(
-                    summary.properties(),
-                    summaries.putObject(writer).put(MICROS, summary.micros())));
+        .forEach((writer, summary) ->
+            writeProperties(
+                summary.properties(), summaries.putObject(writer).put(MICROS, summary.micros())));
   }
 
   private static SortedMap<String, Writers.Summary> readSummaries(StoredJson json) {
     SortedMap<String, Writers.Summary> summaries = new TreeMap<>();
     if (json.node().has(SUMMARIES)) {
       json.objects(SUMMARIES)
-          .forEach(
-              (writer, each) ->
-                  summaries.put(
-                      writer, new Writers.Summary(each.number(MICROS), readProperties(each))));
+          .forEach((writer, each) ->
+              summaries.put(
+                  writer, new Writers.Summary(each.number(MICROS), readProperties(each))));
     }
     return summaries;
   }

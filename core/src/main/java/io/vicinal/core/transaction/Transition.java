@@ -108,12 +108,11 @@ public record Transition(TransactionState transactions, StepOutcome outcome) {
         .flatMap(fences::conflict)
         .or(() -> conflict(request.parts(), transactions))
         .map(conflict -> new Transition(transactions, StepOutcome.refused(conflict)))
-        .orElseGet(
-            () ->
-                done(
-                    transactions
-                        .with(request.attempt().map(fences::after).orElse(fences))
-                        .deciding(CommitDecision.Action.APPEND, request.parts(), request.time())));
+        .orElseGet(() ->
+            done(
+                transactions
+                    .with(request.attempt().map(fences::after).orElse(fences))
+                    .deciding(CommitDecision.Action.APPEND, request.parts(), request.time())));
   }
 
   private static Transition replay(List<UUID> parts, TransactionState transactions) {

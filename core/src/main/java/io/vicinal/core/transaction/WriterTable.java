@@ -100,18 +100,17 @@ record WriterTable(List<SortedMap<String, Entry>> buckets, int size, long proper
     SortedMap<String, Long> numbers = new TreeMap<>();
     SortedMap<String, Long> epochs = new TreeMap<>();
     SortedMap<String, Writers.Summary> summaries = new TreeMap<>();
-    forEach(
-        (writer, entry) -> {
-          if (entry.number() > 0) {
-            numbers.put(writer, entry.number());
-          }
-          if (entry.epoch() != Writers.UNCLAIMED) {
-            epochs.put(writer, entry.epoch());
-          }
-          if (entry.summary() != null) {
-            summaries.put(writer, entry.summary());
-          }
-        });
+    forEach((writer, entry) -> {
+      if (entry.number() > 0) {
+        numbers.put(writer, entry.number());
+      }
+      if (entry.epoch() != Writers.UNCLAIMED) {
+        epochs.put(writer, entry.epoch());
+      }
+      if (entry.summary() != null) {
+        summaries.put(writer, entry.summary());
+      }
+    });
     return new WriterListing(numbers, epochs, summaries);
   }
 }

@@ -53,24 +53,23 @@ public record SharedWork(String name, Executor executor, int threads, BooleanSup
   public void eachWith(int to, Supplier<IntConsumer> worker) {
     AtomicInteger next = new AtomicInteger();
     AtomicInteger arrived = new AtomicInteger();
-    run(
-        () -> {
-          // The last to arrive may leave: the others are at work, and stay to the end.
-          boolean isSpare = threads > 1 && arrived.incrementAndGet() == threads;
-          IntConsumer each = worker.get();
-          while (!(isSpare && yields.getAsBoolean())) {
-            int number = next.getAndIncrement();
-            if (number >= to) {
-              return;
-            }
-            try {
-              each.accept(number);
-            } catch (RuntimeException | Error e) {
-              next.set(to);
-              throw e;
-            }
-          }
-        });
+    run(() -> {
+      // The last to arrive may leave: the others are at work, and stay to the end.
+      boolean isSpare = threads > 1 && arrived.incrementAndGet() == threads;
+      IntConsumer each = worker.get();
+      while (!(isSpare && yields.getAsBoolean())) {
+        int number = next.getAndIncrement();
+        if (number >= to) {
+          return;
+        }
+        try {
+          each.accept(number);
+        } catch (RuntimeException | Error e) {
+          next.set(to);
+          throw e;
+        }
+      }
+    });
   }
 
   /**

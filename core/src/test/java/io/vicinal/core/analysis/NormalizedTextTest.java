@@ -50,10 +50,9 @@ class NormalizedTextTest {
 
   private static Stream<TextAnalysis> normalizing() {
     return Stream.of(TextAnalyzer.values())
-        .flatMap(
-            analyzer ->
-                Stream.of(TextNormalization.UNICODE, TextNormalization.UNACCENT)
-                    .map(each -> new TextAnalysis(analyzer, each)));
+        .flatMap(analyzer ->
+            Stream.of(TextNormalization.UNICODE, TextNormalization.UNACCENT)
+                .map(each -> new TextAnalysis(analyzer, each)));
   }
 
   @ParameterizedTest
@@ -125,33 +124,31 @@ class NormalizedTextTest {
   @Test
   void givesComposedAndDecomposedLettersTheSameTerms() {
     normalizing()
-        .forEach(
-            analysis -> {
-              for (int trial = 0; trial < Sample.of(25, 100); trial++) {
-                String text = draw(LETTERS + "   _");
-                assertThat(terms(analysis, Normalizer.normalize(text, Normalizer.Form.NFD)))
-                    .as("%s of '%s', %s", analysis, text, Seed.ofRun())
-                    .isEqualTo(terms(analysis, Normalizer.normalize(text, Normalizer.Form.NFC)));
-              }
-            });
+        .forEach(analysis -> {
+          for (int trial = 0; trial < Sample.of(25, 100); trial++) {
+            String text = draw(LETTERS + "   _");
+            assertThat(terms(analysis, Normalizer.normalize(text, Normalizer.Form.NFD)))
+                .as("%s of '%s', %s", analysis, text, Seed.ofRun())
+                .isEqualTo(terms(analysis, Normalizer.normalize(text, Normalizer.Form.NFC)));
+          }
+        });
   }
 
   @Test
   void offsetsNeverFallAndStayInsideTheStoredText() {
     normalizing()
-        .forEach(
-            analysis -> {
-              for (int trial = 0; trial < Sample.of(25, 100); trial++) {
-                String text = draw(LETTERS + OTHERS);
-                int start = 0;
-                for (Token token : tokens(analysis, text)) {
-                  assertThat(List.of(start, token.start(), token.end() - 1, text.length() - 1))
-                      .as("%s of '%s', %s", analysis, text, Seed.ofRun())
-                      .isSorted();
-                  start = token.start();
-                }
-              }
-            });
+        .forEach(analysis -> {
+          for (int trial = 0; trial < Sample.of(25, 100); trial++) {
+            String text = draw(LETTERS + OTHERS);
+            int start = 0;
+            for (Token token : tokens(analysis, text)) {
+              assertThat(List.of(start, token.start(), token.end() - 1, text.length() - 1))
+                  .as("%s of '%s', %s", analysis, text, Seed.ofRun())
+                  .isSorted();
+              start = token.start();
+            }
+          }
+        });
   }
 
   @Test
@@ -167,12 +164,11 @@ class NormalizedTextTest {
     String text = LETTERS + OTHERS;
     String all =
         Stream.of("standard+unicode", "standard+unaccent", "whitespace+unicode", "turkish+unaccent")
-            .map(
-                label ->
-                    label
-                        + " "
-                        + NormalizedText.of(text, TextAnalysis.find(label).orElseThrow()).text()
-                        + "\n")
+            .map(label ->
+                label
+                    + " "
+                    + NormalizedText.of(text, TextAnalysis.find(label).orElseThrow()).text()
+                    + "\n")
             .collect(Collectors.joining());
 
     assertThat(all)

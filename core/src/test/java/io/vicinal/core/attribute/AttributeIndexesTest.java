@@ -50,15 +50,14 @@ class AttributeIndexesTest {
   @Test
   void followsAGrowingSegmentAndServesItsOlderViews() {
     Seed.ofRun()
-        .run(
-            random -> {
-              for (int rows = 200; rows <= 20_000; rows += 100) {
-                find("a", rows, random.nextInt(VALUES));
-                find("a", 1 + random.nextInt(rows), random.nextInt(VALUES));
-              }
-              assertThat(find("a", 20_000, 0).orElseThrow().doubtfulCount()).isLessThan(1000);
-              assertThat(sortedRows.get()).isLessThan(10 * 20_000);
-            });
+        .run(random -> {
+          for (int rows = 200; rows <= 20_000; rows += 100) {
+            find("a", rows, random.nextInt(VALUES));
+            find("a", 1 + random.nextInt(rows), random.nextInt(VALUES));
+          }
+          assertThat(find("a", 20_000, 0).orElseThrow().doubtfulCount()).isLessThan(1000);
+          assertThat(sortedRows.get()).isLessThan(10 * 20_000);
+        });
   }
 
   @Test
@@ -173,17 +172,16 @@ class AttributeIndexesTest {
             KeyRanges.equalTo(key(value)),
             new Column(rows),
             budget);
-    found.ifPresent(
-        postings -> {
-          RoaringBitmap expected = new RoaringBitmap();
-          for (int row = value; row < rows; row += VALUES) {
-            expected.add(row);
-          }
-          RoaringBitmap all = postings.certain();
-          all.or(RoaringBitmap.and(postings.doubtful(), expected));
-          assertThat(all.toArray()).isEqualTo(expected.toArray());
-          assertThat(postings.doubtful().nextValue(rows)).isNegative();
-        });
+    found.ifPresent(postings -> {
+      RoaringBitmap expected = new RoaringBitmap();
+      for (int row = value; row < rows; row += VALUES) {
+        expected.add(row);
+      }
+      RoaringBitmap all = postings.certain();
+      all.or(RoaringBitmap.and(postings.doubtful(), expected));
+      assertThat(all.toArray()).isEqualTo(expected.toArray());
+      assertThat(postings.doubtful().nextValue(rows)).isNegative();
+    });
     return found;
   }
 

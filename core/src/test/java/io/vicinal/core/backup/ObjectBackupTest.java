@@ -228,19 +228,16 @@ class ObjectBackupTest {
 
     bucket
         .objects()
-        .forEach(
-            (key, bytes) ->
-                assertThat(key + UTF_8.decode(bytes.duplicate()))
-                    .doesNotContain(
-                        "confidential", "vectorFields", backup.files().get(0).sha256()));
+        .forEach((key, bytes) ->
+            assertThat(key + UTF_8.decode(bytes.duplicate()))
+                .doesNotContain("confidential", "vectorFields", backup.files().get(0).sha256()));
     for (BackupStore other : List.of(store, under(bucket, 2))) {
       List.<Runnable>of(
               other::list,
               () -> create(other, "tuesday", "x"),
               () -> other.delete(address("monday")))
-          .forEach(
-              use ->
-                  assertRefused(ErrorCode.INVALID_CONFIGURATION, use::run, TestKeys.key(1).id()));
+          .forEach(use ->
+              assertRefused(ErrorCode.INVALID_CONFIGURATION, use::run, TestKeys.key(1).id()));
     }
     bucket.objects().clear();
     create(store, "plain", "x");

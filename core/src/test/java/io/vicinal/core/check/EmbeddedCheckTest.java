@@ -93,18 +93,16 @@ class EmbeddedCheckTest {
 
   private static List<VectorRecord> records(long from, long to, RandomGenerator random) {
     return LongStream.range(from, to)
-        .mapToObj(
-            id -> {
-              float[] vector = new float[DIMENSION];
-              for (int i = 0; i < DIMENSION; i++) {
-                vector[i] = (float) random.nextGaussian();
-              }
-              SparseVector words =
-                  SparseVector.of(new int[] {3, 10 + (int) (id % 7)}, new float[] {id + 1, 1});
-              return new VectorRecord(
-                      RecordId.of(id), Map.of("v", DenseVector.of(vector)), Map.of())
-                  .withSparseVectors(Map.of("words", words));
-            })
+        .mapToObj(id -> {
+          float[] vector = new float[DIMENSION];
+          for (int i = 0; i < DIMENSION; i++) {
+            vector[i] = (float) random.nextGaussian();
+          }
+          SparseVector words =
+              SparseVector.of(new int[] {3, 10 + (int) (id % 7)}, new float[] {id + 1, 1});
+          return new VectorRecord(RecordId.of(id), Map.of("v", DenseVector.of(vector)), Map.of())
+              .withSparseVectors(Map.of("words", words));
+        })
         .toList();
   }
 

@@ -68,10 +68,9 @@ class ForeignSnapshotTest {
 
   private static List<VectorRecord> records(long from, long to) {
     return LongStream.range(from, to)
-        .mapToObj(
-            id ->
-                new VectorRecord(
-                    RecordId.of(id), Map.of("v", DenseVector.of(new float[] {id, 1})), Map.of()))
+        .mapToObj(id ->
+            new VectorRecord(
+                RecordId.of(id), Map.of("v", DenseVector.of(new float[] {id, 1})), Map.of()))
         .toList();
   }
 

@@ -52,12 +52,11 @@ public final class Secrets {
   /** Some of its records, each with the same vector and text. */
   public static List<VectorRecord> records(int from, int to) {
     return IntStream.range(from, to)
-        .mapToObj(
-            i ->
-                new VectorRecord(
-                    RecordId.of("Jane Doe " + i),
-                    Map.of("embedding", DenseVector.of(VECTOR)),
-                    Map.of("diagnosis", "broken heart")))
+        .mapToObj(i ->
+            new VectorRecord(
+                RecordId.of("Jane Doe " + i),
+                Map.of("embedding", DenseVector.of(VECTOR)),
+                Map.of("diagnosis", "broken heart")))
         .toList();
   }
 

@@ -100,9 +100,8 @@ class ExpirySweeperTest {
     assertThatThrownBy(() -> set(Expiry.AFTER, "30 days"))
         .hasMessageContainingAll("'30 days'", "P30D");
     assertThatThrownBy(() -> set(Expiry.AFTER, null)).hasMessageContaining("together");
-    assertThatThrownBy(
-            () ->
-                database.updateSchema("events", List.of(new SchemaChange.Drop(List.of("Seen at")))))
+    assertThatThrownBy(() ->
+            database.updateSchema("events", List.of(new SchemaChange.Drop(List.of("Seen at")))))
         .hasMessageContainingAll(Expiry.COLUMN, "'Seen at'");
   }
 

@@ -41,17 +41,16 @@ public interface ExactScanContract {
 
   static Stream<Arguments> shapes() {
     return Arrays.stream(Metric.values())
-        .flatMap(
-            metric ->
-                Stream.of(
-                    Arguments.of(metric, 1, 1, 1),
-                    Arguments.of(metric, 1, 500, 10),
-                    Arguments.of(metric, 3, 7, 7),
-                    Arguments.of(metric, 16, 9, 4),
-                    Arguments.of(metric, 17, 600, 1),
-                    Arguments.of(metric, 100, 700, 10),
-                    Arguments.of(metric, 784, 100, 30),
-                    Arguments.of(metric, 4096, 30, 5)));
+        .flatMap(metric ->
+            Stream.of(
+                Arguments.of(metric, 1, 1, 1),
+                Arguments.of(metric, 1, 500, 10),
+                Arguments.of(metric, 3, 7, 7),
+                Arguments.of(metric, 16, 9, 4),
+                Arguments.of(metric, 17, 600, 1),
+                Arguments.of(metric, 100, 700, 10),
+                Arguments.of(metric, 784, 100, 30),
+                Arguments.of(metric, 4096, 30, 5)));
   }
 
   @ParameterizedTest

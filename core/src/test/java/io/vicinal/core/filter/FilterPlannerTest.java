@@ -288,11 +288,10 @@ class FilterPlannerTest {
     Optional<Plan> checked(Filter filter) {
       FilterPlanner planner = planner(filter);
       Optional<Plan> plan = planner.plan(indexed(), Long.MAX_VALUE);
-      plan.ifPresent(
-          found ->
-              assertThat(found.rows().get().toArray())
-                  .as("%s, %s", filter, seed)
-                  .isEqualTo(planner.filter().matches(rows).stream().toArray()));
+      plan.ifPresent(found ->
+          assertThat(found.rows().get().toArray())
+              .as("%s, %s", filter, seed)
+              .isEqualTo(planner.filter().matches(rows).stream().toArray()));
       return plan;
     }
   }

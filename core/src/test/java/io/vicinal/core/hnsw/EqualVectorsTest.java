@@ -40,14 +40,12 @@ class EqualVectorsTest {
 
   private static Stream<Arguments> others() {
     return Stream.of(Metric.EUCLIDEAN, Metric.COSINE, Metric.DOT)
-        .flatMap(
-            metric ->
-                IntStream.of(1, 10, 100)
-                    .boxed()
-                    .flatMap(
-                        others ->
-                            IntStream.of(0, EQUAL / 2, EQUAL)
-                                .mapToObj(before -> Arguments.of(metric, others, before))));
+        .flatMap(metric ->
+            IntStream.of(1, 10, 100)
+                .boxed()
+                .flatMap(others ->
+                    IntStream.of(0, EQUAL / 2, EQUAL)
+                        .mapToObj(before -> Arguments.of(metric, others, before))));
   }
 
   @ParameterizedTest(name = "{0}: {1} after {2} of 5000 equal ones")

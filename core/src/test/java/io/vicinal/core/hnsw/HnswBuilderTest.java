@@ -175,18 +175,17 @@ class HnswBuilderTest {
     HnswBuilder builder = builder(field(Metric.EUCLIDEAN, Scheme.AUTO), 100);
     HnswIndex index = builder.index();
     float[][] base = source.next(100);
-    assertThatThrownBy(
-            () ->
-                builder.addAll(
-                    (row, into, at) -> System.arraycopy(base[row], 0, into, at, DIMENSION),
-                    base.length,
-                    Runnable::run,
-                    1,
-                    row -> {
-                      if (row == 50) {
-                        throw new VicinalException(ErrorCode.UNAVAILABLE, "closed");
-                      }
-                    }))
+    assertThatThrownBy(() ->
+            builder.addAll(
+                (row, into, at) -> System.arraycopy(base[row], 0, into, at, DIMENSION),
+                base.length,
+                Runnable::run,
+                1,
+                row -> {
+                  if (row == 50) {
+                    throw new VicinalException(ErrorCode.UNAVAILABLE, "closed");
+                  }
+                }))
         .isInstanceOf(VicinalException.class)
         .hasMessage("closed");
     assertThat(index.graph().size()).isEqualTo(50);

@@ -49,14 +49,13 @@ class HnswConcurrencyTest {
     for (int thread = 0; thread < 4; thread++) {
       int from = 1 + thread;
       writers.add(
-          threads.submit(
-              () -> {
-                for (int i = from; i < base.length; i += 4) {
-                  int ordinal = builder.add(base[i]);
-                  IndexResult found = index.search(base[i], 1, 40, row -> row == ordinal);
-                  assertThat(found.ordinals()).containsExactly(ordinal);
-                }
-              }));
+          threads.submit(() -> {
+            for (int i = from; i < base.length; i += 4) {
+              int ordinal = builder.add(base[i]);
+              IndexResult found = index.search(base[i], 1, 40, row -> row == ordinal);
+              assertThat(found.ordinals()).containsExactly(ordinal);
+            }
+          }));
     }
     for (Future<?> writer : writers) {
       writer.get();

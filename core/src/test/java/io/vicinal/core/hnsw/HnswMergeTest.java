@@ -253,17 +253,16 @@ class HnswMergeTest {
     AtomicInteger rows = new AtomicInteger();
     for (int last : new int[] {1, 299, 301, 650, 850}) {
       rows.set(0);
-      assertThatThrownBy(
-              () ->
-                  HnswMerge.merge(
-                      FIELD.with(Storage.MEMORY),
-                      List.of(new IndexPart<>(part.index, part::isLive), whole(part(part.rows))),
-                      VectorSource.of(source.next(599)),
-                      () -> {
-                        if (rows.incrementAndGet() == last) {
-                          throw new IllegalStateException("not wanted");
-                        }
-                      }))
+      assertThatThrownBy(() ->
+              HnswMerge.merge(
+                  FIELD.with(Storage.MEMORY),
+                  List.of(new IndexPart<>(part.index, part::isLive), whole(part(part.rows))),
+                  VectorSource.of(source.next(599)),
+                  () -> {
+                    if (rows.incrementAndGet() == last) {
+                      throw new IllegalStateException("not wanted");
+                    }
+                  }))
           .as("at row %d", last)
           .hasMessage("not wanted");
       assertThat(rows).hasValue(last);

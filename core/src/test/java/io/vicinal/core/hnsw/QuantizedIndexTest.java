@@ -233,10 +233,9 @@ class QuantizedIndexTest {
       assertThat(b.ordinals()).isEqualTo(a.ordinals());
     }
     HnswIndex other = HnswFixture.indexOf(PARAMETERS, Metric.EUCLIDEAN, base);
-    assertThatThrownBy(
-            () ->
-                other.readCodes(
-                    BlockFiles.open(directory, CODES), OWNER, Quantization.AUTO, TablePlace.HEAP))
+    assertThatThrownBy(() ->
+            other.readCodes(
+                BlockFiles.open(directory, CODES), OWNER, Quantization.AUTO, TablePlace.HEAP))
         .isInstanceOf(DamagedFileException.class)
         .hasMessageContaining("metric code 1, found 3");
   }

@@ -71,12 +71,11 @@ class TailSearchTest {
   @EnumSource
   void aScanOfCodesFindsWhatAScanOfVectorsFinds(Metric metric) {
     Seed.ofRun()
-        .run(
-            random -> {
-              for (Shape shape : Shape.values()) {
-                compareScans(metric, shape, random);
-              }
-            });
+        .run(random -> {
+          for (Shape shape : Shape.values()) {
+            compareScans(metric, shape, random);
+          }
+        });
   }
 
   private static void compareScans(Metric metric, Shape shape, SplittableRandom random) {
@@ -184,16 +183,15 @@ class TailSearchTest {
     HnswBuilder builder = builder(rows, 1500, 2000);
     HnswIndex index = builder.index();
     AtomicInteger calls = new AtomicInteger();
-    assertThatThrownBy(
-            () ->
-                builder.link(
-                    2000,
-                    ALONE,
-                    row -> {
-                      if (calls.incrementAndGet() > 200) {
-                        throw new OutOfMemoryError("in a test");
-                      }
-                    }))
+    assertThatThrownBy(() ->
+            builder.link(
+                2000,
+                ALONE,
+                row -> {
+                  if (calls.incrementAndGet() > 200) {
+                    throw new OutOfMemoryError("in a test");
+                  }
+                }))
         .isInstanceOf(OutOfMemoryError.class);
     assertThatThrownBy(() -> builder.link(2000, ALONE, row -> {}))
         .hasMessageContaining("earlier run");

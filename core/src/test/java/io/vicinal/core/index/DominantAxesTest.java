@@ -38,15 +38,14 @@ class DominantAxesTest {
   /** Gaussian rows, whose first component is moved by so much to either side. */
   private List<float[]> rows(float apart) {
     return IntStream.range(0, 512)
-        .mapToObj(
-            row -> {
-              float[] vector = new float[DIMENSION];
-              for (int i = 0; i < DIMENSION; i++) {
-                vector[i] = (float) random.nextGaussian();
-              }
-              vector[0] += random.nextBoolean() ? apart : -apart;
-              return vector;
-            })
+        .mapToObj(row -> {
+          float[] vector = new float[DIMENSION];
+          for (int i = 0; i < DIMENSION; i++) {
+            vector[i] = (float) random.nextGaussian();
+          }
+          vector[0] += random.nextBoolean() ? apart : -apart;
+          return vector;
+        })
         .toList();
   }
 

@@ -42,11 +42,10 @@ class FileSystemDirectoryTest extends StorageDirectoryContract {
     StorageDirectory root = FileSystemDirectory.open(home);
 
     IntStream.range(0, 4)
-        .mapToObj(
-            thread ->
-                CompletableFuture.runAsync(
-                    () -> IntStream.range(0, 200).forEach(each -> root.subdirectory("d" + each)),
-                    task -> new Thread(task).start()))
+        .mapToObj(thread ->
+            CompletableFuture.runAsync(
+                () -> IntStream.range(0, 200).forEach(each -> root.subdirectory("d" + each)),
+                task -> new Thread(task).start()))
         .toList()
         .forEach(CompletableFuture::join);
 

@@ -676,12 +676,11 @@ class IvfIndexTest {
       for (byte[] bytes : List.of(changed, Arrays.copyOf(whole, at))) {
         directory.overwrite("v.ivf", bytes);
 
-        assertThatThrownBy(
-                () ->
-                    IvfFile.open(
-                        BlockFile.open(directory, "v.ivf", written, cache, damage -> damage),
-                        OWNER,
-                        column))
+        assertThatThrownBy(() ->
+                IvfFile.open(
+                    BlockFile.open(directory, "v.ivf", written, cache, damage -> damage),
+                    OWNER,
+                    column))
             .isInstanceOf(DamagedFileException.class)
             .hasMessageContaining("v.ivf");
       }

@@ -47,14 +47,13 @@ class LogGroupCommitTest {
     int before = disk.operations(Operation.SYNC);
     CountDownLatch allAppended = new CountDownLatch(WRITERS);
     disk.before(Operation.SYNC, () -> await(allAppended));
-    everyWriter(
-        writer -> {
-          long sequence = append(log, "w" + writer);
-          allAppended.countDown();
-          log.commit(sequence);
-          assertThat(log.durableSequence()).isGreaterThanOrEqualTo(sequence);
-          return sequence;
-        });
+    everyWriter(writer -> {
+      long sequence = append(log, "w" + writer);
+      allAppended.countDown();
+      log.commit(sequence);
+      assertThat(log.durableSequence()).isGreaterThanOrEqualTo(sequence);
+      return sequence;
+    });
     // The first sync covers what was there when it began; the second covers all the rest.
     assertThat(disk.operations(Operation.SYNC) - before).isBetween(1, 2);
     FaultyDirectory survivor = disk.afterPowerFailure(Unsynced.DROPPED, 0);
@@ -80,17 +79,16 @@ class LogGroupCommitTest {
     disk.before(Operation.SYNC, () -> await(allAppended));
     disk.failNext(Operation.SYNC, "Input/output error");
     List<ErrorCode> codes =
-        everyWriter(
-            writer -> {
-              long sequence = append(log, "w" + writer);
-              allAppended.countDown();
-              try {
-                log.commit(sequence);
-                throw new AssertionError("record " + sequence + " was acknowledged");
-              } catch (VicinalException e) {
-                return e.code();
-              }
-            });
+        everyWriter(writer -> {
+          long sequence = append(log, "w" + writer);
+          allAppended.countDown();
+          try {
+            log.commit(sequence);
+            throw new AssertionError("record " + sequence + " was acknowledged");
+          } catch (VicinalException e) {
+            return e.code();
+          }
+        });
     assertThat(codes).hasSize(WRITERS).containsOnly(ErrorCode.UNKNOWN_OUTCOME);
     assertThat(log.durableSequence()).isZero();
   }
@@ -100,19 +98,18 @@ class LogGroupCommitTest {
     FileSystemDirectory directory = FileSystemDirectory.open(path);
     int each = 100;
     try (WriteAheadLog log = open(directory, SMALL_FILES)) {
-      everyWriter(
-          writer -> {
-            for (int i = 0; i < each; i++) {
-              long sequence = append(log, writer + "-" + i);
-              if (i % 10 == 0) {
-                log.commit(sequence);
-              }
-              if (writer == 0 && i % 25 == 0) {
-                assertThat(records(log, 1)).hasSizeGreaterThanOrEqualTo(i + 1);
-              }
-            }
-            return writer;
-          });
+      everyWriter(writer -> {
+        for (int i = 0; i < each; i++) {
+          long sequence = append(log, writer + "-" + i);
+          if (i % 10 == 0) {
+            log.commit(sequence);
+          }
+          if (writer == 0 && i % 25 == 0) {
+            assertThat(records(log, 1)).hasSizeGreaterThanOrEqualTo(i + 1);
+          }
+        }
+        return writer;
+      });
       assertThat(log.lastSequence()).isEqualTo((long) WRITERS * each);
     }
     List<String> found = recordsAfterRestart(directory);

@@ -401,10 +401,9 @@ class WriteAheadLogTest {
 
     @Override
     public void soon(Runnable task) {
-      failure.ifPresent(
-          error -> {
-            throw error;
-          });
+      failure.ifPresent(error -> {
+        throw error;
+      });
       tasks.add(task);
     }
   }

@@ -279,15 +279,9 @@ class ManifestStoreTest {
     ManifestStore store = ManifestStore.open(directory, 2);
     directory.before(
         Operation.RENAME, () -> directory.failNext(Operation.SYNC_DIRECTORY, "Input/output error"));
-    assertThatThrownBy(
-            () ->
-                store.publish(
-                    LogPosition.of(1),
-                    TransactionState.NONE,
-                    0,
-                    1,
-                    List.of(),
-                    Manifest.Removals.NONE))
+    assertThatThrownBy(() ->
+            store.publish(
+                LogPosition.of(1), TransactionState.NONE, 0, 1, List.of(), Manifest.Removals.NONE))
         .isInstanceOfSatisfying(
             VicinalException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNKNOWN_OUTCOME));
     assertThat(store.current().version()).isEqualTo(1);
@@ -297,15 +291,9 @@ class ManifestStoreTest {
   void aVersionWhosePublicationFailedIsNotUsedAgain() {
     ManifestStore store = ManifestStore.open(directory, 2);
     directory.failNext(Operation.RENAME, "Input/output error");
-    assertThatThrownBy(
-            () ->
-                store.publish(
-                    LogPosition.of(1),
-                    TransactionState.NONE,
-                    0,
-                    1,
-                    List.of(),
-                    Manifest.Removals.NONE))
+    assertThatThrownBy(() ->
+            store.publish(
+                LogPosition.of(1), TransactionState.NONE, 0, 1, List.of(), Manifest.Removals.NONE))
         .isInstanceOfSatisfying(
             VicinalException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.STORAGE_FAILURE));
     assertThat(store.current().version()).isEqualTo(1);

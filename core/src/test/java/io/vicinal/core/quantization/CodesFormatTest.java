@@ -109,10 +109,8 @@ class CodesFormatTest {
       byte[] damaged = intact.clone();
       damaged[bit / 8] ^= (byte) (1 << (bit % 8));
       directory.overwrite(FILE, damaged);
-      assertThatThrownBy(
-              () ->
-                  CodesFile.read(
-                      BlockFiles.open(directory, FILE), OWNER, vectors, 1, TablePlace.HEAP))
+      assertThatThrownBy(() ->
+              CodesFile.read(BlockFiles.open(directory, FILE), OWNER, vectors, 1, TablePlace.HEAP))
           .as("bit %d", bit)
           .isInstanceOf(DamagedFileException.class);
     }
@@ -123,17 +121,15 @@ class CodesFormatTest {
     write();
     assertRefused(vectors(new float[] {1, 0}, new float[] {0, 1}), "rows 2, found 1");
     assertRefused(vectors(new float[] {1, 0, 0}), "dimension 3, found 2");
-    assertThatThrownBy(
-            () ->
-                CodesFile.read(
-                    BlockFiles.open(directory, FILE), new UUID(0, 0), vectors, 1, TablePlace.HEAP))
+    assertThatThrownBy(() ->
+            CodesFile.read(
+                BlockFiles.open(directory, FILE), new UUID(0, 0), vectors, 1, TablePlace.HEAP))
         .hasMessageContaining("owner");
   }
 
   private void assertRefused(HeapVectors others, String expected) {
-    assertThatThrownBy(
-            () ->
-                CodesFile.read(BlockFiles.open(directory, FILE), OWNER, others, 1, TablePlace.HEAP))
+    assertThatThrownBy(() ->
+            CodesFile.read(BlockFiles.open(directory, FILE), OWNER, others, 1, TablePlace.HEAP))
         .isInstanceOf(DamagedFileException.class)
         .hasMessageContaining(expected);
   }

@@ -64,16 +64,14 @@ class RangeCacheTest {
     try (RangeCache cache = RangeCache.open(disk, RangeCache.LEAST_BYTES)) {
       ReadableFile file = open(cache);
       Seed.ofRun()
-          .run(
-              random ->
-                  random
-                      .ints(2000, 0, LENGTH)
-                      .parallel()
-                      .forEach(
-                          from -> {
-                            file.prefetch(from / 2, from / 2 + 50_000);
-                            assertReads(file, from, Math.min(LENGTH - from, from % 20_000));
-                          }));
+          .run(random ->
+              random
+                  .ints(2000, 0, LENGTH)
+                  .parallel()
+                  .forEach(from -> {
+                    file.prefetch(from / 2, from / 2 + 50_000);
+                    assertReads(file, from, Math.min(LENGTH - from, from % 20_000));
+                  }));
       assertReads(file, LENGTH - 200, 200);
 
       assertThat(cacheFiles().stream().mapToLong(each -> each.toFile().length()).sum())
@@ -115,10 +113,9 @@ class RangeCacheTest {
   void aFailedRequestFailsItsReadersAndIsSentAgain() throws IOException {
     try (RangeCache cache = RangeCache.open(disk, ROOMY)) {
       ReadableFile file = open(cache);
-      store.afterEachRead(
-          (path, bytes) -> {
-            throw new VicinalException(ErrorCode.UNAVAILABLE, "status 503");
-          });
+      store.afterEachRead((path, bytes) -> {
+        throw new VicinalException(ErrorCode.UNAVAILABLE, "status 503");
+      });
       assertThatThrownBy(() -> assertReads(file, 0, 10)).hasMessage("status 503");
 
       store.afterEachRead((path, bytes) -> {});
@@ -168,12 +165,11 @@ class RangeCacheTest {
   /** Pages reach the disk after their readers. */
   private void awaitCached(RangeCache cache, ReadableFile file, int count) {
     await()
-        .until(
-            () -> {
-              long before = cache.statistics().hitBytes();
-              assertReads(file, 0, count);
-              return cache.statistics().hitBytes() - before == count;
-            });
+        .until(() -> {
+          long before = cache.statistics().hitBytes();
+          assertReads(file, 0, count);
+          return cache.statistics().hitBytes() - before == count;
+        });
   }
 
   @Test

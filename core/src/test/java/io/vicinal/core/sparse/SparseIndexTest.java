@@ -46,25 +46,24 @@ class SparseIndexTest {
   @Test
   void findsWhatAComparisonWithEveryRowFinds() {
     Seed.ofRun()
-        .run(
-            random -> {
-              for (int life = 0; life < 12; life++) {
-                List<@Nullable SparseVector> rows = rows(random);
-                List<SparseIndex> indexes = indexes(rows, random);
-                for (int i = 0; i < 25; i++) {
-                  SparseVector query = weights(random);
-                  int k = random.nextInt(1, random.nextBoolean() ? 12 : 400);
-                  IntPredicate accept = accepting(rows.size(), random);
-                  RowOrder ties = anyOrder(rows.size(), random);
-                  List<Found> expected = expected(rows, query, k, accept, ties);
-                  for (SparseIndex index : indexes) {
-                    assertThat(found(index.nearest(query, k, accept, ties)))
-                        .as("%s, k %d, %s", query, k, index.getClass())
-                        .isEqualTo(expected);
-                  }
-                }
+        .run(random -> {
+          for (int life = 0; life < 12; life++) {
+            List<@Nullable SparseVector> rows = rows(random);
+            List<SparseIndex> indexes = indexes(rows, random);
+            for (int i = 0; i < 25; i++) {
+              SparseVector query = weights(random);
+              int k = random.nextInt(1, random.nextBoolean() ? 12 : 400);
+              IntPredicate accept = accepting(rows.size(), random);
+              RowOrder ties = anyOrder(rows.size(), random);
+              List<Found> expected = expected(rows, query, k, accept, ties);
+              for (SparseIndex index : indexes) {
+                assertThat(found(index.nearest(query, k, accept, ties)))
+                    .as("%s, k %d, %s", query, k, index.getClass())
+                    .isEqualTo(expected);
               }
-            });
+            }
+          }
+        });
   }
 
   /** With weights of both signs, and sums that are rounded. */
@@ -123,19 +122,17 @@ class SparseIndexTest {
   @Test
   void saysHowMuchMemoryItTakes() {
     GrowingPostings different = new GrowingPostings();
-    different.append(
-        consumer -> {
-          for (int i = 0; i < 10_000; i++) {
-            consumer.accept(i / 100, i, 1);
-          }
-        });
+    different.append(consumer -> {
+      for (int i = 0; i < 10_000; i++) {
+        consumer.accept(i / 100, i, 1);
+      }
+    });
     GrowingPostings same = new GrowingPostings();
-    same.append(
-        consumer -> {
-          for (int i = 0; i < 10_000; i++) {
-            consumer.accept(i, 7, 1);
-          }
-        });
+    same.append(consumer -> {
+      for (int i = 0; i < 10_000; i++) {
+        consumer.accept(i, 7, 1);
+      }
+    });
 
     // An entry of a map and an array for each; eight bytes for each, of which half may be free.
     assertThat(different.memoryBytes()).isBetween(10_000 * 80L, 10_000 * 100L);
@@ -175,10 +172,9 @@ class SparseIndexTest {
     GrowingPostings growing = new GrowingPostings();
     int cut = random.nextInt(rows.size() + 1);
     growing.append(entries(rows.subList(0, cut)));
-    growing.append(
-        consumer ->
-            entries(rows.subList(cut, rows.size()))
-                .forEach((row, index, value) -> consumer.accept(cut + row, index, value)));
+    growing.append(consumer ->
+        entries(rows.subList(cut, rows.size()))
+            .forEach((row, index, value) -> consumer.accept(cut + row, index, value)));
     PostingLists stored =
         PostingsFile.open(BlockFiles.open(directory, "s.postings"), OWNER, rows.size());
     return List.of(

@@ -71,13 +71,12 @@ final class VariantOracle {
       boolean isLast = i == words.size() - 1;
       List<Query> choices = new ArrayList<>();
       weights(words.get(i), match.prefix() && isLast, match.fuzzy())
-          .forEach(
-              (term, weight) ->
-                  choices.add(
-                      match.operator() == MatchQuery.Operator.PHRASE
-                          ? phrase(words.subList(0, words.size() - 1), term, weight)
-                          : new BoostQuery(
-                              new TermQuery(new Term(FIELD, term)), (float) (weight / idf(term)))));
+          .forEach((term, weight) ->
+              choices.add(
+                  match.operator() == MatchQuery.Operator.PHRASE
+                      ? phrase(words.subList(0, words.size() - 1), term, weight)
+                      : new BoostQuery(
+                          new TermQuery(new Term(FIELD, term)), (float) (weight / idf(term)))));
       if (isLast || match.operator() != MatchQuery.Operator.PHRASE) {
         query.add(
             new DisjunctionMaxQuery(choices, 0),

@@ -228,14 +228,12 @@ class VariantSearchTest {
     SearchRequest request =
         SearchRequest.nearest("body", query.highlighted(), 1000).returning(Projection.of("body"));
     return notes.search(request).neighbors().stream()
-        .map(
-            hit ->
-                hit.highlights().getOrDefault("body", List.of()).stream()
-                    .map(
-                        range ->
-                            String.valueOf(hit.record().attributes().get("body"))
-                                .substring(range.start(), range.end()))
-                    .collect(Collectors.joining("+")))
+        .map(hit ->
+            hit.highlights().getOrDefault("body", List.of()).stream()
+                .map(range ->
+                    String.valueOf(hit.record().attributes().get("body"))
+                        .substring(range.start(), range.end()))
+                .collect(Collectors.joining("+")))
         .toList();
   }
 
@@ -332,11 +330,10 @@ class VariantSearchTest {
             .as(typed)
             .containsExactlyInAnyOrderElementsOf(
                 Stream.of(words)
-                    .filter(
-                        each ->
-                            each.startsWith(typed)
-                                || stem.apply(each).startsWith(typed)
-                                || stem.apply(each).equals(stem.apply(typed)))
+                    .filter(each ->
+                        each.startsWith(typed)
+                            || stem.apply(each).startsWith(typed)
+                            || stem.apply(each).equals(stem.apply(typed)))
                     .toList());
       }
     }

@@ -59,10 +59,9 @@ class TransactionStateTest {
   @Test
   void skipsNoDecision() {
     assertThat(
-            catchThrowable(
-                () ->
-                    TransactionState.NONE.applying(
-                        new CommitDecision(2, CommitDecision.Action.APPEND, IDS))))
+            catchThrowable(() ->
+                TransactionState.NONE.applying(
+                    new CommitDecision(2, CommitDecision.Action.APPEND, IDS))))
         .hasMessage("commit 2 after commit 0");
   }
 

@@ -63,14 +63,13 @@ class SharedWorkTest {
     VicinalException known = new VicinalException(ErrorCode.DAMAGED_FILE, "a file");
     assertThatThrownBy(() -> work.each(0, 5, part -> fail(part, memory))).isSameAs(memory);
     assertThatThrownBy(() -> work.run(() -> fail(3, memory))).isSameAs(memory);
-    assertThatThrownBy(
-            () ->
-                work.each(
-                    0,
-                    5,
-                    part -> {
-                      throw known;
-                    }))
+    assertThatThrownBy(() ->
+            work.each(
+                0,
+                5,
+                part -> {
+                  throw known;
+                }))
         .isSameAs(known);
   }
 
@@ -79,15 +78,14 @@ class SharedWorkTest {
     OutOfMemoryError memory = new OutOfMemoryError("heap");
     Set<Integer> begun = ConcurrentHashMap.newKeySet();
     SharedWork inTurn = new SharedWork("counting", Runnable::run, 2);
-    assertThatThrownBy(
-            () ->
-                inTurn.each(
-                    0,
-                    500,
-                    part -> {
-                      begun.add(part);
-                      fail(part, memory);
-                    }))
+    assertThatThrownBy(() ->
+            inTurn.each(
+                0,
+                500,
+                part -> {
+                  begun.add(part);
+                  fail(part, memory);
+                }))
         .isSameAs(memory);
     assertThat(begun).containsExactlyInAnyOrder(0, 1, 2, 3);
   }

@@ -47,11 +47,10 @@ record RollingRestart(Observation seen, Roster roster) {
     return seen.view().orElseThrow().shards().stream()
         .filter(shard -> shard.nodes().contains(node) && shard.nodes().size() < MIN_REPLICAS)
         .findFirst()
-        .map(
-            shard ->
-                Step.waitFor(
-                    "collection '%s' to have %d replicas: a shard on %s cannot spare %s"
-                        .formatted(shard.collection(), MIN_REPLICAS, shard.nodes(), pod)))
+        .map(shard ->
+            Step.waitFor(
+                "collection '%s' to have %d replicas: a shard on %s cannot spare %s"
+                    .formatted(shard.collection(), MIN_REPLICAS, shard.nodes(), pod)))
         .orElse(Step.onKubernetes(RESTARTING, "restarting " + pod, api -> api.evictPod(ordinal)));
   }
 

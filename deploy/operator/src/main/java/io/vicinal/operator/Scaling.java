@@ -37,12 +37,11 @@ record Scaling(Observation seen, Roster roster, ClusterView view) {
     return view.shards().stream()
         .filter(shard -> shard.replicationFactor() > seen.wanted())
         .findFirst()
-        .map(
-            shard ->
-                Step.blocked(
-                    ("collection '%1$s' has %2$d replicas, which %3$d nodes cannot hold;"
-                            + " run 'vicinal cluster replicas %1$s %3$d', or keep more nodes")
-                        .formatted(shard.collection(), shard.replicationFactor(), seen.wanted())));
+        .map(shard ->
+            Step.blocked(
+                ("collection '%1$s' has %2$d replicas, which %3$d nodes cannot hold;"
+                        + " run 'vicinal cluster replicas %1$s %3$d', or keep more nodes")
+                    .formatted(shard.collection(), shard.replicationFactor(), seen.wanted())));
   }
 
   private Optional<Step> recordIntent() {

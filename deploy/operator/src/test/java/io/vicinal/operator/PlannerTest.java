@@ -153,12 +153,11 @@ class PlannerTest {
   @Test
   void convergesWhateverChangesOnTheWay() {
     Seed.ofRun()
-        .run(
-            random -> {
-              for (int trial = 0; trial < Sample.of(50, 3000); trial++) {
-                disturbAndSettle(new SimulatedCluster(random.nextInt(3, 6), random), random);
-              }
-            });
+        .run(random -> {
+          for (int trial = 0; trial < Sample.of(50, 3000); trial++) {
+            disturbAndSettle(new SimulatedCluster(random.nextInt(3, 6), random), random);
+          }
+        });
   }
 
   private static void disturbAndSettle(SimulatedCluster cluster, SplittableRandom random) {

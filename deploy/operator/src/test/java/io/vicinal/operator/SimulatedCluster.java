@@ -80,11 +80,10 @@ final class SimulatedCluster implements Actions.OnKubernetes, Actions.OnNodes {
 
   private Observation observe() {
     Map<Integer, PodState> pods = new TreeMap<>();
-    podTemplates.forEach(
-        (pod, its) -> {
-          Optional<String> problem = isHealthy(pod) ? Optional.empty() : Optional.of("down");
-          pods.put(pod, new PodState(its != appliedTemplate, runs(pod), problem));
-        });
+    podTemplates.forEach((pod, its) -> {
+      Optional<String> problem = isHealthy(pod) ? Optional.empty() : Optional.of("down");
+      pods.put(pod, new PodState(its != appliedTemplate, runs(pod), problem));
+    });
     List<Member> nodes =
         members.stream()
             .map(n -> new Member(n, NAMES.raftAddress(ordinal(n)), false, drained.contains(n)))

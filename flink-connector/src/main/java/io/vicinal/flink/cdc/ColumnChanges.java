@@ -102,17 +102,16 @@ record ColumnChanges(CollectionSchema schema, Destination destination) {
   private List<SchemaChange> rename(Map<String, String> names) {
     List<SchemaChange> first = new ArrayList<>();
     List<SchemaChange> then = new ArrayList<>();
-    names.forEach(
-        (from, to) -> {
-          if (!has(from) && has(to)) {
-            // Somebody has renamed it in the collection already.
-            return;
-          }
-          requireRenamable(from, to, names.keySet());
-          String interim = "renaming " + first.size();
-          first.add(new SchemaChange.Rename(from, interim));
-          then.add(new SchemaChange.Rename(interim, to));
-        });
+    names.forEach((from, to) -> {
+      if (!has(from) && has(to)) {
+        // Somebody has renamed it in the collection already.
+        return;
+      }
+      requireRenamable(from, to, names.keySet());
+      String interim = "renaming " + first.size();
+      first.add(new SchemaChange.Rename(from, interim));
+      then.add(new SchemaChange.Rename(interim, to));
+    });
     first.addAll(then);
     return first;
   }

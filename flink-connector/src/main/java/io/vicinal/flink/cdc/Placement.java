@@ -32,11 +32,9 @@ record Placement(CollectionSchema schema, Destination destination) {
     }
     return columns.stream()
         .filter(column -> !hasField(column))
-        .map(
-            column ->
-                new Attribute(
-                    column.getName(),
-                    PipelineTypes.attribute(column.getType(), destination.types())))
+        .map(column ->
+            new Attribute(
+                column.getName(), PipelineTypes.attribute(column.getType(), destination.types())))
         .toList();
   }
 

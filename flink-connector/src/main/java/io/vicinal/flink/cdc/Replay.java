@@ -104,10 +104,9 @@ final class Replay {
     ChangeJournal journal = update(name, same -> same);
     return journal.pending().stream()
         .findFirst()
-        .map(
-            next ->
-                new KnownCollection(
-                    name, UUID.fromString(journal.uuid()), OptionalInt.of(next.schemaId()), tag));
+        .map(next ->
+            new KnownCollection(
+                name, UUID.fromString(journal.uuid()), OptionalInt.of(next.schemaId()), tag));
   }
 
   private ChangeJournal update(String name, UnaryOperator<ChangeJournal> edit)

@@ -25,11 +25,10 @@ final class Vectors {
       return ElementType.FLOAT32;
     }
     return ColumnTypes.components(PipelineTypes.sql(column.getType()).getLogicalType())
-        .orElseThrow(
-            () ->
-                new ValidationException(
-                    "column %s is for a vector field; expected ARRAY<FLOAT>, ARRAY<DOUBLE> or text"
-                        .formatted(column.asSummaryString())));
+        .orElseThrow(() ->
+            new ValidationException(
+                "column %s is for a vector field; expected ARRAY<FLOAT>, ARRAY<DOUBLE> or text"
+                    .formatted(column.asSummaryString())));
   }
 
   /**

@@ -87,10 +87,8 @@ public final class ColumnTypes {
   private static Optional<AttributeType> map(MapType column) {
     LogicalType values = column.getValueType();
     return attribute(column.getKeyType())
-        .flatMap(
-            key ->
-                attribute(values)
-                    .map(value -> new AttributeType.Map(key, value, values.isNullable())));
+        .flatMap(key ->
+            attribute(values).map(value -> new AttributeType.Map(key, value, values.isNullable())));
   }
 
   private static Optional<AttributeType> struct(RowType column) {

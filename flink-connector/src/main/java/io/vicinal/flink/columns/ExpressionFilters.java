@@ -136,11 +136,10 @@ public final class ExpressionFilters {
       ResolvedExpression column, Operator operator, ResolvedExpression constant) {
     boolean ordered = operator != Operator.EQUAL && operator != Operator.NOT_EQUAL;
     return field(column)
-        .flatMap(
-            field ->
-                literal(constant, field)
-                    .filter(value -> !ordered || hasOneOrder(value))
-                    .map(value -> new Filter.Comparison(field.reference(), operator, value)));
+        .flatMap(field ->
+            literal(constant, field)
+                .filter(value -> !ordered || hasOneOrder(value))
+                .map(value -> new Filter.Comparison(field.reference(), operator, value)));
   }
 
   /** Flink orders strings by UTF-16 or by code point, as they happen to lie in its memory. */
@@ -158,13 +157,12 @@ public final class ExpressionFilters {
 
   private Optional<Filter> startsWith(ResolvedExpression column, ResolvedExpression pattern) {
     return field(column)
-        .flatMap(
-            field ->
-                literal(pattern, field)
-                    .map(Object::toString)
-                    .filter(PREFIX.asMatchPredicate())
-                    .map(text -> text.substring(0, text.length() - 1))
-                    .map(prefix -> new Filter.StartsWith(field.reference(), prefix)));
+        .flatMap(field ->
+            literal(pattern, field)
+                .map(Object::toString)
+                .filter(PREFIX.asMatchPredicate())
+                .map(text -> text.substring(0, text.length() - 1))
+                .map(prefix -> new Filter.StartsWith(field.reference(), prefix)));
   }
 
   private Optional<Field> field(ResolvedExpression expression) {

@@ -78,10 +78,8 @@ public final class RecordRows {
         readable =
             later
                 .findAttribute(before.name())
-                .filter(
-                    now ->
-                        now.type().equals(before.type())
-                            || ColumnTypes.fits(column.type(), now.type()))
+                .filter(now ->
+                    now.type().equals(before.type()) || ColumnTypes.fits(column.type(), now.type()))
                 .isPresent();
       } else if (target instanceof SparseField) {
         readable = later.findSparseField(target.name()).isPresent();

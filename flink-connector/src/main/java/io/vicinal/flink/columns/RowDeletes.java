@@ -34,10 +34,9 @@ public final class RowDeletes implements MutationConverter<RowData> {
   public static TableColumns needed(TableColumns table, Removals removals) {
     List<Column> columns =
         table.columns().stream()
-            .filter(
-                column ->
-                    table.key().contains(column.name())
-                        || (removals.areVersioned() && canBeVersion(column.type())))
+            .filter(column ->
+                table.key().contains(column.name())
+                    || (removals.areVersioned() && canBeVersion(column.type())))
             .toList();
     return new TableColumns(columns, table.key(), Map.of());
   }

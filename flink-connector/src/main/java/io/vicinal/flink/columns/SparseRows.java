@@ -60,10 +60,9 @@ public record SparseRows(int indices, int values, ElementType components) {
    */
   static SparseRows of(Column column) {
     return find(column)
-        .orElseThrow(
-            () ->
-                new ValidationException(
-                    "column %s is a sparse vector field; expected %s".formatted(column, TYPE)));
+        .orElseThrow(() ->
+            new ValidationException(
+                "column %s is a sparse vector field; expected %s".formatted(column, TYPE)));
   }
 
   /**

@@ -86,13 +86,12 @@ public final class TableBinding {
     schema
         .versionField()
         .filter(version -> !written.contains(version))
-        .ifPresent(
-            version ->
-                LOG.warn(
-                    "Rows of the columns {} lack the collection's version column '{}', so they"
-                        + " change no record that has a version. Write that column too",
-                    Printable.of(written.toString()),
-                    Printable.of(version)));
+        .ifPresent(version ->
+            LOG.warn(
+                "Rows of the columns {} lack the collection's version column '{}', so they"
+                    + " change no record that has a version. Write that column too",
+                Printable.of(written.toString()),
+                Printable.of(version)));
   }
 
   /** The columns beside the key in which each record has a value. */

@@ -42,20 +42,19 @@ public record VectorOptions(
    */
   public static Map<String, VectorOptions> parse(Map<String, String> options) {
     Map<String, VectorOptions> parsed = new TreeMap<>();
-    options.forEach(
-        (key, value) -> {
-          if (key.startsWith(PREFIX)) {
-            int dot = key.lastIndexOf('.');
-            int start = PREFIX.length();
-            if (dot <= start) {
-              throw unknown(key);
-            }
-            VectorOptions known =
-                parsed.getOrDefault(
-                    key.substring(start, dot), new VectorOptions(null, null, null, false));
-            parsed.put(key.substring(start, dot), known.with(key, key.substring(dot + 1), value));
-          }
-        });
+    options.forEach((key, value) -> {
+      if (key.startsWith(PREFIX)) {
+        int dot = key.lastIndexOf('.');
+        int start = PREFIX.length();
+        if (dot <= start) {
+          throw unknown(key);
+        }
+        VectorOptions known =
+            parsed.getOrDefault(
+                key.substring(start, dot), new VectorOptions(null, null, null, false));
+        parsed.put(key.substring(start, dot), known.with(key, key.substring(dot + 1), value));
+      }
+    });
     return parsed;
   }
 
@@ -150,10 +149,9 @@ public record VectorOptions(
   private static Metric metric(String key, String value) {
     String names = Arrays.toString(Metric.values()).toLowerCase(Locale.ROOT);
     return Metric.named(value)
-        .orElseThrow(
-            () ->
-                new ValidationException(
-                    "option '%s' is '%s'; expected one of %s".formatted(key, value, names)));
+        .orElseThrow(() ->
+            new ValidationException(
+                "option '%s' is '%s'; expected one of %s".formatted(key, value, names)));
   }
 
   private static boolean truth(String key, String value) {

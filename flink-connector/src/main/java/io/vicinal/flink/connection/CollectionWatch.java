@@ -111,13 +111,12 @@ public final class CollectionWatch implements AutoCloseable {
   private void pollOnce(RetryingClient calls) {
     Optional<UUID> before = session.uuid();
     try {
-      calls.attempt(
-          collection -> {
-            Optional<UUID> found = check(collection);
-            renames.ifPresent(watch -> watch.check(collection));
-            warnOfAnotherModel(collection);
-            return found;
-          });
+      calls.attempt(collection -> {
+        Optional<UUID> found = check(collection);
+        renames.ifPresent(watch -> watch.check(collection));
+        warnOfAnotherModel(collection);
+        return found;
+      });
     } catch (VicinalException e) {
       switch (e.code()) {
         case WRITER_REPLACED, CONDITION_FAILED -> throw e;
@@ -137,13 +136,12 @@ public final class CollectionWatch implements AutoCloseable {
     CollectionSchema now = collection.currentSchema();
     lastSchema = now;
     ModelChange.changedField(before, now)
-        .ifPresent(
-            field ->
-                LOG.warn(
-                    "Vector field '{}' of {} no longer names its former model. If this job still"
-                        + " embeds with that model, stop it",
-                    Printable.of(field),
-                    Printable.of(target.toString())));
+        .ifPresent(field ->
+            LOG.warn(
+                "Vector field '{}' of {} no longer names its former model. If this job still"
+                    + " embeds with that model, stop it",
+                Printable.of(field),
+                Printable.of(target.toString())));
   }
 
   /**

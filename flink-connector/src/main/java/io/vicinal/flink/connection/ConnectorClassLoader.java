@@ -42,11 +42,10 @@ public final class ConnectorClassLoader {
   /** As {@link #call}, of a step without a result. */
   public static void run(Runnable step) {
     Boolean unused =
-        call(
-            () -> {
-              step.run();
-              return true;
-            });
+        call(() -> {
+          step.run();
+          return true;
+        });
   }
 
   /** The loader, for threads that the connector starts. */

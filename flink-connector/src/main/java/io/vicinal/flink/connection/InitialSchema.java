@@ -51,9 +51,8 @@ public record InitialSchema(Optional<SchemaKey> declared, boolean restarted) {
     return earlier.keySet().stream()
         .filter(
             path -> later.containsKey(path) && !Objects.equals(later.get(path), earlier.get(path)))
-        .filter(
-            path ->
-                later.containsValue(earlier.get(path)) || earlier.containsValue(later.get(path)))
+        .filter(path ->
+            later.containsValue(earlier.get(path)) || earlier.containsValue(later.get(path)))
         .findFirst();
   }
 }

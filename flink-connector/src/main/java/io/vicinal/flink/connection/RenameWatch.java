@@ -127,21 +127,19 @@ public final class RenameWatch implements ColumnAliases {
   private void requireSameMeanings(Map<List<String>, Map<String, String>> used) {
     Map<List<String>, String> present = meanings(aliases);
     meanings(used)
-        .forEach(
-            (path, column) -> {
-              if (!column.equals(present.get(path))) {
-                throw moved(path);
-              }
-            });
+        .forEach((path, column) -> {
+          if (!column.equals(present.get(path))) {
+            throw moved(path);
+          }
+        });
   }
 
   /** The writer's name for each path that a message may have. */
   private Map<List<String>, String> meanings(Map<List<String>, Map<String, String>> byParent) {
     Map<List<String>, String> meanings = new HashMap<>();
     columns.keySet().forEach(path -> meanings.put(path, path.get(path.size() - 1)));
-    byParent.forEach(
-        (parent, names) ->
-            names.forEach((alias, own) -> meanings.put(ColumnIds.child(parent, alias), own)));
+    byParent.forEach((parent, names) ->
+        names.forEach((alias, own) -> meanings.put(ColumnIds.child(parent, alias), own)));
     return meanings;
   }
 
@@ -157,12 +155,11 @@ public final class RenameWatch implements ColumnAliases {
 
   private void requireNoneLost(List<String> parent, Map<String, String> names, List<Fields> rows) {
     Map<String, String> known = settled.getOrDefault(parent, Map.of());
-    names.forEach(
-        (alias, own) -> {
-          if (!known.containsKey(alias) && rows.stream().anyMatch(row -> row.needs(alias, own))) {
-            throw missed(alias, own);
-          }
-        });
+    names.forEach((alias, own) -> {
+      if (!known.containsKey(alias) && rows.stream().anyMatch(row -> row.needs(alias, own))) {
+        throw missed(alias, own);
+      }
+    });
   }
 
   private VicinalException missed(String alias, String own) {

@@ -44,11 +44,10 @@ public final class RetryingClient implements AutoCloseable {
   /** As {@link #call}, of a step without a result. */
   public void run(Consumer<RemoteCollection> step) throws InterruptedException {
     Boolean unused =
-        call(
-            collection -> {
-              step.accept(collection);
-              return true;
-            });
+        call(collection -> {
+          step.accept(collection);
+          return true;
+        });
   }
 
   /** As {@link #call}, of a step that needs the collection's database. */

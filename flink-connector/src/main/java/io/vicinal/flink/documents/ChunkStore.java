@@ -66,10 +66,9 @@ public final class ChunkStore implements StoredChunks, AutoCloseable {
     Chunking now =
         Chunking.in(present.schema())
             .filter(found -> hasColumnsOf(own, names, found))
-            .filter(
-                found ->
-                    found.vector().equals(names.get(own.vector()))
-                        || hasSource(present, found.vector()))
+            .filter(found ->
+                found.vector().equals(names.get(own.vector()))
+                    || hasSource(present, found.vector()))
             .orElseThrow(() -> outdated("the properties 'chunking.*' name other columns"));
     CollectionSchema sized =
         new Chunking(own.text(), own.vector(), own.start(), own.end(), now.tokens(), now.overlap())
@@ -108,19 +107,18 @@ public final class ChunkStore implements StoredChunks, AutoCloseable {
   @Override
   public void scan(ScanRequest request, Consumer<VectorRecord> each) {
     RemoteCollection present = calls.attempt(RemoteCollection::reopen);
-    calls.attempt(
-        connected -> {
-          try {
-            scan(present, request, each);
-          } catch (VicinalException e) {
-            if (Retries.isRetryable(e) || connected.reopen().schemaId() == present.schemaId()) {
-              throw e;
-            }
-            throw new VicinalException(
-                ErrorCode.UNAVAILABLE, "Cannot read " + target + ": its columns changed", e);
-          }
-          return present;
-        });
+    calls.attempt(connected -> {
+      try {
+        scan(present, request, each);
+      } catch (VicinalException e) {
+        if (Retries.isRetryable(e) || connected.reopen().schemaId() == present.schemaId()) {
+          throw e;
+        }
+        throw new VicinalException(
+            ErrorCode.UNAVAILABLE, "Cannot read " + target + ": its columns changed", e);
+      }
+      return present;
+    });
   }
 
   private void scan(RemoteCollection present, ScanRequest request, Consumer<VectorRecord> each) {

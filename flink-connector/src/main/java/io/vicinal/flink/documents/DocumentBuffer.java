@@ -69,12 +69,11 @@ public final class DocumentBuffer implements AutoCloseable {
   /** That of the collection, for a converter that writes documents. */
   public Chunking requiredChunking() {
     return chunking()
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.INVALID_CONFIGURATION,
-                    "Cannot write documents; expected a collection with the property"
-                        + " 'chunking.text'"));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.INVALID_CONFIGURATION,
+                "Cannot write documents; expected a collection with the property"
+                    + " 'chunking.text'"));
   }
 
   /**
@@ -104,11 +103,10 @@ public final class DocumentBuffer implements AutoCloseable {
               store.name(),
               store.prepare(requiredChunking(), embedder.model()),
               (request, each) ->
-                  blameless(
-                      () -> {
-                        store.scan(request, each);
-                        return request;
-                      }),
+                  blameless(() -> {
+                    store.scan(request, each);
+                    return request;
+                  }),
               embedder.tokenCounter());
     }
     return batch;

@@ -34,11 +34,10 @@ final class Determinism implements Serializable {
   TypeInference observing(TypeInference inference) {
     return TypeInference.newBuilder()
         .inputTypeStrategy(inference.getInputTypeStrategy())
-        .outputTypeStrategy(
-            call -> {
-              observe(call);
-              return inference.getOutputTypeStrategy().inferType(call);
-            })
+        .outputTypeStrategy(call -> {
+          observe(call);
+          return inference.getOutputTypeStrategy().inferType(call);
+        })
         .build();
   }
 

@@ -70,12 +70,11 @@ final class EmbedQueue {
         vector
             .copy()
             .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
-            .whenComplete(
-                (result, error) -> {
-                  if (error instanceof TimeoutException) {
-                    giveUpInOutage(vector, patience);
-                  }
-                });
+            .whenComplete((result, error) -> {
+              if (error instanceof TimeoutException) {
+                giveUpInOutage(vector, patience);
+              }
+            });
   }
 
   /** A model that is only slow keeps the rest of the time. */
@@ -116,15 +115,14 @@ final class EmbedQueue {
     try {
       return new Retries(timeout, System::nanoTime)
           .loggedAs(EmbedQueue.class)
-          .run(
-              () -> {
-                try {
-                  return attempt.get();
-                } catch (VicinalException e) {
-                  outage = e;
-                  throw e;
-                }
-              });
+          .run(() -> {
+            try {
+              return attempt.get();
+            } catch (VicinalException e) {
+              outage = e;
+              throw e;
+            }
+          });
     } finally {
       outage = null;
     }

@@ -230,9 +230,8 @@ final class Enumerator
     if (phase != Phase.CLOSED) {
       var unused =
           node.callAfter(pause, request)
-              .whenComplete(
-                  (answer, failure) ->
-                      context.runInCoordinatorThread(() -> answered(answer, failure, then)));
+              .whenComplete((answer, failure) ->
+                  context.runInCoordinatorThread(() -> answered(answer, failure, then)));
     }
   }
 

@@ -25,12 +25,11 @@ final class NodeThread {
   NodeThread(String name, SourceOptions options) {
     this.calls = new RetryingClient(options.target(), options.patience());
     this.executor =
-        Executors.newSingleThreadScheduledExecutor(
-            steps -> {
-              Thread thread = Daemons.thread(name, steps);
-              thread.setContextClassLoader(ConnectorClassLoader.get());
-              return thread;
-            });
+        Executors.newSingleThreadScheduledExecutor(steps -> {
+          Thread thread = Daemons.thread(name, steps);
+          thread.setContextClassLoader(ConnectorClassLoader.get());
+          return thread;
+        });
   }
 
   /** The outcome of a step that is run as {@link RetryingClient#call} does. */

@@ -68,14 +68,13 @@ final class SplitsReader<OUT> implements SourceReader<OUT, VicinalSplit> {
 
   private void open(String name) {
     answer =
-        node.callDatabase(
-            database -> {
-              CollectionSchema found = schemaOf(database, name);
-              return () -> {
-                converter.open(found);
-                schema = found;
-              };
-            });
+        node.callDatabase(database -> {
+          CollectionSchema found = schemaOf(database, name);
+          return () -> {
+            converter.open(found);
+            schema = found;
+          };
+        });
   }
 
   private CollectionSchema schemaOf(RemoteDatabase database, String name) {
@@ -128,11 +127,10 @@ final class SplitsReader<OUT> implements SourceReader<OUT, VicinalSplit> {
       return;
     }
     answer =
-        node.call(
-            collection -> {
-              List<Change> changes = fetch.next(collection, opened);
-              return changes.isEmpty() ? this::finishRange : () -> fetched = changes.iterator();
-            });
+        node.call(collection -> {
+          List<Change> changes = fetch.next(collection, opened);
+          return changes.isEmpty() ? this::finishRange : () -> fetched = changes.iterator();
+        });
   }
 
   private void finishRange() {

@@ -43,10 +43,9 @@ final class CatalogTables {
       CollectionSchema schema, Map<String, String> address, SparseColumns sparse) {
     Chunking chunking =
         DocumentTables.chunking(schema)
-            .orElseThrow(
-                () ->
-                    new ValidationException(
-                        "Cannot write documents; expected the table option 'chunking.text'"));
+            .orElseThrow(() ->
+                new ValidationException(
+                    "Cannot write documents; expected the table option 'chunking.text'"));
     return describe(
         chunking.documents(schema),
         address,

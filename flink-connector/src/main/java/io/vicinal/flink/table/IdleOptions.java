@@ -38,14 +38,13 @@ final class IdleOptions {
   /** Compares the options of a table, hints included, with the collection that exists. */
   static void check(Map<String, String> options, CollectionSchema schema) {
     Map<String, String> stored = schema.layout().properties();
-    options.forEach(
-        (option, value) -> {
-          if (TableProperties.property(option)
-              .filter(name -> !value.equals(stored.get(name)))
-              .isPresent()) {
-            warn(option, "only ALTER TABLE in the catalog changes the properties of a collection");
-          }
-        });
+    options.forEach((option, value) -> {
+      if (TableProperties.property(option)
+          .filter(name -> !value.equals(stored.get(name)))
+          .isPresent()) {
+        warn(option, "only ALTER TABLE in the catalog changes the properties of a collection");
+      }
+    });
     String version = options.getOrDefault(VERSION_FIELD, stored.get(VERSION_FIELD));
     if (version != null && !schema.versionField().equals(Optional.of(version))) {
       warn(

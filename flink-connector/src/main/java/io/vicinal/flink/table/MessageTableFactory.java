@@ -148,12 +148,11 @@ public final class MessageTableFactory implements DynamicTableSinkFactory {
 
   private static Map<String, String> below(String prefix, Map<String, String> options) {
     Map<String, String> found = new HashMap<>();
-    options.forEach(
-        (key, value) -> {
-          if (key.startsWith(prefix)) {
-            found.put(key.substring(prefix.length()), value);
-          }
-        });
+    options.forEach((key, value) -> {
+      if (key.startsWith(prefix)) {
+        found.put(key.substring(prefix.length()), value);
+      }
+    });
     return found;
   }
 

@@ -42,9 +42,8 @@ final class NewCollection {
     Map<String, String> properties = new HashMap<>();
     table
         .getOptions()
-        .forEach(
-            (key, value) ->
-                TableProperties.property(key).ifPresent(name -> properties.put(name, value)));
+        .forEach((key, value) ->
+            TableProperties.property(key).ifPresent(name -> properties.put(name, value)));
     if (!table.getComment().isEmpty()) {
       properties.put(TableProperties.COMMENT, table.getComment());
     }

@@ -90,11 +90,10 @@ final class StagedCollection implements StagedTable {
   public void abort() {
     String written = Objects.requireNonNull(staged, "a job without a sink");
     try {
-      ask(
-          database -> {
-            database.dropCollection(written);
-            return written;
-          });
+      ask(database -> {
+        database.dropCollection(written);
+        return written;
+      });
     } catch (VicinalException e) {
       LOG.warn("collection {} may stay, unlisted, until it expires", written, e);
     }

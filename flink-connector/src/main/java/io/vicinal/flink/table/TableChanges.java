@@ -66,20 +66,18 @@ final class TableChanges {
   /** Whether a whole new schema says the same as a statement, so that older nodes can follow. */
   static boolean keepsColumns(List<TableChange> changes) {
     return changes.stream()
-        .noneMatch(
-            change ->
-                change instanceof TableChange.DropColumn
-                    || change instanceof TableChange.ModifyColumnName
-                    || change instanceof TableChange.ModifyPhysicalColumnType
-                    || (change instanceof TableChange.SetOption set && isNullability(set)));
+        .noneMatch(change ->
+            change instanceof TableChange.DropColumn
+                || change instanceof TableChange.ModifyColumnName
+                || change instanceof TableChange.ModifyPhysicalColumnType
+                || (change instanceof TableChange.SetOption set && isNullability(set)));
   }
 
   /** Whether a statement adds a sparse field, which no whole schema may. */
   static boolean addsSparseField(List<SchemaChange> planned) {
     return planned.stream()
-        .anyMatch(
-            change ->
-                change instanceof SchemaChange.Add add && add.column() instanceof SparseField);
+        .anyMatch(change ->
+            change instanceof SchemaChange.Add add && add.column() instanceof SparseField);
   }
 
   private static boolean isNullability(TableChange.SetOption set) {
@@ -159,10 +157,9 @@ final class TableChanges {
         schema.columns().stream()
             .filter(each -> each.name().equals(name))
             .findAny()
-            .orElseThrow(
-                () ->
-                    new ValidationException(
-                        "Cannot change column '" + name + "': it has just been dropped"));
+            .orElseThrow(() ->
+                new ValidationException(
+                    "Cannot change column '" + name + "': it has just been dropped"));
     if (present.nullable() && !type.isNullable()) {
       throw new ValidationException(
           "Cannot make column '%s' NOT NULL: records may lack it; leave it nullable"
@@ -230,12 +227,11 @@ final class TableChanges {
             && schema.layout().order().stream()
                 .noneMatch(column -> VectorOptions.keys(column).contains(option));
     return (ofNewVector ? Optional.of(option) : TableProperties.property(option))
-        .orElseThrow(
-            () ->
-                new ValidationException(
-                    ("option '%s' cannot be changed; expected a property of your own, or an option"
-                            + " of a vector field that is yet to be added")
-                        .formatted(option)));
+        .orElseThrow(() ->
+            new ValidationException(
+                ("option '%s' cannot be changed; expected a property of your own, or an option"
+                        + " of a vector field that is yet to be added")
+                    .formatted(option)));
   }
 
   private void setProperty(String name, @Nullable String value) {

@@ -178,9 +178,8 @@ public final class VicinalCatalog implements Catalog {
       throw unsupported("keep what is no table");
     }
     if (!tableExists(path)) {
-      ask(
-          database ->
-              database.createCollection(NewCollection.of(path.getObjectName(), resolved, sparse)));
+      ask(database ->
+          database.createCollection(NewCollection.of(path.getObjectName(), resolved, sparse)));
     } else if (!ignoreIfExists) {
       throw new TableAlreadyExistException(name, path);
     }
@@ -200,14 +199,13 @@ public final class VicinalCatalog implements Catalog {
     String collection = path.getObjectName();
     Function<CollectionSchema, List<SchemaChange>> plan =
         present -> TableChanges.plan(present, changes, table.getComment(), sparse);
-    ask(
-        database ->
-            TableChanges.keepsColumns(changes)
-                    && !TableChanges.addsSparseField(
-                        plan.apply(database.collection(collection).schema()))
-                ? database.alterCollection(
-                    collection, present -> SchemaChange.applyAll(present, plan.apply(present)))
-                : database.updateSchema(collection, plan));
+    ask(database ->
+        TableChanges.keepsColumns(changes)
+                && !TableChanges.addsSparseField(
+                    plan.apply(database.collection(collection).schema()))
+            ? database.alterCollection(
+                collection, present -> SchemaChange.applyAll(present, plan.apply(present)))
+            : database.updateSchema(collection, plan));
   }
 
   @Override
@@ -230,11 +228,10 @@ public final class VicinalCatalog implements Catalog {
   @Override
   public void dropTable(ObjectPath path, boolean ignoreIfNotExists) throws TableNotExistException {
     if (tableExists(path)) {
-      ask(
-          database -> {
-            database.dropCollection(path.getObjectName());
-            return path;
-          });
+      ask(database -> {
+        database.dropCollection(path.getObjectName());
+        return path;
+      });
     } else if (!ignoreIfNotExists) {
       throw new TableNotExistException(name, path);
     }

@@ -363,10 +363,9 @@ public final class VicinalTableOptions {
   static String required(ReadableConfig options, ConfigOption<String> option, String by) {
     return options
         .getOptional(option)
-        .orElseThrow(
-            () ->
-                new ValidationException(
-                    "'%s' without '%s'; expected that option, too".formatted(by, option.key())));
+        .orElseThrow(() ->
+            new ValidationException(
+                "'%s' without '%s'; expected that option, too".formatted(by, option.key())));
   }
 
   static Set<ConfigOption<?>> set(List<ConfigOption<?>> options) {

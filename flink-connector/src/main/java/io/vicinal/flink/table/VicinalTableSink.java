@@ -271,11 +271,10 @@ final class VicinalTableSink
     if (!changes.containsOnly(RowKind.INSERT)
         && PartialDeletes.areRejectedBy(table)
         && !flinkAdjustsKeys()) {
-      edits.add(
-          rows ->
-              new DataStream<>(
-                  rows.getExecutionEnvironment(),
-                  PartialDeletes.allow(rows.getTransformation(), table)));
+      edits.add(rows ->
+          new DataStream<>(
+              rows.getExecutionEnvironment(),
+              PartialDeletes.allow(rows.getTransformation(), table)));
     }
     boolean plannerShuffles =
         schema.getPrimaryKey().isPresent()

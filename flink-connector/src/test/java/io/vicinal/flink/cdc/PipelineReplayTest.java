@@ -172,13 +172,12 @@ final class PipelineReplayTest {
     await()
         .atMost(Duration.ofMinutes(1))
         .ignoreException(VicinalException.class)
-        .untilAsserted(
-            () -> {
-              assertThat((Object) end.getNow(null)).isNull();
-              Map<String, Map<String, Object>> stored = new HashMap<>();
-              node.records("docs").forEach((id, record) -> stored.put(id, record.attributes()));
-              assertThat(stored).isEqualTo(expected);
-            });
+        .untilAsserted(() -> {
+          assertThat((Object) end.getNow(null)).isNull();
+          Map<String, Map<String, Object>> stored = new HashMap<>();
+          node.records("docs").forEach((id, record) -> stored.put(id, record.attributes()));
+          assertThat(stored).isEqualTo(expected);
+        });
   }
 
   /** Without periodic checkpoints, a failover goes back to the savepoint. */

@@ -143,9 +143,8 @@ final class PipelineTest {
           .containsExactly(Manuals.paragraph(1), Manuals.paragraph(2), "new");
     }
     assertThat(node.records("manuals").values())
-        .map(
-            chunk ->
-                List.of(chunk.id().toString(), chunk.only(Set.of("content", "lang")).attributes()))
+        .map(chunk ->
+            List.of(chunk.id().toString(), chunk.only(Set.of("content", "lang")).attributes()))
         .containsExactly(
             List.of("[\"a\",0]", Map.of("content", Manuals.paragraph(2), "lang", "de")),
             List.of("[\"moved\",0]", Map.of("content", "new", "lang", "fr")));
@@ -418,12 +417,11 @@ final class PipelineTest {
             "from string to int32",
             docs.add("_op", DataTypes.INT()),
             "sink.extra-columns")
-        .forEach(
-            (change, reason) ->
-                assertThatThrownBy(() -> applier.applySchemaChange(change))
-                    .isInstanceOfSatisfying(
-                        UnsupportedSchemaChangeEventException.class,
-                        e -> assertThat(e.getExceptionMessage()).contains(reason)));
+        .forEach((change, reason) ->
+            assertThatThrownBy(() -> applier.applySchemaChange(change))
+                .isInstanceOfSatisfying(
+                    UnsupportedSchemaChangeEventException.class,
+                    e -> assertThat(e.getExceptionMessage()).contains(reason)));
   }
 
   @Test

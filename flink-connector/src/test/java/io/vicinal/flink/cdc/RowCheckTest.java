@@ -78,11 +78,10 @@ final class RowCheckTest {
             entry(ARRAY(DECIMAL(38, 2)), List.of(PRICE)),
             entry(MAP(STRING(), INT()), Map.of("a", 1)),
             entry(ROW(STRING()), List.of("a")))
-        .forEach(
-            (type, value) -> {
-              assertReading(type, type, value).doesNotThrowAnyException();
-              assertReading(type, type, null).doesNotThrowAnyException();
-            });
+        .forEach((type, value) -> {
+          assertReading(type, type, value).doesNotThrowAnyException();
+          assertReading(type, type, null).doesNotThrowAnyException();
+        });
   }
 
   @Test

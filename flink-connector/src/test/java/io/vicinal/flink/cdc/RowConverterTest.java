@@ -218,9 +218,8 @@ final class RowConverterTest {
     assertThat(attribute(DataTypes.TIME(), LocalTime.NOON, "string")).isEqualTo("12:00:00");
     assertThatThrownBy(() -> attribute(DataTypes.DECIMAL(4, 2), price, "decimal(4,3)"))
         .hasMessageContaining("needs an attribute of type decimal(4,2)");
-    assertThatThrownBy(
-            () ->
-                attribute(DataTypes.ARRAY(DataTypes.INT()), Arrays.asList(1, null), "list<int32>"))
+    assertThatThrownBy(() ->
+            attribute(DataTypes.ARRAY(DataTypes.INT()), Arrays.asList(1, null), "list<int32>"))
         .hasMessageContaining("attribute 'c': element 1 is null");
   }
 

@@ -55,7 +55,8 @@ final class EmbedFunctionsTest {
   private static final String TEXTS =
       """
       (VALUES (0, 'Someone eats a meal.'), (2, ' '), (1, 'A man is eating food.'),
-        (3, CAST(NULL AS STRING)), (4, 'Someone eats a meal.')) AS texts(id, body)""";
+        (3, CAST(NULL AS STRING)), (4, 'Someone eats a meal.')) AS texts(id, body)\
+      """;
 
   private static final String INSERT_CHUNKS =
       "INSERT INTO %s SELECT f0, n, %s FROM docs CROSS JOIN UNNEST(f1) AS parts (n, body)";
@@ -165,7 +166,8 @@ final class EmbedFunctionsTest {
     sql.executeSql(
         """
         CREATE TABLE keyed (id INT PRIMARY KEY NOT ENFORCED, v ARRAY<FLOAT>)
-        WITH ('vector.v.dimension' = '3')""");
+        WITH ('vector.v.dimension' = '3')\
+        """);
 
     try (MockEndpoint endpoint = MockEndpoint.start().jitters()) {
       String insert = "INSERT INTO keyed SELECT f0, embed(f1, '%s') FROM texts";
@@ -217,7 +219,8 @@ final class EmbedFunctionsTest {
     sql.executeSql(
         """
         CREATE TABLE %s (doc INT, n INT, v ARRAY<FLOAT>, PRIMARY KEY (doc, n) NOT ENFORCED)
-        WITH ('vector.v.dimension' = '%d')"""
+        WITH ('vector.v.dimension' = '%d')\
+        """
             .formatted(table, dimension));
     return sql;
   }
@@ -274,7 +277,8 @@ final class EmbedFunctionsTest {
         """
         SELECT embed(body, 'prompted', 'v', '%1$s'), EMBED_QUERY(body, 'prompted', 'v', '%1$s'),
           embed_query_async(body, '%1$s'), embed(body, 'stored', 'v', '%1$s'), embed(body, '%1$s')
-        FROM (VALUES ('A man is eating food.'), (' ')) AS texts(body)""";
+        FROM (VALUES ('A man is eating food.'), (' ')) AS texts(body)\
+        """;
 
     Row row = select(sql, query.formatted(folder)).get(0);
 
@@ -322,9 +326,8 @@ final class EmbedFunctionsTest {
         vectors.forEach((text, vector) -> queue.add(call, text, vector));
       }
 
-      vectors.forEach(
-          (text, vector) ->
-              assertThat(vector.join().toFloatArray()).isEqualTo(MockEndpoint.vector(text)));
+      vectors.forEach((text, vector) ->
+          assertThat(vector.join().toFloatArray()).isEqualTo(MockEndpoint.vector(text)));
       assertThat(endpoint.inputs()).containsExactly(List.of("a", "b"), List.of("c"));
     } finally {
       queue.close();
@@ -366,11 +369,13 @@ final class EmbedFunctionsTest {
     sql.executeSql(
         """
         CREATE TABLE switched (id INT NOT NULL, body STRING, v ARRAY<FLOAT>)
-        WITH ('vector.v.dimension' = '3')""");
+        WITH ('vector.v.dimension' = '3')\
+        """);
     sql.executeSql(
         """
         CREATE TEMPORARY TABLE endless (id INT NOT NULL, body STRING)
-        WITH ('connector' = 'datagen', 'rows-per-second' = '20')""");
+        WITH ('connector' = 'datagen', 'rows-per-second' = '20')\
+        """);
     try (MockEndpoint endpoint = MockEndpoint.start()) {
       Path older = endpoint.folder(folder.resolve("older"));
       Path newer = endpoint.folder(folder.resolve("newer"), "'document_prompt': 'new: '");
@@ -424,11 +429,13 @@ final class EmbedFunctionsTest {
     sql.executeSql(
         """
         CREATE TABLE given (id INT NOT NULL, v ARRAY<FLOAT>)
-        WITH ('vector.v.dimension' = '2', 'embedding.v.model' = 'older')""");
+        WITH ('vector.v.dimension' = '2', 'embedding.v.model' = 'older')\
+        """);
     sql.executeSql(
         """
         CREATE TEMPORARY TABLE ids (id INT NOT NULL)
-        WITH ('connector' = 'datagen', 'rows-per-second' = '20')""");
+        WITH ('connector' = 'datagen', 'rows-per-second' = '20')\
+        """);
     TableResult job = sql.executeSql("INSERT INTO given SELECT id, ARRAY[1, 2] FROM ids");
     try (Warnings warnings = Warnings.of("io.vicinal.flink")) {
       await().atMost(Duration.ofMinutes(2)).until(() -> !node.records("given").isEmpty());
@@ -468,7 +475,8 @@ final class EmbedFunctionsTest {
     sql.executeSql(
         """
         CREATE TABLE %s (id INT NOT NULL, v ARRAY<FLOAT>)
-        WITH ('vector.v.dimension' = '384', 'vector.v.nullable' = 'true' %s)"""
+        WITH ('vector.v.dimension' = '384', 'vector.v.nullable' = 'true' %s)\
+        """
             .formatted(table, more));
   }
 

@@ -54,7 +54,8 @@ final class RetractionsTest {
     RANK(
         """
         SELECT id, v FROM (SELECT *, ROW_NUMBER() OVER (PARTITION BY id ORDER BY body) AS n
-          FROM (%s)) WHERE n <= 2"""),
+          FROM (%s)) WHERE n <= 2\
+        """),
     AGGREGATION("SELECT id, v FROM (%s) GROUP BY id, v");
 
     private final String query;
@@ -105,7 +106,8 @@ final class RetractionsTest {
     sql.executeSql(
         """
         CREATE TABLE %s (id INT PRIMARY KEY NOT ENFORCED, v ARRAY<FLOAT>)
-        WITH ('vector.v.dimension' = '3')"""
+        WITH ('vector.v.dimension' = '3')\
+        """
             .formatted(table));
   }
 
@@ -197,7 +199,8 @@ final class RetractionsTest {
         """
         CREATE TEMPORARY TABLE near (id INT PRIMARY KEY NOT ENFORCED) WITH (
           'connector' = 'upsert-kafka', 'topic' = 'near', 'key.format' = 'raw',
-          'value.format' = 'raw', 'properties.bootstrap.servers' = '127.0.0.1:%d')"""
+          'value.format' = 'raw', 'properties.bootstrap.servers' = '127.0.0.1:%d')\
+        """
             .formatted(TestPorts.reserve()));
     String shared = embedded("embed", "keyed");
     StatementSet both =
@@ -228,7 +231,8 @@ final class RetractionsTest {
         """
         SELECT question, id FROM (
           SELECT id AS question, %s(body, '%s') AS asked FROM %s
-        ) q, LATERAL TABLE(VECTOR_SEARCH(TABLE %s, DESCRIPTOR(v), q.asked, 1))""";
+        ) q, LATERAL TABLE(VECTOR_SEARCH(TABLE %s, DESCRIPTOR(v), q.asked, 1))\
+        """;
     String query = search.formatted("embed_query_async", folder, INSERTS, table);
 
     assertThat(select(sql, query)).containsExactlyInAnyOrder(Row.of(1, 7), Row.of(2, 7));
@@ -270,7 +274,8 @@ final class RetractionsTest {
         """
         SELECT id, ARRAY[CAST(COUNT(*) AS FLOAT), 1, 1]
         FROM (SELECT id, t, embed_async(body, '%s') AS v FROM timed) WHERE v[1] < 2
-        GROUP BY id, TUMBLE(t, INTERVAL '1' SECOND)""";
+        GROUP BY id, TUMBLE(t, INTERVAL '1' SECOND)\
+        """;
 
     assertRefused(query.formatted(folder), "filter or join by");
   }
@@ -317,7 +322,8 @@ final class RetractionsTest {
     String query =
         """
         SELECT id, embed_async(body, '%1$s') FROM %2$s
-        UNION ALL SELECT id + 2, embed(body, IF(id > 0, '%1$s', body)) FROM %2$s""";
+        UNION ALL SELECT id + 2, embed(body, IF(id > 0, '%1$s', body)) FROM %2$s\
+        """;
 
     assertThat(write(query.formatted(folder, INSERTS))).containsOnly("1", "2", "3", "4");
   }

@@ -162,10 +162,9 @@ public final class LifeCycle {
       case RESTORE_SOURCE -> restoreSource(backup);
       case RECREATE -> replace(this::recreate);
       case ROLL_BACK ->
-          replace(
-              () ->
-                  node.database()
-                      .restoreCollection(collection + "@earlier", collection, Existing.REPLACED));
+          replace(() ->
+              node.database()
+                  .restoreCollection(collection + "@earlier", collection, Existing.REPLACED));
       case SWITCH_ALIAS -> replace(this::switchToNewCollection);
     }
     changeRows();
@@ -242,10 +241,9 @@ public final class LifeCycle {
       }
       // Later jobs take the other reaction.
       options.compute("sink.on-replaced-collection", (key, value) -> failing ? null : "fail");
-      settle(
-          () ->
-              failure.getNow("").contains(REMEDY)
-                  || (!failing && !warnings.containing(REMEDY).isEmpty()));
+      settle(() ->
+          failure.getNow("").contains(REMEDY)
+              || (!failing && !warnings.containing(REMEDY).isEmpty()));
     }
   }
 
@@ -278,25 +276,23 @@ public final class LifeCycle {
         // A scan that an alteration overtakes is refused.
         .ignoreExceptionsMatching(
             e -> e instanceof VicinalException known && known.code() == ErrorCode.UNKNOWN_FIELD)
-        .untilAsserted(
-            () -> {
-              if (!failure.isDone() && !advised.getAsBoolean()) {
-                assertThat(stored()).isEqualTo(table.rows());
-              }
-            });
+        .untilAsserted(() -> {
+          if (!failure.isDone() && !advised.getAsBoolean()) {
+            assertThat(stored()).isEqualTo(table.rows());
+          }
+        });
   }
 
   private Map<Long, Map<String, Long>> stored() {
     Map<Long, Map<String, Long>> rows = new TreeMap<>();
     node.records(collection)
-        .forEach(
-            (id, record) -> {
-              Map<String, Object> values = new HashMap<>();
-              record
-                  .attributes()
-                  .forEach((name, value) -> values.put(renamed.getOrDefault(name, name), value));
-              rows.put(Long.valueOf(id), table.project(values));
-            });
+        .forEach((id, record) -> {
+          Map<String, Object> values = new HashMap<>();
+          record
+              .attributes()
+              .forEach((name, value) -> values.put(renamed.getOrDefault(name, name), value));
+          rows.put(Long.valueOf(id), table.project(values));
+        });
     return rows;
   }
 

@@ -59,7 +59,8 @@ public final class JoinsTest {
     sql.executeSql(
         """
         CREATE TABLE points (owner STRING, name STRING PRIMARY KEY NOT ENFORCED, v ARRAY<FLOAT>,
-          x DOUBLE) WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = 'points')"""
+          x DOUBLE) WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = 'points')\
+        """
             .formatted(node.uri()));
     sql.executeSql(
         """
@@ -68,7 +69,8 @@ public final class JoinsTest {
           (2, CAST(ARRAY[9, 0] AS ARRAY<FLOAT>), 'Ann', 'four'),
           (3, CAST(NULL AS ARRAY<FLOAT>), 'Ann', 'one'),
           (4, CAST(ARRAY[1, 0] AS ARRAY<FLOAT>), CAST(NULL AS STRING), ''))
-          AS given (n, v, owner, name)""");
+          AS given (n, v, owner, name)\
+        """);
   }
 
   private List<Row> rows(String query) {
@@ -102,7 +104,8 @@ public final class JoinsTest {
                 SELECT n, x, score FROM q LEFT JOIN LATERAL TABLE(VECTOR_SEARCH(
                   TABLE points, DESCRIPTOR(v), q.v, 2,
                   MAP['async', '%s', 'filter', 'x <> 2', 'max-distance', '5.5', 'ef', '10']
-                )) ON TRUE"""
+                )) ON TRUE\
+                """
                     .formatted(async)))
         .containsExactlyInAnyOrderElementsOf(nearestTwoWithinReach());
   }
@@ -114,7 +117,8 @@ public final class JoinsTest {
             rows(
                 """
                 SELECT n, x, score
-                FROM q LEFT JOIN LATERAL TABLE(search_now(%s, q.v, 2)) AS p ON TRUE"""
+                FROM q LEFT JOIN LATERAL TABLE(search_now(%s, q.v, 2)) AS p ON TRUE\
+                """
                     .formatted(json("filter", "x <> 2", "max-distance", "5.5", "ef", "10"))))
         .containsExactlyInAnyOrderElementsOf(nearestTwoWithinReach());
   }
@@ -136,7 +140,8 @@ public final class JoinsTest {
             rows(
                 """
                 SELECT * FROM TABLE(VECTOR_SEARCH(TABLE points, DESCRIPTOR(v),
-                  CAST(ARRAY[0, 0] AS ARRAY<FLOAT>), 1, MAP['snapshot', 'early']))"""))
+                  CAST(ARRAY[0, 0] AS ARRAY<FLOAT>), 1, MAP['snapshot', 'early']))\
+                """))
         .containsExactly(Row.of("O'Hara", "two", new Float[] {2f, 0f}, 2.0, 2.0));
   }
 
@@ -156,11 +161,10 @@ public final class JoinsTest {
   @ValueSource(strings = {"ARRAY[9, 0]", "ARRAY[0.1, 0.2]"})
   void aQueryOfOtherNumbersIsNotReadAsFloats(String query) {
     assumeTrue(HAS_VECTOR_SEARCH);
-    assertThatThrownBy(
-            () ->
-                rows(
-                    "SELECT x FROM TABLE(VECTOR_SEARCH(TABLE points, DESCRIPTOR(v), %s, 1))"
-                        .formatted(query)))
+    assertThatThrownBy(() ->
+            rows(
+                "SELECT x FROM TABLE(VECTOR_SEARCH(TABLE points, DESCRIPTOR(v), %s, 1))"
+                    .formatted(query)))
         .hasStackTraceContaining("expected CAST(… AS ARRAY<FLOAT>)");
   }
 
@@ -172,7 +176,8 @@ public final class JoinsTest {
             rows(
                 """
                 SELECT n, p.name, p.x, p.score
-                FROM q, LATERAL TABLE(%s(%s, q.v, 2, 'owner = ? AND x >= ?', q.owner, q.n)) AS p"""
+                FROM q, LATERAL TABLE(%s(%s, q.v, 2, 'owner = ? AND x >= ?', q.owner, q.n)) AS p\
+                """
                     .formatted(function, map("filter", "x < 4"))))
         .containsExactlyInAnyOrder(Row.of(1, "two", 2.0, 2.0), Row.of(2, "three", 3.0, 6.0));
   }
@@ -186,7 +191,8 @@ public final class JoinsTest {
                 SELECT n, own.name, plain.name
                 FROM (SELECT *, CASE n WHEN 1 THEN 'x > 2' WHEN 2 THEN 'x > 9' END AS f FROM q) AS r
                 LEFT JOIN LATERAL TABLE(search_now(%1$s, r.v, 1, r.f)) AS own ON TRUE
-                LEFT JOIN LATERAL TABLE(search_now(%1$s, r.v, 1)) AS plain ON TRUE"""
+                LEFT JOIN LATERAL TABLE(search_now(%1$s, r.v, 1)) AS plain ON TRUE\
+                """
                     .formatted(map())))
         .containsExactlyInAnyOrder(
             Row.of(1, "three", "one"),
@@ -200,13 +206,14 @@ public final class JoinsTest {
   void lookupsKeepToPushedConditionsAndToEveryEquality(boolean async) {
     String query =
         """
-            SELECT /*+ LOOKUP('table'='a', 'async'='%1$s'), LOOKUP('table'='b', 'async'='%1$s') */
-              n, a.x, b.x
-            FROM q
-            LEFT JOIN points FOR SYSTEM_TIME AS OF q.arrived AS a
-              ON a.name = q.name AND a.owner <> 'Ann'
-            LEFT JOIN points FOR SYSTEM_TIME AS OF q.arrived AS b
-              ON b.name = q.name AND b.owner = q.owner"""
+        SELECT /*+ LOOKUP('table'='a', 'async'='%1$s'), LOOKUP('table'='b', 'async'='%1$s') */
+          n, a.x, b.x
+        FROM q
+        LEFT JOIN points FOR SYSTEM_TIME AS OF q.arrived AS a
+          ON a.name = q.name AND a.owner <> 'Ann'
+        LEFT JOIN points FOR SYSTEM_TIME AS OF q.arrived AS b
+          ON b.name = q.name AND b.owner = q.owner\
+        """
             .formatted(async);
 
     String plan = sql.explainSql(query);
@@ -227,7 +234,8 @@ public final class JoinsTest {
                 FROM (SELECT *, PROCTIME() AS arrived FROM (VALUES 'one', 'one') AS t (name)) AS r
                 JOIN points /*+ OPTIONS('collection' = 'moving', 'lookup.cache' = 'PARTIAL',
                   'lookup.partial-cache.max-rows' = '10') */
-                FOR SYSTEM_TIME AS OF r.arrived AS p ON p.name = r.name"""))
+                FOR SYSTEM_TIME AS OF r.arrived AS p ON p.name = r.name\
+                """))
         .containsExactly(Row.of(1.0, true), Row.of(1.0, true));
     assertThat(node.records("moving").values()).contains(Points.point("one", 2, "Ann"));
   }
@@ -249,8 +257,9 @@ public final class JoinsTest {
       refused(
           "unknown keys [filter-column]",
           """
-        q, LATERAL TABLE(VECTOR_SEARCH(
-          TABLE points, DESCRIPTOR(v), q.v, 1, MAP['filter-column', 'owner']))""");
+          q, LATERAL TABLE(VECTOR_SEARCH(
+            TABLE points, DESCRIPTOR(v), q.v, 1, MAP['filter-column', 'owner']))\
+          """);
     } else {
       refused(
           "needs Flink 2.2 or later; use " + VicinalSearch.class.getName(),
@@ -274,7 +283,8 @@ public final class JoinsTest {
         "expected NONE or PARTIAL",
         """
         q JOIN points /*+ OPTIONS('lookup.cache' = 'FULL') */
-        FOR SYSTEM_TIME AS OF q.arrived AS p ON p.name = q.name""");
+        FOR SYSTEM_TIME AS OF q.arrived AS p ON p.name = q.name\
+        """);
   }
 
   private void refused(String error, String from) {

@@ -141,16 +141,15 @@ final class NeighborLookupTest {
     LookupExecutor<SearchArguments, ?> impatient = open(Map.of("retry-timeout", "100 ms"));
     List<CompletableFuture<List<String>>> answers = new ArrayList<>();
 
-    node.restart(
-        () -> {
-          answers.add(nearest(patient, ORIGIN, null));
-          answers.add(nearest(patient, ORIGIN, "x > ?", 2.5));
-          answers.add(nearest(patient, ORIGIN, "x > 9"));
-          answers.add(nearest(patient, ORIGIN, "owner = ?", "O'Hara"));
-          answers.add(nearest(patient, ORIGIN, null));
-          assertThatThrownBy(nearest(impatient, ORIGIN, null)::get)
-              .hasMessageContaining("the retry timeout is PT0.1S");
-        });
+    node.restart(() -> {
+      answers.add(nearest(patient, ORIGIN, null));
+      answers.add(nearest(patient, ORIGIN, "x > ?", 2.5));
+      answers.add(nearest(patient, ORIGIN, "x > 9"));
+      answers.add(nearest(patient, ORIGIN, "owner = ?", "O'Hara"));
+      answers.add(nearest(patient, ORIGIN, null));
+      assertThatThrownBy(nearest(impatient, ORIGIN, null)::get)
+          .hasMessageContaining("the retry timeout is PT0.1S");
+    });
 
     assertThat(answers)
         .extracting(answer -> String.join(",", answer.join()))

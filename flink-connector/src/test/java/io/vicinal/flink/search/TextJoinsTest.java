@@ -125,7 +125,8 @@ final class TextJoinsTest {
         CREATE VIEW q AS SELECT n, NULLIF(words, '') AS words,
           CASE WHEN x >= 0 THEN CAST(ARRAY[x, 0] AS ARRAY<FLOAT>) END AS v
         FROM (VALUES (0, 'whale AND "storms', 4), (1, 'whales', -1), (2, ' ', 1), (3, '', -1),
-          (4, 'the', -1)) AS given (n, words, x)""");
+          (4, 'the', -1)) AS given (n, words, x)\
+        """);
   }
 
   @ParameterizedTest
@@ -133,17 +134,15 @@ final class TextJoinsTest {
   void joinsByKeywordsWithinTheFiltersOfMapAndRow(String function) {
     List<Row> expected = new ArrayList<>();
     Map.of(0, "whale AND \"storms", 1, "whales")
-        .forEach(
-            (n, text) ->
-                articles
-                    .search(
-                        SearchRequest.nearest("body", MatchQuery.of(text), 2)
-                            .where(FilterParser.parse("n <> 2 AND n >= " + n)))
-                    .neighbors()
-                    .forEach(
-                        hit ->
-                            expected.add(
-                                Row.of(n, hit.record().id().toString(), (double) hit.distance()))));
+        .forEach((n, text) ->
+            articles
+                .search(
+                    SearchRequest.nearest("body", MatchQuery.of(text), 2)
+                        .where(FilterParser.parse("n <> 2 AND n >= " + n)))
+                .neighbors()
+                .forEach(hit ->
+                    expected.add(
+                        Row.of(n, hit.record().id().toString(), (double) hit.distance()))));
 
     assertThat(join(function, ", 'filter': 'n <> 2'", "q.words, 2, 'n >= ?', q.n"))
         .hasSize(3)
@@ -203,14 +202,13 @@ final class TextJoinsTest {
   void letsTheNodeEmbedTheText() {
     List<Row> expected = new ArrayList<>();
     Map.of(0, "whale AND \"storms", 1, "whales", 4, "the")
-        .forEach(
-            (n, text) ->
-                expected.addAll(
-                    fused(
-                        n,
-                        new Fusion.ReciprocalRank(5),
-                        words(text),
-                        FusedBranch.of("meaning", meaning(text), 4))));
+        .forEach((n, text) ->
+            expected.addAll(
+                fused(
+                    n,
+                    new Fusion.ReciprocalRank(5),
+                    words(text),
+                    FusedBranch.of("meaning", meaning(text), 4))));
 
     assertThat(
             join(
@@ -286,14 +284,14 @@ final class TextJoinsTest {
       quoteCharacter = '"',
       textBlock =
           """
-      , 'field': 'v'                   | q.v, 1          | pass the text before the vector
-      , 'fusion': 'rrf'                | q.words, 1      | name a vector 'field' too
-      , 'operator': 'any'              | q.words, q.v, 1 | no key 'field'
-      , 'operator': 'some'             | q.words, 1      | key 'operator'
-      , 'field': 'v', 'text-weight': 0 | q.words, q.v, 1 | the text weight is 0.0
-      , 'rerank-candidates': 5         | q.words, 1      | name the model too
-      , 'rerank-model': 'lengths'      | q.v, 1          | pass the text before the vector
-      """)
+          , 'field': 'v'                   | q.v, 1          | pass the text before the vector
+          , 'fusion': 'rrf'                | q.words, 1      | name a vector 'field' too
+          , 'operator': 'any'              | q.words, q.v, 1 | no key 'field'
+          , 'operator': 'some'             | q.words, 1      | key 'operator'
+          , 'field': 'v', 'text-weight': 0 | q.words, q.v, 1 | the text weight is 0.0
+          , 'rerank-candidates': 5         | q.words, 1      | name the model too
+          , 'rerank-model': 'lengths'      | q.v, 1          | pass the text before the vector
+          """)
   void refusesAMapThatDoesNotFitTheCall(String keys, String arguments, String error) {
     assertThatThrownBy(() -> sql.explainSql(joinText("search_now", keys, arguments)))
         .hasStackTraceContaining(error);

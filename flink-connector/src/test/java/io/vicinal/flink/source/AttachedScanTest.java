@@ -127,7 +127,8 @@ final class AttachedScanTest {
     sql.executeSql(
         """
         CREATE TABLE books (id BIGINT, PRIMARY KEY (id) NOT ENFORCED)
-        WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = 'books' %s)"""
+        WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = 'books' %s)\
+        """
             .formatted(node.uri(), options));
     return CollectionUtil.iteratorToList(sql.executeSql(query).collect());
   }

@@ -364,11 +364,10 @@ final class VicinalSourceTest {
   }
 
   private void awaitSnapshotsAfterCheckpoints(JobClient job, int left) {
-    eventually(
-        () -> {
-          checkpoint(job);
-          assertThat(snapshots()).hasSize(left);
-        });
+    eventually(() -> {
+      checkpoint(job);
+      assertThat(snapshots()).hasSize(left);
+    });
   }
 
   private static void awaitRows(int rows) {

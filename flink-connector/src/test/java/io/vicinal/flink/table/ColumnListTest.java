@@ -61,7 +61,8 @@ final class ColumnListTest {
         CREATE TABLE patches (twice AS 2 * n, lang STRING, id BIGINT PRIMARY KEY NOT ENFORCED,
           n INT, v ARRAY<FLOAT>)
         WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = 'docs',
-          'sink.write-mode' = 'patch')"""
+          'sink.write-mode' = 'patch')\
+        """
             .formatted(node.uri()));
   }
 
@@ -101,7 +102,8 @@ final class ColumnListTest {
                 INSERT INTO patches (id, n) SELECT id, CAST(seen AS INT) FROM
                   (SELECT CAST(k AS BIGINT) AS id, COUNT(*) AS seen
                    FROM (VALUES (0), (0)) AS hits (k) GROUP BY CAST(k AS BIGINT))
-                WHERE seen < 2""")
+                WHERE seen < 2\
+                """)
             .asJsonString();
 
     sql.executePlan(PlanReference.fromJsonString(plan)).await();
@@ -114,7 +116,8 @@ final class ColumnListTest {
     sql.executeSql(
             """
             INSERT INTO patches /*+ OPTIONS('sink.write-mode' = 'upsert') */ (id, v)
-            VALUES (0, CAST(ARRAY[7] AS ARRAY<FLOAT>))""")
+            VALUES (0, CAST(ARRAY[7] AS ARRAY<FLOAT>))\
+            """)
         .await();
 
     assertThat(node.records("docs")).containsEntry("0", record(0, 7, Map.of()));

@@ -161,18 +161,18 @@ final class DeclaredTablesTest {
     sql.executeSql(
         """
         CREATE TEMPORARY TABLE %s (%s)
-        WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = '%s' %s)"""
+        WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = '%s' %s)\
+        """
             .formatted(table, columns, node.uri(), collection, more));
   }
 
   private static String each(String format) {
     return SAMPLES.stream()
-        .map(
-            s ->
-                format
-                    .replace("$name", s.name())
-                    .replace("$sql", s.sql())
-                    .replace("$literal", s.literal()))
+        .map(s ->
+            format
+                .replace("$name", s.name())
+                .replace("$sql", s.sql())
+                .replace("$literal", s.literal()))
         .collect(Collectors.joining(", "));
   }
 
@@ -221,7 +221,8 @@ final class DeclaredTablesTest {
     run(
         """
         INSERT INTO typed /*+ OPTIONS('sink.write-mode' = 'patch') */
-        SELECT %s, v, 3 - Id FROM typed"""
+        SELECT %s, v, 3 - Id FROM typed\
+        """
             .formatted(each("`$name`")));
     VectorRecord swapped = typed(2);
     assertThat(swapped.vectors()).isEqualTo(Map.of("v", DenseVector.of(0.5f, -1)));
@@ -237,7 +238,8 @@ final class DeclaredTablesTest {
         """
         CREATE TABLE chunks (chunk INT, hits BIGINT, v ARRAY<DOUBLE>, doc STRING,
           PRIMARY KEY (doc, chunk) NOT ENFORCED)
-        WITH ('vector.v.dimension' = '2', 'vector.v.metric' = 'euclidean', 'shards' = '2')""");
+        WITH ('vector.v.dimension' = '2', 'vector.v.metric' = 'euclidean', 'shards' = '2')\
+        """);
     // A chunk leaves when it is seen the second time.
     run(
         """
@@ -245,7 +247,8 @@ final class DeclaredTablesTest {
           /*+ OPTIONS('sink.delivery-guarantee' = 'exactly-once', 'sink.transactional-id' = 'c') */
         SELECT chunk, COUNT(*), ARRAY[CAST(chunk AS DOUBLE), 0e0], doc
         FROM (VALUES ('a', 1), ('a', 2), ('b', 1), ('b', 1), ('b', 3)) AS seen (doc, chunk)
-        GROUP BY doc, chunk HAVING COUNT(*) < 2""");
+        GROUP BY doc, chunk HAVING COUNT(*) < 2\
+        """);
     assertThat(node.records("chunks")).containsOnlyKeys("[\"a\",1]", "[\"a\",2]", "[\"b\",3]");
 
     sql.executeSql(
@@ -253,7 +256,8 @@ final class DeclaredTablesTest {
         CREATE TEMPORARY VIEW asked AS SELECT *, PROCTIME() AS moment,
           ARRAY[CAST(n AS DOUBLE), 0e0] AS q,
           ARRAY[CAST(n AS FLOAT), CAST(0 AS FLOAT)] AS f
-        FROM (VALUES ('a', 2), ('b', 1), ('b', 3)) AS keys (d, n)""");
+        FROM (VALUES ('a', 2), ('b', 1), ('b', 3)) AS keys (d, n)\
+        """);
     String lookup = "FROM asked JOIN chunks FOR SYSTEM_TIME AS OF moment ON n = chunk AND d = doc";
     assertThat(select("SELECT doc, chunk " + lookup + " WHERE hits > 0"))
         .containsExactlyInAnyOrder(Row.of("a", 2), Row.of("b", 3));
@@ -277,7 +281,8 @@ final class DeclaredTablesTest {
         ? "VECTOR_SEARCH(TABLE chunks, DESCRIPTOR(v), %s, 1)".formatted(query)
         : """
         vicinal_search('{"uri": "%s", "collection": "chunks", "field": "v",
-          "columns": "chunk INT, doc STRING"}', CAST(%s AS ARRAY<FLOAT>), 1)"""
+          "columns": "chunk INT, doc STRING"}', CAST(%s AS ARRAY<FLOAT>), 1)\
+        """
             .formatted(node.uri(), query);
   }
 
@@ -325,7 +330,8 @@ final class DeclaredTablesTest {
           """
           INSERT INTO lacking SELECT id, ARRAY[1.0], body, NULLIF(rev, 0) FROM (VALUES
             (1, 'old', 1), (1, 'n/a', 2), (1, 'new', 0),
-            (2, 'old', 1), (2, 'n/a', 2), (2, 'new', 0), (2, 'new', 3)) AS t (id, body, rev)""");
+            (2, 'old', 1), (2, 'n/a', 2), (2, 'new', 0), (2, 'new', 3)) AS t (id, body, rev)\
+          """);
 
       assertThat(warnings.containing("record 1 has the placeholder 'n/a' in 'body'")).isNotEmpty();
       assertThat(warnings.containing("send the updates that had no effect again")).isNotEmpty();
@@ -372,7 +378,8 @@ final class DeclaredTablesTest {
         """
         SELECT id FROM (SELECT t, PROCTIME() AS moment FROM (VALUES
           (TIMESTAMP '2026-01-02 03:04:05.678'), (TIMESTAMP '2026-01-02 03:04:05.679')) AS a (t))
-        JOIN %s FOR SYSTEM_TIME AS OF moment ON id = t""";
+        JOIN %s FOR SYSTEM_TIME AS OF moment ON id = t\
+        """;
 
     assertThat(select(lookup.formatted("ticks")))
         .containsExactly(Row.of(LocalDateTime.parse("2026-01-02T03:04:05.678")));
@@ -388,7 +395,8 @@ final class DeclaredTablesTest {
         """
         CREATE TABLE copied WITH ('vector.v.dimension' = '1', 'primary-key' = 'n') AS
         SELECT tenant, ARRAY[CAST(n AS FLOAT)] AS v, n
-        FROM (VALUES (CAST(7 AS BIGINT), CAST(1 AS BIGINT)), (7, 2)) AS t (tenant, n)""");
+        FROM (VALUES (CAST(7 AS BIGINT), CAST(1 AS BIGINT)), (7, 2)) AS t (tenant, n)\
+        """);
 
     assertThat(select("SELECT * FROM copied"))
         .containsExactlyInAnyOrder(
@@ -439,7 +447,8 @@ final class DeclaredTablesTest {
         """
         CREATE TABLE noted (title STRING COMMENT 'as printed', v ARRAY<FLOAT>, ID BIGINT)
         COMMENT 'books'
-        WITH ('vector.v.dimension' = '1', 'owner' = 'ann', 'property.uri' = 'elsewhere')""");
+        WITH ('vector.v.dimension' = '1', 'owner' = 'ann', 'property.uri' = 'elsewhere')\
+        """);
     run("ALTER TABLE noted ADD (price DECIMAL(5, 2) COMMENT 'in euros' AFTER title, n INT)");
     run("ALTER TABLE noted SET ('vector.w.dimension' = '2', 'team' = 'search')");
     assertThatThrownBy(() -> run("ALTER TABLE noted ADD ww ARRAY<DOUBLE>"))
@@ -474,7 +483,8 @@ final class DeclaredTablesTest {
         """
         CREATE TABLE draft (id BIGINT, v ARRAY<FLOAT>, w ARRAY<FLOAT>, n INT NOT NULL, gone STRING,
           r ARRAY<ROW<a INT, b STRING, c INT>>)
-        WITH ('vector.v.dimension' = '1', 'vector.w.dimension' = '1')""");
+        WITH ('vector.v.dimension' = '1', 'vector.w.dimension' = '1')\
+        """);
     run("INSERT INTO draft SELECT 1, ARRAY[1.0], ARRAY[2.0], 7, 'old', ARRAY[ROW(1, 'b', 3)]");
     node.collection("draft").createSnapshot("before", Optional.empty());
     Map.of(
@@ -482,10 +492,9 @@ final class DeclaredTablesTest {
             "MODIFY gone STRING NOT NULL", "Cannot make column 'gone' NOT NULL",
             "MODIFY r ARRAY<ROW<a INT, b STRING, z INT>>", "a rename would look the same",
             "DROP (v, w)", "it is the last vector")
-        .forEach(
-            (change, reason) ->
-                assertThatThrownBy(() -> run("ALTER TABLE draft " + change))
-                    .hasStackTraceContaining(reason));
+        .forEach((change, reason) ->
+            assertThatThrownBy(() -> run("ALTER TABLE draft " + change))
+                .hasStackTraceContaining(reason));
     assertThat(node.collection("draft").schemaId()).isZero();
 
     for (String change :
@@ -610,7 +619,8 @@ final class DeclaredTablesTest {
         "nested",
         """
         id BIGINT, v ARRAY<FLOAT>, meta ROW<a INT>, deep MAP<STRING, ARRAY<ROW<c ROW<d DATE>>>>,
-        `rows` ARRAY<ROW<e ROW<g INT>>>""",
+        `rows` ARRAY<ROW<e ROW<g INT>>>\
+        """,
         "");
     String insert = "INSERT INTO part /*+ OPTIONS('sink.write-mode' = '%s') */ SELECT * FROM part";
 
@@ -668,7 +678,8 @@ final class DeclaredTablesTest {
           (2, 1e0, 1, '2026-01-02 03:04:05.000000001', 'ab'),
           (3, 1e0, 0, '2026-01-02 03:04:05.000000000', 'ab'),
           (4, 1e0, 1, '2026-01-02 03:04:05.000000000', CAST('abc' AS STRING)),
-          (5, 1e300, 1, '2026-01-02 03:04:05.000000000', 'ab')) AS t (id, x, n, wall, code)""");
+          (5, 1e300, 1, '2026-01-02 03:04:05.000000000', 'ab')) AS t (id, x, n, wall, code)\
+        """);
 
     assertThat(node.records("exact")).containsOnlyKeys("1");
     List<String> lines = new ArrayList<>();
@@ -691,16 +702,19 @@ final class DeclaredTablesTest {
     run(
         """
         CREATE TABLE tenants (id BIGINT, v ARRAY<FLOAT>, tenant INT) PARTITIONED BY (tenant)
-        WITH ('vector.v.dimension' = '1', 'shards' = '3')""");
+        WITH ('vector.v.dimension' = '1', 'shards' = '3')\
+        """);
     // Rows with arrays would be planned as a union, which has no order.
     run(
         """
         INSERT INTO tenants SELECT id, ARRAY[1.0], tenant
-        FROM (VALUES (1, 0), (2, 0), (1, 1)) AS t (id, tenant)""");
+        FROM (VALUES (1, 0), (2, 0), (1, 1)) AS t (id, tenant)\
+        """);
     run(
         """
         INSERT INTO tenants /*+ OPTIONS('sink.write-mode' = 'patch') */ PARTITION (tenant = 1) (id)
-        VALUES (2)""");
+        VALUES (2)\
+        """);
 
     assertThat(select("SHOW CREATE TABLE tenants").toString())
         .contains("PARTITIONED BY (`tenant`)");

@@ -74,7 +74,8 @@ final class DeletedRowsTest {
           CREATE TABLE %s (
             id BIGINT PRIMARY KEY NOT ENFORCED, tenant STRING NOT NULL, rev BIGINT, v ARRAY<FLOAT>
           ) WITH ('vector.v.dimension' = '2',
-            'version-field' = 'rev', 'tombstone-retention' = 'P1D')"""
+            'version-field' = 'rev', 'tombstone-retention' = 'P1D')\
+          """
               .formatted(table));
       assertThat(warnings.containing("has no effect")).isEmpty();
     }
@@ -136,7 +137,8 @@ final class DeletedRowsTest {
           id %s PRIMARY KEY NOT ENFORCED, tenant STRING NOT NULL, v ARRAY<FLOAT>
         ) WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = '%1$s',
           'sink.create-collection' = 'true', 'vector.v.dimension' = '2',
-          'sink.whole-deletes' = '%s')"""
+          'sink.whole-deletes' = '%s')\
+        """
             .formatted(name, keyType, node.uri(), wholeDeletes));
     return "INSERT INTO `" + name + "` SELECT *, ARRAY[1, 1] FROM codes";
   }
@@ -157,7 +159,8 @@ final class DeletedRowsTest {
         """
         CREATE TEMPORARY TABLE %s (
           id BIGINT PRIMARY KEY NOT ENFORCED, %s, rev BIGINT, v ARRAY<FLOAT>
-        ) WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = '%s' %s)"""
+        ) WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = '%s' %s)\
+        """
             .formatted(name, tenant, node.uri(), table, option));
     sql.createStatementSet()
         .addInsertSql("INSERT INTO " + name + " SELECT *, ARRAY[1, 1] FROM changes")

@@ -92,7 +92,8 @@ final class DependentOptionsTest {
     sql.executeSql(
         """
         CREATE TABLE points (id BIGINT PRIMARY KEY NOT ENFORCED, v ARRAY<FLOAT>)
-        WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = 'points', %s)"""
+        WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = 'points', %s)\
+        """
             .formatted(node.uri(), options));
     try (Warnings warnings = Warnings.of(DependentOptions.class.getName())) {
       sql.explainSql(statement);

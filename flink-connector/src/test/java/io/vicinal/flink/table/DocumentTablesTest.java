@@ -100,7 +100,8 @@ final class DocumentTablesTest {
     sql.executeSql(
         """
         CREATE TEMPORARY TABLE target (%s) WITH ('connector' = 'vicinal', 'uri' = '%s',
-          'collection' = '%s', 'sink.embedding-model' = '%s'%s)"""
+          'collection' = '%s', 'sink.embedding-model' = '%s'%s)\
+        """
             .formatted(columns, node.uri(), collection, model, options));
   }
 
@@ -113,7 +114,8 @@ final class DocumentTablesTest {
         """
         CREATE TEMPORARY VIEW pages AS SELECT * FROM (VALUES
           ('m-7', 'Pumps', 'A man is eating food.'), ('m-8', 'Empty', ''))
-          AS t(id, title, body)""");
+          AS t(id, title, body)\
+        """);
 
     sql.executeSql(guide[0]);
     sql.executeSql(guide[1]).await();
@@ -227,7 +229,8 @@ final class DocumentTablesTest {
         "listed",
         """
         doc STRING PRIMARY KEY NOT ENFORCED, title STRING,
-        parts ARRAY<ROW<body STRING, chunk BIGINT>>""",
+        parts ARRAY<ROW<body STRING, chunk BIGINT>>\
+        """,
         ", 'sink.chunks-column' = 'parts', 'sink.invalid-records' = 'skip'");
 
     sql.executeSql("INSERT INTO target SELECT * FROM changes").await();
@@ -249,7 +252,8 @@ final class DocumentTablesTest {
     sql.executeSql(
             """
             INSERT INTO target
-            VALUES (ARRAY[ROW(ARRAY[1, 2, 105], 'ab'), ROW(ARRAY[1, 2, 106], 'ac')], 't', 'a')""")
+            VALUES (ARRAY[ROW(ARRAY[1, 2, 105], 'ab'), ROW(ARRAY[1, 2, 106], 'ac')], 't', 'a')\
+            """)
         .await();
 
     for (String collection : List.of("texts", "vectors")) {
@@ -260,13 +264,12 @@ final class DocumentTablesTest {
             "INT", "expected an ARRAY<ROW",
             "ROW<body STRING>", "no column for the vector field 'v'",
             "ROW<title STRING>", "column 'title', which each chunk in 'parts' has too")
-        .forEach(
-            (element, error) -> {
-              declare("vectors", columns.formatted(element), option);
-              String none = "INSERT INTO target VALUES (CAST(NULL AS ARRAY<%s>), 't', 'a')";
-              assertThatThrownBy(() -> sql.explainSql(none.formatted(element)))
-                  .hasStackTraceContaining(error);
-            });
+        .forEach((element, error) -> {
+          declare("vectors", columns.formatted(element), option);
+          String none = "INSERT INTO target VALUES (CAST(NULL AS ARRAY<%s>), 't', 'a')";
+          assertThatThrownBy(() -> sql.explainSql(none.formatted(element)))
+              .hasStackTraceContaining(error);
+        });
     assertThatThrownBy(() -> sql.explainSql("INSERT INTO vectors$documents VALUES ('a', '', '')"))
         .hasStackTraceContaining("expected the table option 'chunking.text'");
   }
@@ -278,7 +281,8 @@ final class DocumentTablesTest {
         """
         CREATE TEMPORARY TABLE topic (`topic` STRING, `partition` INT, `offset` BIGINT,
           `key` BYTES, `value` BYTES, `headers` MAP<STRING, BYTES>)
-        WITH ('connector' = 'vicinal-messages', 'uri' = '%s', 'collection' = 'messages')"""
+        WITH ('connector' = 'vicinal-messages', 'uri' = '%s', 'collection' = 'messages')\
+        """
             .formatted(node.uri()));
     String json = "{\"title\": \"t\", \"body\": \"%s\"}";
     String two = json.formatted(paragraph(1) + "\\n\\n" + paragraph(2));
@@ -293,7 +297,8 @@ final class DocumentTablesTest {
     String insert =
         """
         INSERT INTO topic %s SELECT 'docs', 0, 0, CAST(f0 AS BYTES), CAST(f2 AS BYTES),
-          CAST(NULL AS MAP<STRING, BYTES>) FROM texts""";
+          CAST(NULL AS MAP<STRING, BYTES>) FROM texts\
+        """;
 
     sql.executeSql(insert.formatted(hint(""))).await();
 

@@ -44,7 +44,8 @@ final class InvalidRowsTest {
         CREATE TABLE documents (doc_key STRING PRIMARY KEY NOT ENFORCED, embedding ARRAY<FLOAT>)
         WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = 'documents',
           'sink.create-collection' = 'true', 'vector.embedding.dimension' = '1',
-          'sink.invalid-records' = 'dead-letter', 'sink.dead-letter.path' = '%s')"""
+          'sink.invalid-records' = 'dead-letter', 'sink.dead-letter.path' = '%s')\
+        """
             .formatted(node.uri(), letters.toUri()));
   }
 
@@ -62,7 +63,8 @@ final class InvalidRowsTest {
         """
         CREATE TABLE changes (doc_key STRING, embedding AS ARRAY[1]) WITH ('connector' = 'kafka',
           'topic' = 'changes', 'properties.bootstrap.servers' = 'kafka:9092', 'format' = 'raw',
-          'scan.startup.mode' = 'earliest-offset')""");
+          'scan.startup.mode' = 'earliest-offset')\
+        """);
     sql.executeSql(example[0]);
     sql.executeSql(example[1]);
     assertThat(sql.explainSql(example[2])).contains("metadata=[topic, partition, offset]");
@@ -73,7 +75,8 @@ final class InvalidRowsTest {
         """
         CREATE TEMPORARY VIEW messages AS SELECT * FROM (VALUES
           ('a', ARRAY[1], 'changes', 2, 16), ('b', ARRAY[1, 2], 'changes', 2, 17),
-          ('c', ARRAY[1, 2], CAST(NULL AS STRING), CAST(NULL AS INT), CAST(NULL AS INT)))""");
+          ('c', ARRAY[1, 2], CAST(NULL AS STRING), CAST(NULL AS INT), CAST(NULL AS INT)))\
+        """);
     sql.executeSql(example[2]).await();
 
     assertThat(node.records("documents").values())
@@ -89,7 +92,8 @@ final class InvalidRowsTest {
     sql.executeSql(
         """
         CREATE TABLE traced (place INT METADATA FROM 'offset', topic STRING METADATA)
-        WITH ('sink.invalid-records' = 'fail') LIKE documents""");
+        WITH ('sink.invalid-records' = 'fail') LIKE documents\
+        """);
 
     assertThatThrownBy(() -> run("INSERT INTO traced VALUES ('b', ARRAY[1, 2], 17, 'changes')"))
         .rootCause()

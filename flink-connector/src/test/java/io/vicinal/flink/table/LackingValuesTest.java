@@ -103,7 +103,8 @@ final class LackingValuesTest {
           scan BYTES, tags ARRAY<STRING>, counts ARRAY<INT>)
         WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = 'items',
           'sink.create-collection' = 'true', 'vector.v.dimension' = '1', 'version-field' = 'rev',
-          'sink.invalid-records' = 'skip')"""
+          'sink.invalid-records' = 'skip')\
+        """
             .formatted(node.uri()));
     String numbers =
         UnavailableValue.DEFAULT.chars().mapToObj("%d"::formatted).collect(joining(","));
@@ -116,7 +117,8 @@ final class LackingValuesTest {
             CAST(CASE id WHEN 3 THEN %1$s ELSE 'plain' END AS BYTES),
             ARRAY[CASE id WHEN 4 THEN %1$s ELSE 'plain' END],
             CASE id WHEN 5 THEN ARRAY[%2$s] ELSE ARRAY[1] END
-          FROM (VALUES 1, 2, 3, 4, 5, 6, 7) AS ids (id)"""
+          FROM (VALUES 1, 2, 3, 4, 5, 6, 7) AS ids (id)\
+          """
               .formatted(UNCHANGED, numbers));
 
       assertThat(warnings.containing("Record 7 has no value in the version column 'rev'"))
@@ -144,7 +146,8 @@ final class LackingValuesTest {
         """
         INSERT INTO leaflets /*+ OPTIONS('format' = 'debezium-json', 'format.id-field' = 'doc',
           'format.unknown-fields' = 'ignore', 'format.absent-records' = 'fail'%s) */
-        SELECT 't', 0, 0, CAST(NULL AS BYTES), f0, CAST(NULL AS MAP<STRING, BYTES>) FROM events""";
+        SELECT 't', 0, 0, CAST(NULL AS BYTES), f0, CAST(NULL AS MAP<STRING, BYTES>) FROM events\
+        """;
     String apply = ", 'format.truncate' = 'apply'";
     String rename = ", 'format.rename.prose' = 'body', 'format.rename.body' = 'body'";
 
@@ -242,9 +245,10 @@ final class LackingValuesTest {
     sql.dropTemporaryView("events");
     sql.createTemporaryView("events", env.fromData(events));
     return """
-        INSERT INTO leases /*+ OPTIONS('format' = 'debezium-json', 'format.id-field' = 'id'%s) */
-        SELECT 't', 0, f0, CAST(NULL AS BYTES), CAST(f1 AS BYTES), CAST(NULL AS MAP<STRING, BYTES>)
-        FROM events"""
+    INSERT INTO leases /*+ OPTIONS('format' = 'debezium-json', 'format.id-field' = 'id'%s) */
+    SELECT 't', 0, f0, CAST(NULL AS BYTES), CAST(f1 AS BYTES), CAST(NULL AS MAP<STRING, BYTES>)
+    FROM events\
+    """
         .formatted(options);
   }
 
@@ -258,9 +262,10 @@ final class LackingValuesTest {
     sql.createTemporaryView(
         "events", env.fromData(values).map(value -> value).returns(byte[].class));
     return """
-        INSERT INTO parts /*+ OPTIONS('format' = 'debezium-json', 'format.id-field' = 'id',
-          'format.tombstones' = 'ignore', 'format.truncate' = '%s') */
-        SELECT '%s', 0, 0, CAST(NULL AS BYTES), f0, CAST(NULL AS MAP<STRING, BYTES>) FROM events"""
+    INSERT INTO parts /*+ OPTIONS('format' = 'debezium-json', 'format.id-field' = 'id',
+      'format.tombstones' = 'ignore', 'format.truncate' = '%s') */
+    SELECT '%s', 0, 0, CAST(NULL AS BYTES), f0, CAST(NULL AS MAP<STRING, BYTES>) FROM events\
+    """
         .formatted(truncate, topic);
   }
 
@@ -268,7 +273,8 @@ final class LackingValuesTest {
     sql.executeSql(
         """
         CREATE TABLE %s (%s) WITH ('connector' = '%s', 'uri' = '%s', 'collection' = '%1$s',
-          'sink.embedding-model' = '%s')"""
+          'sink.embedding-model' = '%s')\
+        """
             .formatted(collection, columns, connector, node.uri(), model));
   }
 

@@ -89,7 +89,8 @@ final class MessageTableTest {
       String into =
           """
           INSERT INTO books /*+ OPTIONS('uri' = '%s', 'sink.invalid-records' = 'fail',
-            'format.id-field' = 'sku') */ VALUES"""
+            'format.id-field' = 'sku') */ VALUES\
+          """
               .formatted(node.uri());
 
       run(into + row(0, "b", "{\"sku\": \"a\", \"embedding\": [1]}"));
@@ -115,7 +116,8 @@ final class MessageTableTest {
           sql.executeSql(
               """
               INSERT INTO books /*+ OPTIONS('uri' = '%s', 'sink.invalid-records' = 'skip',
-                'format' = 'avro-confluent', 'format.registry-url' = '%s') */ VALUES %s"""
+                'format' = 'avro-confluent', 'format.registry-url' = '%s') */ VALUES %s\
+              """
                   .formatted(
                       node.uri(), registry.url(), ROW.formatted(0, "a", "x'" + value + "'")));
 

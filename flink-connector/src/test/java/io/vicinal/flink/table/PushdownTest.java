@@ -172,7 +172,8 @@ final class PushdownTest {
     sql.executeSql(
         """
         CREATE TABLE docs (k BIGINT PRIMARY KEY NOT ENFORCED, %s) WITH
-        ('connector' = 'vicinal', 'uri' = '%s', 'collection' = 'docs', 'scan.snapshot' = 'all')"""
+        ('connector' = 'vicinal', 'uri' = '%s', 'collection' = 'docs', 'scan.snapshot' = 'all')\
+        """
             .formatted(
                 SAMPLES.stream()
                     .map(s -> s.name() + " " + s.sql())

@@ -175,22 +175,19 @@ final class SchemaEvolutionTest {
       node.database().restoreCollection("rows" + rows + "@loaded", name, Existing.REPLACED);
       start(name, "exactly-once", 1, null);
       changeEachWithoutRewriteOrRestart(name)
-          .forEach(
-              (change, time) ->
-                  millis
-                      .computeIfAbsent(
-                          "%s, %d rows".formatted(change, rows), key -> new ArrayList<>())
-                      .add(time));
+          .forEach((change, time) ->
+              millis
+                  .computeIfAbsent("%s, %d rows".formatted(change, rows), key -> new ArrayList<>())
+                  .add(time));
       cancel();
       node.database().dropCollection(name);
     }
-    millis.forEach(
-        (change, times) ->
-            LOG.warn(
-                "{}: median {} ms of {}",
-                change,
-                times.stream().sorted().toList().get(times.size() / 2),
-                times));
+    millis.forEach((change, times) ->
+        LOG.warn(
+            "{}: median {} ms of {}",
+            change,
+            times.stream().sorted().toList().get(times.size() / 2),
+            times));
   }
 
   /** Returns the milliseconds of each. */
@@ -231,15 +228,12 @@ final class SchemaEvolutionTest {
     await()
         .atMost(Duration.ofMinutes(2))
         .pollInterval(Duration.ofMillis(20))
-        .until(
-            () ->
-                end.isDone()
-                    || node.collection(name)
-                            .get(
-                                List.of(RecordId.of(next), RecordId.of(next + 1)),
-                                Projection.ID_ONLY)
-                            .size()
-                        == 2);
+        .until(() ->
+            end.isDone()
+                || node.collection(name)
+                        .get(List.of(RecordId.of(next), RecordId.of(next + 1)), Projection.ID_ONLY)
+                        .size()
+                    == 2);
     assertThat((Object) end.getNow(null)).isNull();
     return next + 1;
   }
@@ -313,14 +307,16 @@ final class SchemaEvolutionTest {
           gone INT, r ROW<x INT, y INT>
         ) WITH (
           'connector' = 'vicinal', 'uri' = '%s', 'collection' = '%s', 'sink.parallelism' = '%d',
-          'sink.delivery-guarantee' = '%s', 'sink.transactional-id' = 'evolving')"""
+          'sink.delivery-guarantee' = '%s', 'sink.transactional-id' = 'evolving')\
+        """
             .formatted(node.uri(), name, writers, guarantee));
     job =
         sql.executeSql(
                 """
                 INSERT INTO docs
                 SELECT f0, ARRAY[f0, 1], ARRAY[f0, 2], f0, f0 + 1, f0, ROW(f0 + 2, f0 + 3)
-                FROM ids""")
+                FROM ids\
+                """)
             .getJobClient()
             .orElseThrow();
     awaitNewRows(name);

@@ -54,13 +54,12 @@ final class SinkModesTest {
 
     assertThat(KeyedChanges.versions(node)).isEqualTo(Map.of("1", 10L, "2", 21L, "3", 30L));
     assertThat(node.collection("points").lastCommitted("flink/sql")).isEqualTo(2);
-    assertThatThrownBy(
-            () ->
-                insert(
-                    inBatchMode(),
-                    WHOLE,
-                    ", 'sink.delivery-guarantee' = 'exactly-once'",
-                    "(1, ARRAY[1, 1], 1)"))
+    assertThatThrownBy(() ->
+            insert(
+                inBatchMode(),
+                WHOLE,
+                ", 'sink.delivery-guarantee' = 'exactly-once'",
+                "(1, ARRAY[1, 1], 1)"))
         .hasStackTraceContaining("'exactly-once' without 'sink.transactional-id'");
   }
 
@@ -124,7 +123,8 @@ final class SinkModesTest {
     sql.executeSql(
         """
         CREATE TABLE points (%s, PRIMARY KEY (id) NOT ENFORCED)
-        WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = 'points'%s)"""
+        WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = 'points'%s)\
+        """
             .formatted(columns, node.uri(), options));
     sql.executeSql("INSERT INTO points VALUES " + rows.replace("NULL", "CAST(NULL AS INT)"))
         .await();

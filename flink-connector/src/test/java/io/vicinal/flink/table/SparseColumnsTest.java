@@ -42,7 +42,8 @@ final class SparseColumnsTest {
   private static final String CREATE =
       """
       CREATE TABLE %s (id BIGINT PRIMARY KEY NOT ENFORCED, words %s, v ARRAY<FLOAT>)
-      WITH ('vector.v.dimension' = '1', 'vector.words.sparse' = 'true' %s)""";
+      WITH ('vector.v.dimension' = '1', 'vector.words.sparse' = 'true' %s)\
+      """;
 
   private static TestNode node;
   private StreamExecutionEnvironment env;
@@ -91,14 +92,16 @@ final class SparseColumnsTest {
         CREATE TEMPORARY TABLE turned (
           words ROW<`values` ARRAY<DOUBLE>, indices ARRAY<INT>>, id BIGINT PRIMARY KEY NOT ENFORCED)
         WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = 'notes',
-          'sink.write-mode' = 'patch')"""
+          'sink.write-mode' = 'patch')\
+        """
             .formatted(node.uri()));
     sql.executeSql("INSERT INTO turned SELECT ROW(ARRAY[0.25], ARRAY[9]), 2").await();
     assertThat(
             rows(
                 """
-            SELECT t.words FROM (SELECT *, PROCTIME() AS arrived FROM (VALUES 2) AS given (n)) AS q
-            JOIN turned FOR SYSTEM_TIME AS OF q.arrived AS t ON t.id = q.n"""))
+                SELECT t.words FROM (SELECT *, PROCTIME() AS arrived FROM (VALUES 2) AS given (n)) AS q
+                JOIN turned FOR SYSTEM_TIME AS OF q.arrived AS t ON t.id = q.n\
+                """))
         .containsExactly(Row.of(Row.of(new Double[] {0.25}, ints(9))));
   }
 
@@ -164,10 +167,8 @@ final class SparseColumnsTest {
   void refusesOtherTypesAndOptions() {
     assertThatThrownBy(() -> sql.executeSql(CREATE.formatted("wrong", "MAP<INT, FLOAT>", "")))
         .hasStackTraceContaining("expected ROW<`indices` ARRAY<INT>, `values` ARRAY<FLOAT>>");
-    assertThatThrownBy(
-            () ->
-                sql.executeSql(
-                    CREATE.formatted("wrong", SPARSE, ", 'vector.words.dimension' = '9'")))
+    assertThatThrownBy(() ->
+            sql.executeSql(CREATE.formatted("wrong", SPARSE, ", 'vector.words.dimension' = '9'")))
         .hasStackTraceContaining("expected only {vector.words.sparse=true}");
   }
 
@@ -221,9 +222,8 @@ final class SparseColumnsTest {
   private static Map<String, SparseVector> stored(String collection) {
     Map<String, SparseVector> vectors = new TreeMap<>();
     node.records(collection)
-        .forEach(
-            (id, record) ->
-                record.sparseVectors().values().forEach(vector -> vectors.put(id, vector)));
+        .forEach((id, record) ->
+            record.sparseVectors().values().forEach(vector -> vectors.put(id, vector)));
     return vectors;
   }
 

@@ -34,7 +34,8 @@ final class SqlSavepointTest {
       """
       CREATE TABLE %s (id BIGINT, v ARRAY<FLOAT>, seen TIMESTAMP_LTZ(3)) WITH (
         'connector' = 'vicinal', 'uri' = '%s', 'collection' = '%1$s', 'sink.parallelism' = '2',
-        'sink.create-collection' = 'true', 'vector.v.dimension' = '2' %s)""";
+        'sink.create-collection' = 'true', 'vector.v.dimension' = '2' %s)\
+      """;
 
   static List<Path> savepoints() throws IOException {
     return GoldenSavepoints.of("sql");
@@ -78,7 +79,8 @@ final class SqlSavepointTest {
         """
         CREATE TABLE numbers (id BIGINT, seen TIMESTAMP_LTZ(3), WATERMARK FOR seen AS seen) WITH (
           'connector' = 'datagen', 'rows-per-second' = '2',
-          'fields.id.kind' = 'sequence', 'fields.id.start' = '1', 'fields.id.end' = '400')""");
+          'fields.id.kind' = 'sequence', 'fields.id.start' = '1', 'fields.id.end' = '400')\
+        """);
     String exactlyOnce =
         ", 'sink.delivery-guarantee' = 'exactly-once', 'sink.transactional-id' = '" + id + "'";
     sql.executeSql(TABLE.formatted("plain", node.uri(), ""));

@@ -52,7 +52,8 @@ final class StatementsTest {
         """
         CREATE TEMPORARY TABLE numbers (n INT, seen TIMESTAMP_LTZ(3), WATERMARK FOR seen AS seen)
         WITH ('connector' = 'datagen',
-          'fields.n.kind' = 'sequence', 'fields.n.start' = '1', 'fields.n.end' = '105')""");
+          'fields.n.kind' = 'sequence', 'fields.n.start' = '1', 'fields.n.end' = '105')\
+        """);
 
     sql.executeSql("INSERT INTO t SELECT n, n % 3, ARRAY[1, 1], HEX(n % 7), seen FROM numbers")
         .await();
@@ -69,12 +70,14 @@ final class StatementsTest {
     sql.executeSql(
         """
         CREATE TEMPORARY TABLE numbers (n INT) WITH ('connector' = 'datagen',
-          'fields.n.kind' = 'sequence', 'fields.n.start' = '1', 'fields.n.end' = '105')""");
+          'fields.n.kind' = 'sequence', 'fields.n.start' = '1', 'fields.n.end' = '105')\
+        """);
 
     sql.executeSql(
             """
             INSERT INTO unshuffled /*+ OPTIONS('sink.parallelism' = '2') */
-            SELECT n % 21, ARRAY[1, 1], n FROM numbers""")
+            SELECT n % 21, ARRAY[1, 1], n FROM numbers\
+            """)
         .await();
 
     assertThat(numbers("unshuffled")).hasSize(21).allMatch(n -> n > 105 - 21);
@@ -133,11 +136,13 @@ final class StatementsTest {
         CREATE TABLE tenants (
           v ARRAY<FLOAT>, tenant STRING, n INT, id BIGINT PRIMARY KEY NOT ENFORCED)
         PARTITIONED BY (tenant)
-        WITH ('vector.v.dimension' = '2', 'shards' = '2')""");
+        WITH ('vector.v.dimension' = '2', 'shards' = '2')\
+        """);
     sql.executeSql(
             """
             INSERT INTO tenants SELECT ARRAY[1, 1], HEX(n % 2), n, n
-            FROM (VALUES 1, 2, 3, 4) AS t (n)""")
+            FROM (VALUES 1, 2, 3, 4) AS t (n)\
+            """)
         .await();
 
     sql.executeSql("DELETE FROM tenants /*+ OPTIONS('sink.parallelism' = '2') */ WHERE n = 2")
@@ -185,7 +190,8 @@ final class StatementsTest {
         EXECUTE STATEMENT SET BEGIN
           INSERT INTO t VALUES (1, ARRAY[1, 1]);
           INSERT INTO t %s VALUES (2, ARRAY[1, 1]);
-        END""";
+        END\
+        """;
 
     assertThatThrownBy(() -> sql.executeSql(set.formatted("")))
         .hasStackTraceContaining("two sinks with the transactional id 'job'");
@@ -257,7 +263,8 @@ final class StatementsTest {
     sql.executeSql(
         """
         CREATE TEMPORARY TABLE t (%s)
-        WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = '%s', %s)"""
+        WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = '%s', %s)\
+        """
             .formatted(columns, node.uri(), name, options));
   }
 

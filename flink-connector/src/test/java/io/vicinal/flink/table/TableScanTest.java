@@ -72,7 +72,8 @@ final class TableScanTest {
   private static final String COLUMNS =
       """
       k BIGINT, v ARRAY<FLOAT>, b BOOLEAN, i INT, d DOUBLE, s STRING, j STRING, born DATE,
-      seen TIMESTAMP_LTZ(6), payload BYTES, tags ARRAY<STRING>""";
+      seen TIMESTAMP_LTZ(6), payload BYTES, tags ARRAY<STRING>\
+      """;
 
   private static TestNode node;
   private TableEnvironment sql;
@@ -112,7 +113,8 @@ final class TableScanTest {
     sql.executeSql(
         """
         CREATE TABLE %s (%s, PRIMARY KEY (k) NOT ENFORCED)
-        WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = '%s' %s)"""
+        WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = '%s' %s)\
+        """
             .formatted(name, columns, node.uri(), collection, more));
   }
 

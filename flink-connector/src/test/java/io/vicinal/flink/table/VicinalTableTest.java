@@ -83,7 +83,8 @@ final class VicinalTableTest {
         """
         b BOOLEAN, i INT, l BIGINT, f FLOAT, d DOUBLE, s STRING, born DATE, seen TIMESTAMP_LTZ(6),
         payload BYTES, tags ARRAY<STRING>, k BIGINT, v ARRAY<FLOAT>, nothing INT,
-        PRIMARY KEY (k) NOT ENFORCED""",
+        PRIMARY KEY (k) NOT ENFORCED\
+        """,
         "'sink.create-collection' = 'true'",
         "'vector.v.dimension' = '2'",
         "'vector.v.metric' = 'manhattan'");
@@ -92,7 +93,8 @@ final class VicinalTableTest {
         VALUES (TRUE, 1, CAST(2 AS BIGINT), CAST(3.5 AS FLOAT), CAST(4.5 AS DOUBLE), 'fünf',
           DATE '2026-01-02', CAST(TIMESTAMP '2026-01-02 03:04:05.000006' AS TIMESTAMP_LTZ(6)),
           CAST(x'0102' AS BYTES), ARRAY['a', 'b'], CAST(7 AS BIGINT),
-          ARRAY[CAST(1 AS FLOAT), CAST(-1 AS FLOAT)], CAST(NULL AS INT))""");
+          ARRAY[CAST(1 AS FLOAT), CAST(-1 AS FLOAT)], CAST(NULL AS INT))\
+        """);
 
     VectorRecord record = node.records("docs").values().iterator().next();
     assertThat(record.id().toString()).isEqualTo("7");
@@ -134,7 +136,8 @@ final class VicinalTableTest {
     insert(
         """
         SELECT word, ARRAY[CAST(COUNT(*) AS FLOAT), CAST(0 AS FLOAT)], COUNT(*)
-        FROM (VALUES ('a'), ('b'), ('a'), ('c'), ('a'), ('b')) AS words (word) GROUP BY word""");
+        FROM (VALUES ('a'), ('b'), ('a'), ('c'), ('a'), ('b')) AS words (word) GROUP BY word\
+        """);
 
     assertThat(node.records("docs"))
         .hasEntrySatisfying("a", r -> assertThat(r.attributes()).containsEntry("hits", 3L))
@@ -155,7 +158,8 @@ final class VicinalTableTest {
         SELECT word, ARRAY[CAST(1 AS FLOAT), CAST(0 AS FLOAT)], hits FROM
           (SELECT word, COUNT(*) AS hits
            FROM (VALUES ('a'), ('b'), ('a'), ('c')) AS words (word) GROUP BY word)
-        WHERE hits < 2""");
+        WHERE hits < 2\
+        """);
 
     assertThat(node.records("docs")).containsOnlyKeys("b", "c");
   }
@@ -169,7 +173,8 @@ final class VicinalTableTest {
     String query =
         """
         SELECT word, ARRAY[CAST(1 AS FLOAT), CAST(0 AS FLOAT)], COUNT(*)
-        FROM (VALUES ('a', 1), ('b', 1), ('a', 1)) AS words (word, page) GROUP BY word, page""";
+        FROM (VALUES ('a', 1), ('b', 1), ('a', 1)) AS words (word, page) GROUP BY word, page\
+        """;
     if (FlinkRelease.running().isAtLeast(2, 3)) {
       refusal(query).hasStackTraceContaining("ON CONFLICT");
       query += " ON CONFLICT DO DEDUPLICATE";
@@ -190,7 +195,8 @@ final class VicinalTableTest {
         VALUES ('right', ARRAY[CAST(1 AS FLOAT), CAST(0 AS FLOAT)]),
           ('three', ARRAY[CAST(1 AS FLOAT), CAST(0 AS FLOAT), CAST(0 AS FLOAT)]),
           ('none', CAST(NULL AS ARRAY<FLOAT>)),
-          ('', ARRAY[CAST(1 AS FLOAT), CAST(0 AS FLOAT)])""");
+          ('', ARRAY[CAST(1 AS FLOAT), CAST(0 AS FLOAT)])\
+        """);
     assertThat(node.records("docs")).containsOnlyKeys("right");
   }
 
@@ -304,7 +310,8 @@ final class VicinalTableTest {
     sql.executeSql(
         """
         CREATE TABLE docs (word STRING, embedding ARRAY<FLOAT>, PRIMARY KEY (word) NOT ENFORCED)
-        WITH ('connector' = 'vicinal', 'uri' = 'http://localhost', 'collection' = 'docs')""");
+        WITH ('connector' = 'vicinal', 'uri' = 'http://localhost', 'collection' = 'docs')\
+        """);
     assertThatThrownBy(() -> sql.explainSql("INSERT INTO docs VALUES ('a', ARRAY[1e0])"))
         .hasStackTraceContaining("address 'http://localhost'; expected grpc://host:port");
   }
@@ -316,7 +323,8 @@ final class VicinalTableTest {
         """
         CREATE TABLE docs (word STRING, embedding ARRAY<FLOAT>, PRIMARY KEY (word) NOT ENFORCED)
         WITH ('connector' = 'vicinal', 'uri' = 'grpc://127.0.0.1:%d', 'collection' = 'docs',
-          'sink.retry-timeout' = '10 ms')"""
+          'sink.retry-timeout' = '10 ms')\
+        """
             .formatted(port));
     String values = "VALUES ('a', ARRAY[CAST(1 AS FLOAT)])";
     assertThat(sql.explainSql("INSERT INTO docs " + values)).contains("docs");

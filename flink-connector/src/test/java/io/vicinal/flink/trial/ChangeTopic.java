@@ -120,12 +120,11 @@ final class ChangeTopic implements AutoCloseable {
       consumer.assign(partitions);
       Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
       await("the end of topic " + name)
-          .until(
-              () -> {
-                consumer.poll(Duration.ofMillis(100)).forEach(messages::add);
-                return ends.entrySet().stream()
-                    .allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
-              });
+          .until(() -> {
+            consumer.poll(Duration.ofMillis(100)).forEach(messages::add);
+            return ends.entrySet().stream()
+                .allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
+          });
     }
     return new History(
         messages.stream()

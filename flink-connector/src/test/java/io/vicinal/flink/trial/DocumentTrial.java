@@ -163,11 +163,10 @@ final class DocumentTrial {
   private void awaitThat(String what, Runnable health, BooleanSupplier condition) {
     await(what + " from " + writer)
         .pollInterval(PAUSE)
-        .until(
-            () -> {
-              health.run();
-              return condition.getAsBoolean();
-            });
+        .until(() -> {
+          health.run();
+          return condition.getAsBoolean();
+        });
   }
 
   private void edit(ChangeTopic topic) {

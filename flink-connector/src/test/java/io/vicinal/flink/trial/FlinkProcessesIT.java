@@ -209,12 +209,14 @@ final class FlinkProcessesIT {
         CREATE TABLE messages (k STRING, v ARRAY<FLOAT>, n BIGINT, PRIMARY KEY (k) NOT ENFORCED)
         WITH ('connector' = 'upsert-kafka', 'properties.bootstrap.servers' = '%s',
           'topic' = 'docs', 'key.format' = 'raw', 'value.format' = 'json',
-          'value.fields-include' = 'EXCEPT_KEY')"""
+          'value.fields-include' = 'EXCEPT_KEY')\
+        """
             .formatted(pipeline.bootstrapServers()),
         """
         CREATE TABLE docs (id STRING, v ARRAY<FLOAT>, n BIGINT, PRIMARY KEY (id) NOT ENFORCED)
         WITH ('connector' = 'vicinal', 'uri' = '%s', 'collection' = 'docs',
-          'sink.buffer-flush.interval' = '100 ms')"""
+          'sink.buffer-flush.interval' = '100 ms')\
+        """
             .formatted(pipeline.nodeUri()),
         "INSERT INTO docs SELECT * FROM messages");
   }

@@ -57,10 +57,9 @@ final class FlinkRest {
   /** Waits until a bounded job has finished, without a failure. */
   void awaitFinished(String job) throws IOException, InterruptedException {
     await("the end of job " + job)
-        .until(
-            () ->
-                get("/jobs/" + job).required("state").asText().equals("FINISHED")
-                    || !failures(job).isEmpty());
+        .until(() ->
+            get("/jobs/" + job).required("state").asText().equals("FINISHED")
+                || !failures(job).isEmpty());
     if (!failures(job).isEmpty()) {
       throw new IOException("job " + job + " has failed: " + failures(job));
     }

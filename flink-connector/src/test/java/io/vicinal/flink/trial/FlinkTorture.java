@@ -50,8 +50,7 @@ final class FlinkTorture {
   private static void print(List<Finding> findings, PrintStream output) {
     findings.stream()
         .collect(groupingBy(Finding::kind, TreeMap::new, toList()))
-        .forEach(
-            (kind, all) ->
-                output.println(kind + " " + all.size() + " times, as in " + all.get(0).detail()));
+        .forEach((kind, all) ->
+            output.println(kind + " " + all.size() + " times, as in " + all.get(0).detail()));
   }
 }

@@ -39,14 +39,16 @@ record GuestJobs(FlinkRest flink, Path jar, String nodeUri) {
         """
         CREATE TABLE %s (doc STRING, chunk INT, body STRING, v ARRAY<FLOAT>,
           PRIMARY KEY (doc, chunk) NOT ENFORCED
-        ) PARTITIONED BY (doc) WITH ('chunking.text' = 'body', 'vector.v.dimension' = '384')"""
+        ) PARTITIONED BY (doc) WITH ('chunking.text' = 'body', 'vector.v.dimension' = '384')\
+        """
             .formatted(name),
         """
         INSERT INTO %s$documents /*+ OPTIONS('sink.embedding-model' = '%2$s') */ (doc, body)
         SELECT CAST(p.id AS STRING),
           CAST(CARDINALITY(embed(CAST(q.id AS STRING), '%2$s')) AS STRING)
         FROM (SELECT id, PROCTIME() AS seen FROM points) AS p
-        JOIN points FOR SYSTEM_TIME AS OF p.seen AS q ON q.id = p.id"""
+        JOIN points FOR SYSTEM_TIME AS OF p.seen AS q ON q.id = p.id\
+        """
             .formatted(name, model));
   }
 

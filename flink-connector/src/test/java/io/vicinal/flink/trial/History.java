@@ -85,10 +85,9 @@ final class History {
     keys.addAll(expected.keySet());
     return keys.stream()
         .filter(key -> !valueIn(found, key).equals(valueIn(expected, key)))
-        .map(
-            key ->
-                "key %d: %s; expected %s"
-                    .formatted(key, text(valueIn(found, key)), text(valueIn(expected, key))))
+        .map(key ->
+            "key %d: %s; expected %s"
+                .formatted(key, text(valueIn(found, key)), text(valueIn(expected, key))))
         .map(detail -> new Finding(Kind.WRONG_END, detail))
         .toList();
   }

@@ -108,11 +108,10 @@ final class Library {
           possible.stream()
               .filter(it -> chunks.isEmpty() ? it.body() == null : isOf(chunks.get(0), it))
               .findFirst()
-              .orElseThrow(
-                  () ->
-                      new AssertionError(
-                          "%s is lost or older than revision %d: %s"
-                              .formatted(doc, seen.get(doc), chunks)));
+              .orElseThrow(() ->
+                  new AssertionError(
+                      "%s is lost or older than revision %d: %s"
+                          .formatted(doc, seen.get(doc), chunks)));
       checkWhole(shown, chunks);
       seen.put(doc, shown.revision());
       all.add(shown);

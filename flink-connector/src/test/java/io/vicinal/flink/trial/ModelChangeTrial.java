@@ -195,13 +195,12 @@ final class ModelChangeTrial {
   private void awaitWriters(RemoteDatabase database, Titles titles, String step) {
     await("all changes after " + step)
         .pollInterval(Duration.ofSeconds(2))
-        .until(
-            () -> {
-              writers.forEach(ModelChangeTrial::checkNoTaskFailed);
-              return scan(database.collection(NAME)).stream()
-                  .collect(toMap(VectorRecord::id, each -> each.attributes().get("title")))
-                  .equals(titles.present());
-            });
+        .until(() -> {
+          writers.forEach(ModelChangeTrial::checkNoTaskFailed);
+          return scan(database.collection(NAME)).stream()
+              .collect(toMap(VectorRecord::id, each -> each.attributes().get("title")))
+              .equals(titles.present());
+        });
     progress.accept("both writers have caught up after " + step);
   }
 

@@ -110,12 +110,11 @@ final class Traffic implements AutoCloseable {
 
   private void awaitScan(String what, Predicate<Map<Long, Long>> condition) {
     await(what + " in collection " + collection.name())
-        .until(
-            () -> {
-              writing.check();
-              watching.check();
-              return condition.test(lastScan());
-            });
+        .until(() -> {
+          writing.check();
+          watching.check();
+          return condition.test(lastScan());
+        });
   }
 
   /** Reads from a node, and gives up if that has just been killed. */

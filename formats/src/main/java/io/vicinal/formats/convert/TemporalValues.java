@@ -164,10 +164,8 @@ final class TemporalValues {
             "%s days since 1970 are beyond the year 9999%s",
             days,
             TimeCounts.likelyUnit(BigDecimal.valueOf(days))
-                .map(
-                    each ->
-                        Remedy.of(
-                            ", and look like %s; expected %s", name(each), remedy.apply(each)))
+                .map(each ->
+                    Remedy.of(", and look like %s; expected %s", name(each), remedy.apply(each)))
                 .orElse(Remedy.of("; expected fewer, or a date such as '2026-11-24'"))));
     return LocalDate.ofEpochDay(days);
   }
@@ -189,13 +187,12 @@ final class TemporalValues {
     return local
         .filter(each -> each.toLocalTime().equals(LocalTime.MIDNIGHT))
         .findFirst()
-        .orElseThrow(
-            () ->
-                Refusal.of(
-                    value,
-                    Remedy.of(
-                        "midnight, in UTC or in the zone of %s, or a timestamp column",
-                        Remedy.option(FormatOptions.TIME_ZONE))))
+        .orElseThrow(() ->
+            Refusal.of(
+                value,
+                Remedy.of(
+                    "midnight, in UTC or in the zone of %s, or a timestamp column",
+                    Remedy.option(FormatOptions.TIME_ZONE))))
         .toLocalDate();
   }
 

@@ -192,10 +192,9 @@ public final class AbsentColumns {
   private List<String> candidates(String column, Fields fields) {
     Optional<VectorField> vector = schema.findVectorField(column);
     return fields.unknown().stream()
-        .filter(
-            field ->
-                vector.isEmpty()
-                    || VectorValues.mayHold(fields.values().get(field), vector.get().dimension()))
+        .filter(field ->
+            vector.isEmpty()
+                || VectorValues.mayHold(fields.values().get(field), vector.get().dimension()))
         .limit(CANDIDATES_SHOWN)
         .toList();
   }

@@ -95,10 +95,9 @@ public final class FieldMapping {
     this.unavailable = new UnavailableValue(options.unavailableValue);
     schema
         .attributes()
-        .forEach(
-            column ->
-                attributes.put(
-                    column.name(), new AttributeValues(options, column, ambiguities, aliases)));
+        .forEach(column ->
+            attributes.put(
+                column.name(), new AttributeValues(options, column, ambiguities, aliases)));
     Set<String> names = new TreeSet<>(schema.fieldNames());
     names.remove(schema.idColumn());
     options.renames.forEach((source, target) -> checkRename(source, target, names));
@@ -180,15 +179,14 @@ public final class FieldMapping {
       return flattened;
     }
     Map<Object, @Nullable Object> flat = new LinkedHashMap<>(flattened);
-    row.forEach(
-        (field, value) -> {
-          String column = sources.aliased(String.valueOf(field), row, others);
-          if (column != null && value != null && paths.leadsInto(column)) {
-            Map<?, ?> lifted = new LinkedHashMap<>(paths.flatten(Map.of(column, value)));
-            lifted.remove(column);
-            lifted.forEach(flat::putIfAbsent);
-          }
-        });
+    row.forEach((field, value) -> {
+      String column = sources.aliased(String.valueOf(field), row, others);
+      if (column != null && value != null && paths.leadsInto(column)) {
+        Map<?, ?> lifted = new LinkedHashMap<>(paths.flatten(Map.of(column, value)));
+        lifted.remove(column);
+        lifted.forEach(flat::putIfAbsent);
+      }
+    });
     return flat;
   }
 

@@ -210,12 +210,10 @@ final class UnknownFieldRules {
     }
     if (depth < SEARCHED_DEPTH && value instanceof Map<?, ?> fields) {
       return fields.entrySet().stream()
-          .flatMap(
-              field -> {
-                String inner = String.valueOf(field.getKey());
-                return search(path + "." + inner, inner, field.getValue(), empty, depth + 1)
-                    .stream();
-              })
+          .flatMap(field -> {
+            String inner = String.valueOf(field.getKey());
+            return search(path + "." + inner, inner, field.getValue(), empty, depth + 1).stream();
+          })
           .findFirst();
     }
     return depth < SEARCHED_DEPTH && size == 1

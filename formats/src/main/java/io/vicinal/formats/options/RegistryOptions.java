@@ -73,12 +73,9 @@ public final class RegistryOptions {
     authorization = basic(USER, PASSWORD).or(() -> headerValue(TOKEN).map(t -> "Bearer " + t));
     oauth =
         basic(OAUTH_CLIENT_ID, OAUTH_CLIENT_SECRET)
-            .map(
-                credentials ->
-                    new OAuthClient(
-                        url(OAUTH_URL, text(OAUTH_URL).orElseThrow()),
-                        credentials,
-                        text(OAUTH_SCOPE)));
+            .map(credentials ->
+                new OAuthClient(
+                    url(OAUTH_URL, text(OAUTH_URL).orElseThrow()), credentials, text(OAUTH_SCOPE)));
     headerValue(LOGICAL_CLUSTER).ifPresent(id -> headers.put("target-sr-cluster", id));
     headerValue(IDENTITY_POOL).ifPresent(id -> headers.put("Confluent-Identity-Pool-Id", id));
     checkTls();

@@ -22,16 +22,15 @@ public final class Ciphertexts {
 
   /** Treats each field that may hold a ciphertext as ambiguous. */
   public static void refuseIn(Map<?, ?> fields, Supplier<Remedy> remedy, Ambiguities ambiguities) {
-    fields.forEach(
-        (name, value) -> {
-          if (mayHoldOne(value)) {
-            ambiguities.refuseOrWarn(
-                RegistryOptions.URL,
-                Refusal.advising(
-                    "field '%s': %s may be encrypted, which only its schema tells; expected %s",
-                    name, Refusal.show(value), remedy.get()));
-          }
-        });
+    fields.forEach((name, value) -> {
+      if (mayHoldOne(value)) {
+        ambiguities.refuseOrWarn(
+            RegistryOptions.URL,
+            Refusal.advising(
+                "field '%s': %s may be encrypted, which only its schema tells; expected %s",
+                name, Refusal.show(value), remedy.get()));
+      }
+    });
   }
 
   private static boolean mayHoldOne(@Nullable Object value) {

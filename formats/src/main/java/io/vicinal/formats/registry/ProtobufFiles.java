@@ -158,11 +158,10 @@ public final class ProtobufFiles {
       String name, FileDescriptorProto file, Map<String, FileDescriptor> known) {
     FileDescriptor[] imports =
         file.getDependencyList().stream()
-            .map(
-                path ->
-                    known.containsKey(path)
-                        ? known.get(path)
-                        : build(path, FileDescriptorProto.getDefaultInstance(), Map.of()))
+            .map(path ->
+                known.containsKey(path)
+                    ? known.get(path)
+                    : build(path, FileDescriptorProto.getDefaultInstance(), Map.of()))
             .toArray(FileDescriptor[]::new);
     try {
       return FileDescriptor.buildFrom(

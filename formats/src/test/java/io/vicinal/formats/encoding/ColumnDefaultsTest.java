@@ -31,7 +31,8 @@ class ColumnDefaultsTest {
         {"type": "record", "name": "Value", "fields": [
           {"name": "id", "type": {"type": "long", "connect.default": 0}, "default": 0},
           {"name": "title", "type": ["null", "string"], "default": null},
-          {"name": "pages", "type": [{"type": "int", "connect.default": 5}, "null"]}]}""";
+          {"name": "pages", "type": [{"type": "int", "connect.default": 5}, "null"]}]}\
+        """;
     String envelope =
         """
         {"type": "record", "name": "Envelope", "fields": [{"name": "after", "type": ["null", %s]}]}

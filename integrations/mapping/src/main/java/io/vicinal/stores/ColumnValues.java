@@ -62,16 +62,14 @@ final class ColumnValues {
   private static Map<Object, Object> map(
       AttributeType type, Map<?, ?> fields, Function<String, VicinalException> refusal) {
     Map<Object, Object> map = new LinkedHashMap<>();
-    fields.forEach(
-        (name, value) -> {
-          AttributeType inner =
-              inside(type, name.toString()).orElseThrow(() -> mismatch(type, fields, refusal));
-          Object key =
-              type instanceof AttributeType.Map of ? convert(of.key(), name, refusal) : name;
-          if (value != null || type instanceof AttributeType.Map) {
-            map.put(key, value == null ? null : convert(inner, value, refusal));
-          }
-        });
+    fields.forEach((name, value) -> {
+      AttributeType inner =
+          inside(type, name.toString()).orElseThrow(() -> mismatch(type, fields, refusal));
+      Object key = type instanceof AttributeType.Map of ? convert(of.key(), name, refusal) : name;
+      if (value != null || type instanceof AttributeType.Map) {
+        map.put(key, value == null ? null : convert(inner, value, refusal));
+      }
+    });
     return map;
   }
 
@@ -116,11 +114,10 @@ final class ColumnValues {
     }
     if (value instanceof Map<?, ?> fields) {
       Map<String, Object> map = new LinkedHashMap<>();
-      fields.forEach(
-          (key, each) -> {
-            String name = key instanceof ByteBuffer bytes ? base64(bytes) : key.toString();
-            map.put(name, fromColumn(inside(type, name).orElseThrow(), each));
-          });
+      fields.forEach((key, each) -> {
+        String name = key instanceof ByteBuffer bytes ? base64(bytes) : key.toString();
+        map.put(name, fromColumn(inside(type, name).orElseThrow(), each));
+      });
       return map;
     }
     if (value instanceof Variant variant) {

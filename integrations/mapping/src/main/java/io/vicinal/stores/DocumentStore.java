@@ -131,15 +131,14 @@ public final class DocumentStore {
    */
   public void deleteWhere(MetadataFilter filter) {
     open(LATEST)
-        .ifPresent(
-            table -> {
-              FilterTranslator translator = new FilterTranslator(table);
-              Translation translation = translator.translate(filter);
-              if (!translation.isCertain()) {
-                refuseAny(table, translation.doubtful(), translator.keys());
-              }
-              table.collection().deleteWhere(translation.certainlyTrue());
-            });
+        .ifPresent(table -> {
+          FilterTranslator translator = new FilterTranslator(table);
+          Translation translation = translator.translate(filter);
+          if (!translation.isCertain()) {
+            refuseAny(table, translation.doubtful(), translator.keys());
+          }
+          table.collection().deleteWhere(translation.certainlyTrue());
+        });
   }
 
   /** Deletes all documents, and keeps the collection. */

@@ -117,14 +117,13 @@ class DocumentStoreTest {
             "Optional.empty (Optional)", List.of(Optional.empty()),
             "the key 1 (Integer)", Map.of(1, 2),
             "nested too deeply", List.of(circle))
-        .forEach(
-            (named, value) ->
-                assertRefused(
-                    () -> store.add(List.of(entry("a", Map.of()), entry("b", Map.of("k", value)))),
-                    ErrorCode.INVALID_RECORD,
-                    "document 'b'",
-                    "metadata 'k'",
-                    named));
+        .forEach((named, value) ->
+            assertRefused(
+                () -> store.add(List.of(entry("a", Map.of()), entry("b", Map.of("k", value)))),
+                ErrorCode.INVALID_RECORD,
+                "document 'b'",
+                "metadata 'k'",
+                named));
     assertThat(all()).isEmpty();
   }
 
@@ -335,28 +334,26 @@ class DocumentStoreTest {
             new StoreLayout("docs", "text", Optional.of("v"), Optional.empty()),
             "its metric is COSINE, not DOT",
             new StoreLayout("docs", "text", Optional.empty(), Optional.of(Metric.DOT)))
-        .forEach(
-            (message, layout) ->
-                assertRefused(
-                    () -> DocumentStore.creating(database, layout),
-                    ErrorCode.INVALID_CONFIGURATION,
-                    message));
+        .forEach((message, layout) ->
+            assertRefused(
+                () -> DocumentStore.creating(database, layout),
+                ErrorCode.INVALID_CONFIGURATION,
+                message));
   }
 
   @Test
   void derivesTheSimilarityFromTheMetric() {
     Map.of(Metric.COSINE, 1.0, Metric.DOT, 4.0, Metric.EUCLIDEAN, 0.25, Metric.MANHATTAN, 0.25)
-        .forEach(
-            (metric, similarity) -> {
-              StoreLayout layout =
-                  new StoreLayout("docs", "text", Optional.empty(), Optional.of(metric));
-              DocumentStore other = DocumentStore.creating(new ExactDatabase(), layout);
-              other.add(List.of(entry("a", Map.of())));
+        .forEach((metric, similarity) -> {
+          StoreLayout layout =
+              new StoreLayout("docs", "text", Optional.empty(), Optional.of(metric));
+          DocumentStore other = DocumentStore.creating(new ExactDatabase(), layout);
+          other.add(List.of(entry("a", Map.of())));
 
-              assertThat(other.search(DenseVector.of(4, 0), 1, Optional.empty()))
-                  .extracting(Hit::similarity)
-                  .containsExactly(similarity);
-            });
+          assertThat(other.search(DenseVector.of(4, 0), 1, Optional.empty()))
+              .extracting(Hit::similarity)
+              .containsExactly(similarity);
+        });
   }
 
   private void createForTenants() {

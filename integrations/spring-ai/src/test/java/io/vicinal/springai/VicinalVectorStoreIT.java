@@ -168,10 +168,9 @@ class VicinalVectorStoreIT {
             "a value on the right", new Expression(ExpressionType.EQ, year),
             "a list of values", new Expression(ExpressionType.IN, year, value),
             "an expression or a group", new Expression(ExpressionType.AND, year, value))
-        .forEach(
-            (expected, filter) ->
-                assertThatThrownBy(() -> store.delete(filter))
-                    .hasMessageContainingAll("year", "expected " + expected));
+        .forEach((expected, filter) ->
+            assertThatThrownBy(() -> store.delete(filter))
+                .hasMessageContainingAll("year", "expected " + expected));
   }
 
   @Test
@@ -282,11 +281,10 @@ class VicinalVectorStoreIT {
     void createsNoCollectionUnlessItIsToldTo() {
       runner
           .withPropertyValues(PREFIX + "collection-name=absent")
-          .run(
-              context ->
-                  assertThatThrownBy(
-                          () -> context.getBean(VectorStore.class).add(List.of(new Document("a"))))
-                      .hasMessageContainingAll("'absent'", PREFIX + "initialize-schema=true"));
+          .run(context ->
+              assertThatThrownBy(
+                      () -> context.getBean(VectorStore.class).add(List.of(new Document("a"))))
+                  .hasMessageContainingAll("'absent'", PREFIX + "initialize-schema=true"));
       assertThat(database.collectionNames()).doesNotContain("absent");
     }
 
@@ -294,14 +292,13 @@ class VicinalVectorStoreIT {
     void refusesAMisspelledPropertyWithoutShowingItsValue() {
       runner
           .withPropertyValues(PREFIX + "api-kee=secret")
-          .run(
-              context ->
-                  assertThat(context)
-                      .getFailure()
-                      .rootCause()
-                      .isInstanceOf(VicinalException.class)
-                      .hasMessageContaining(PREFIX + "api-kee")
-                      .hasMessageNotContaining("secret"));
+          .run(context ->
+              assertThat(context)
+                  .getFailure()
+                  .rootCause()
+                  .isInstanceOf(VicinalException.class)
+                  .hasMessageContaining(PREFIX + "api-kee")
+                  .hasMessageNotContaining("secret"));
     }
 
     @Test
@@ -309,18 +306,16 @@ class VicinalVectorStoreIT {
       runner
           .withBean(VectorDatabase.class, () -> RemoteDatabase.connect(uri))
           .withBean(VicinalVectorStore.class, () -> store)
-          .run(
-              context ->
-                  assertThat(context)
-                      .hasSingleBean(VectorDatabase.class)
-                      .hasSingleBean(VectorStore.class));
+          .run(context ->
+              assertThat(context)
+                  .hasSingleBean(VectorDatabase.class)
+                  .hasSingleBean(VectorStore.class));
       runner
           .withPropertyValues("spring.ai.vectorstore.type=pgvector")
-          .run(
-              context ->
-                  assertThat(context)
-                      .doesNotHaveBean(VectorStore.class)
-                      .doesNotHaveBean(VectorDatabase.class));
+          .run(context ->
+              assertThat(context)
+                  .doesNotHaveBean(VectorStore.class)
+                  .doesNotHaveBean(VectorDatabase.class));
     }
   }
 

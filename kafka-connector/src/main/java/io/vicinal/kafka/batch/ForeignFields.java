@@ -115,24 +115,22 @@ public final class ForeignFields {
     VectorRecord record = record(change);
     Set<String> removed = change instanceof Mutation.Partial patch ? patch.removed() : Set.of();
     return foreign.keySet().stream()
-        .filter(
-            path -> {
-              String column = path.get(0);
-              return path.size() == 1
-                  ? removed.contains(column)
-                      || record.attributes().containsKey(column)
-                      || record.vectors().containsKey(column)
-                      || record.sparseVectors().containsKey(column)
-                  : decodedFor
-                      .findAttribute(column)
-                      .filter(
-                          attribute ->
-                              holds(
-                                  record.attributes().get(column),
-                                  attribute.type(),
-                                  path.subList(1, path.size())))
-                      .isPresent();
-            })
+        .filter(path -> {
+          String column = path.get(0);
+          return path.size() == 1
+              ? removed.contains(column)
+                  || record.attributes().containsKey(column)
+                  || record.vectors().containsKey(column)
+                  || record.sparseVectors().containsKey(column)
+              : decodedFor
+                  .findAttribute(column)
+                  .filter(attribute ->
+                      holds(
+                          record.attributes().get(column),
+                          attribute.type(),
+                          path.subList(1, path.size())))
+                  .isPresent();
+        })
         .map(path -> String.join(".", path))
         .findFirst();
   }
@@ -150,12 +148,11 @@ public final class ForeignFields {
     return type instanceof AttributeType.Struct struct
         && struct
             .findField(path.get(0))
-            .filter(
-                field ->
-                    holds(
-                        ((Map<?, ?>) value).get(field.name()),
-                        field.type(),
-                        path.subList(1, path.size())))
+            .filter(field ->
+                holds(
+                    ((Map<?, ?>) value).get(field.name()),
+                    field.type(),
+                    path.subList(1, path.size())))
             .isPresent();
   }
 

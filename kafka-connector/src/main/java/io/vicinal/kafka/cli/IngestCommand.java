@@ -142,12 +142,11 @@ public final class IngestCommand implements Callable<Integer> {
         new ArrayList<>(ClientProperties.warnings("", flags.kafka().client().keySet()));
     ParseResult given = spec.commandLine().getParseResult();
     Map.of("--metrics-host", "--metrics-port", "--start", "--collection")
-        .forEach(
-            (option, needed) -> {
-              if (given.hasMatchedOption(option) && !given.hasMatchedOption(needed)) {
-                warnings.add(option + " has no effect without " + needed);
-              }
-            });
+        .forEach((option, needed) -> {
+          if (given.hasMatchedOption(option) && !given.hasMatchedOption(needed)) {
+            warnings.add(option + " has no effect without " + needed);
+          }
+        });
     warnings.forEach(each -> spec.commandLine().getErr().println("vicinal: warning: " + each));
   }
 

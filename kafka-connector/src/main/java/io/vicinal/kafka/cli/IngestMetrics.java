@@ -118,11 +118,10 @@ final class IngestMetrics implements Progress {
     try {
       Map<TopicPartition, Long> ends =
           brokers.ends(offsets.keySet(), IsolationLevel.READ_COMMITTED);
-      offsets.forEach(
-          (partition, offset) -> {
-            long lag = Math.max(0, ends.getOrDefault(partition, offset) - offset);
-            samples.call((double) lag, labels(partition));
-          });
+      offsets.forEach((partition, offset) -> {
+        long lag = Math.max(0, ends.getOrDefault(partition, offset) - offset);
+        samples.call((double) lag, labels(partition));
+      });
     } catch (VicinalException e) {
       LOG.warn("metrics without the lag: {}", e.getMessage());
     }

@@ -60,10 +60,9 @@ final class IneffectiveProperties {
     return defined.stream()
         .filter(each -> candidates.contains(letters(each)))
         .findFirst()
-        .or(
-            () ->
-                Optional.of("vicinal.format.rename.FIELD")
-                    .filter(any -> bare.matches("(format)?rename.+")));
+        .or(() ->
+            Optional.of("vicinal.format.rename.FIELD")
+                .filter(any -> bare.matches("(format)?rename.+")));
   }
 
   private static String letters(String name) {

@@ -39,9 +39,8 @@ final class TrailingMarkers {
     try {
       Map<TopicPartition, Long> ends =
           new HashMap<>(brokers.ends(offsets.keySet(), IsolationLevel.READ_COMMITTED));
-      offsets.forEach(
-          (partition, offset) ->
-              ends.computeIfPresent(partition, (same, end) -> end > offset ? end : null));
+      offsets.forEach((partition, offset) ->
+          ends.computeIfPresent(partition, (same, end) -> end > offset ? end : null));
       return ends.isEmpty() ? ends : withoutMessages(offsets, ends);
     } catch (VicinalException | KafkaException e) {
       LOG.warn("cannot look for markers at the end of {}: {}", offsets.keySet(), e.getMessage());
@@ -53,25 +52,23 @@ final class TrailingMarkers {
       Map<TopicPartition, Long> offsets, Map<TopicPartition, Long> ends) {
     try (Consumer<byte[], byte[]> consumer = consumers.get()) {
       consumer.assign(ends.keySet());
-      offsets.forEach(
-          (partition, offset) -> {
-            if (ends.containsKey(partition)) {
-              consumer.seek(partition, offset);
-            }
-          });
+      offsets.forEach((partition, offset) -> {
+        if (ends.containsKey(partition)) {
+          consumer.seek(partition, offset);
+        }
+      });
       Map<TopicPartition, Long> open = new HashMap<>(ends);
       Map<TopicPartition, Long> passed = new HashMap<>();
       for (int poll = 0; poll < MAX_POLLS && !open.isEmpty(); poll++) {
         var withMessages = consumer.poll(POLL_TIMEOUT).partitions();
         consumer.pause(withMessages);
         open.keySet().removeAll(withMessages);
-        open.forEach(
-            (partition, end) -> {
-              long position = consumer.position(partition);
-              if (position >= end) {
-                passed.put(partition, position);
-              }
-            });
+        open.forEach((partition, end) -> {
+          long position = consumer.position(partition);
+          if (position >= end) {
+            passed.put(partition, position);
+          }
+        });
         open.keySet().removeAll(passed.keySet());
       }
       return passed;

@@ -106,14 +106,13 @@ public final class VicinalSinkTask extends SinkTask {
     shortenNextPoll();
     Map<TopicPartition, Long> stored = started().ingestion().storedOffsets();
     Map<TopicPartition, OffsetAndMetadata> mirrored = new HashMap<>();
-    current.forEach(
-        (partition, position) -> {
-          Long offset = stored.get(partition);
-          if (offset != null && !started().feed().isSeeking(partition)) {
-            positions.put(partition, position.offset());
-            mirrored.put(partition, OffsetMirror.of(offset));
-          }
-        });
+    current.forEach((partition, position) -> {
+      Long offset = stored.get(partition);
+      if (offset != null && !started().feed().isSeeking(partition)) {
+        positions.put(partition, position.offset());
+        mirrored.put(partition, OffsetMirror.of(offset));
+      }
+    });
     return mirrored.size() == current.size() ? mirrored : Map.of();
   }
 

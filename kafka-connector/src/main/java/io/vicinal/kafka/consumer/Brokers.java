@@ -85,17 +85,16 @@ public final class Brokers implements AutoCloseable {
   public void requireReadable(Map<TopicPartition, Long> offsets) {
     Map<TopicPartition, Long> beginnings = beginnings(offsets.keySet());
     Map<TopicPartition, Long> ends = ends(offsets.keySet(), IsolationLevel.READ_UNCOMMITTED);
-    offsets.forEach(
-        (partition, offset) -> {
-          long beginning = beginnings.getOrDefault(partition, 0L);
-          long end = ends.getOrDefault(partition, 0L);
-          if (offset < beginning || offset > end) {
-            throw new VicinalException(
-                ErrorCode.INVALID_CONFIGURATION,
-                "Cannot read %s from offset %d: expected an offset from %d to %d"
-                    .formatted(Arrival.place(partition), offset, beginning, end));
-          }
-        });
+    offsets.forEach((partition, offset) -> {
+      long beginning = beginnings.getOrDefault(partition, 0L);
+      long end = ends.getOrDefault(partition, 0L);
+      if (offset < beginning || offset > end) {
+        throw new VicinalException(
+            ErrorCode.INVALID_CONFIGURATION,
+            "Cannot read %s from offset %d: expected an offset from %d to %d"
+                .formatted(Arrival.place(partition), offset, beginning, end));
+      }
+    });
   }
 
   private Map<TopicPartition, Long> offsets(

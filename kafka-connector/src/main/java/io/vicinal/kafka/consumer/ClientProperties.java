@@ -26,10 +26,9 @@ public final class ClientProperties {
     return names.stream()
         .filter(name -> !KNOWN.contains(name) && !name.startsWith("config.providers"))
         .sorted()
-        .map(
-            name ->
-                Printable.of(prefix + name)
-                    + " has no effect unless a plugin reads it: no Kafka client has this property")
+        .map(name ->
+            Printable.of(prefix + name)
+                + " has no effect unless a plugin reads it: no Kafka client has this property")
         .toList();
   }
 }

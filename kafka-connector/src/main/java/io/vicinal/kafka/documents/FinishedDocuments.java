@@ -55,10 +55,8 @@ final class FinishedDocuments implements Documents {
     if (change instanceof Mutation.Partial patch) {
       VectorRecord values = patch.changes();
       return possibleChunks(key.chunk(patch.id(), 0)).stream()
-          .map(
-              id ->
-                  new VectorRecord(
-                      id, values.vectors(), values.sparseVectors(), values.attributes()))
+          .map(id ->
+              new VectorRecord(id, values.vectors(), values.sparseVectors(), values.attributes()))
           .<Mutation>map(chunk -> patch.with(chunk, patch.removed()))
           .toList();
     }
@@ -87,9 +85,8 @@ final class FinishedDocuments implements Documents {
     }
     return room
         + replace.chunks().stream()
-            .map(
-                each ->
-                    new VectorRecord(each.id(), Map.of(), each.sparseVectors(), each.attributes()))
+            .map(each ->
+                new VectorRecord(each.id(), Map.of(), each.sparseVectors(), each.attributes()))
             .mapToLong(each -> room + MutationSize.of(new Mutation.Upsert(each)))
             .sum();
   }

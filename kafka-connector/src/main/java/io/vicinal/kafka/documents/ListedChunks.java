@@ -121,9 +121,8 @@ public final class ListedChunks {
   public Map<List<String>, Map<String, String>> withObjects(
       Map<List<String>, Map<String, String>> aliases) {
     Map<List<String>, Map<String, String>> all = new HashMap<>(aliases);
-    aliases.forEach(
-        (path, names) ->
-            all.put(Stream.concat(Stream.of(list.field()), path.stream()).toList(), names));
+    aliases.forEach((path, names) ->
+        all.put(Stream.concat(Stream.of(list.field()), path.stream()).toList(), names));
     all.computeIfPresent(
         List.of(),
         (top, names) -> {
@@ -177,17 +176,16 @@ public final class ListedChunks {
     Map<String, DenseVector> dense = new HashMap<>(document.vectors());
     Map<String, SparseVector> sparse = new HashMap<>(document.sparseVectors());
     Map<String, Object> attributes = new LinkedHashMap<>(document.attributes());
-    own.forEach(
-        (field, value) -> {
-          String column = (String) field;
-          if (chunks.findSparseField(column).isPresent()) {
-            sparse.put(column, sparse((Map<?, ?>) value));
-          } else if (chunks.findVectorField(column).isEmpty()) {
-            attributes.put(column, value);
-          } else if (value instanceof List<?> components && !components.isEmpty()) {
-            dense.put(column, DenseVector.of(floats(components)));
-          }
-        });
+    own.forEach((field, value) -> {
+      String column = (String) field;
+      if (chunks.findSparseField(column).isPresent()) {
+        sparse.put(column, sparse((Map<?, ?>) value));
+      } else if (chunks.findVectorField(column).isEmpty()) {
+        attributes.put(column, value);
+      } else if (value instanceof List<?> components && !components.isEmpty()) {
+        dense.put(column, DenseVector.of(floats(components)));
+      }
+    });
     Object number = attributes.remove(key.chunkColumn().name());
     return new VectorRecord(id(document.id(), position, number), dense, sparse, attributes);
   }

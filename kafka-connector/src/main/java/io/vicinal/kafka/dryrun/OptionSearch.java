@@ -157,10 +157,9 @@ final class OptionSearch {
     }
     return reading.outcomes().stream()
         .filter(Outcome::fits)
-        .flatMap(
-            outcome ->
-                new Remedies(schema, reading.options(), outcome, trial.document(outcome.message()))
-                    .doubts())
+        .flatMap(outcome ->
+            new Remedies(schema, reading.options(), outcome, trial.document(outcome.message()))
+                .doubts())
         .distinct()
         .map(setting -> with(reading.options(), setting))
         .toList();

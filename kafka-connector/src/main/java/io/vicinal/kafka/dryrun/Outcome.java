@@ -95,10 +95,9 @@ record Outcome(
     Mutation mutation = change.get().change();
     if (mutation instanceof Mutation.Replace replace) {
       return written(replace)
-          .map(
-              first ->
-                  "replace a document by %d chunks, the first %s"
-                      .formatted(replace.chunks().size(), first.id()))
+          .map(first ->
+              "replace a document by %d chunks, the first %s"
+                  .formatted(replace.chunks().size(), first.id()))
           .orElse("remove the document of " + replace.id());
     }
     return kind(mutation) + " " + mutation.id();
@@ -120,19 +119,16 @@ record Outcome(
       add(patch.changes(), values);
       new TreeSet<>(patch.removed()).forEach(column -> values.put(column, "null"));
     }
-    change.ifPresent(
-        each ->
-            each.texts()
-                .forEach((field, text) -> values.put(field, "the vector of " + show(text))));
+    change.ifPresent(each ->
+        each.texts().forEach((field, text) -> values.put(field, "the vector of " + show(text))));
     return values;
   }
 
   private static void add(VectorRecord record, Map<String, String> values) {
     Stream.of(record.vectors(), record.sparseVectors(), record.attributes())
-        .forEach(
-            columns ->
-                new TreeMap<String, Object>(columns)
-                    .forEach((column, value) -> values.put(column, show(value))));
+        .forEach(columns ->
+            new TreeMap<String, Object>(columns)
+                .forEach((column, value) -> values.put(column, show(value))));
   }
 
   private static String show(Object value) {

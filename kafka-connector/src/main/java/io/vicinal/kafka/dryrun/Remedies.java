@@ -144,12 +144,11 @@ final class Remedies {
     sources.keySet().removeIf(path -> columns.stream().anyMatch(path::equalsIgnoreCase));
     sources.keySet().removeIf(path -> options.containsKey(RENAME + path));
     return unfilled.stream()
-        .map(
-            column ->
-                sources.entrySet().stream()
-                    .filter(source -> suits(source.getKey(), source.getValue(), column))
-                    .map(source -> Map.of(RENAME + source.getKey(), column))
-                    .toList())
+        .map(column ->
+            sources.entrySet().stream()
+                .filter(source -> suits(source.getKey(), source.getValue(), column))
+                .map(source -> Map.of(RENAME + source.getKey(), column))
+                .toList())
         .toList();
   }
 

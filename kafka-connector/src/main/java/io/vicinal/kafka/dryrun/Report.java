@@ -159,11 +159,10 @@ final class Report {
     reading.writesById().entrySet().stream()
         .filter(id -> id.getValue().size() > 1 && (ofField || !haveOneKey(id.getValue())))
         .limit(SHOWN_DIFFERENCES)
-        .forEach(
-            id ->
-                line(
-                    "      warning: %d messages get the id %s, and overwrite each other"
-                        .formatted(id.getValue().size(), id.getKey())));
+        .forEach(id ->
+            line(
+                "      warning: %d messages get the id %s, and overwrite each other"
+                    .formatted(id.getValue().size(), id.getKey())));
   }
 
   private static boolean haveOneKey(List<Message> messages) {
@@ -244,14 +243,13 @@ final class Report {
 
   private static String flags(Map<String, String> options) {
     List<String> flags = new ArrayList<>();
-    options.forEach(
-        (option, value) -> {
-          if (option.equals(Remedies.FORMAT)) {
-            flags.add(0, "--format " + quoted(value));
-          } else {
-            flags.add("--format-option " + quoted(option + "=" + value));
-          }
-        });
+    options.forEach((option, value) -> {
+      if (option.equals(Remedies.FORMAT)) {
+        flags.add(0, "--format " + quoted(value));
+      } else {
+        flags.add("--format-option " + quoted(option + "=" + value));
+      }
+    });
     return String.join(" ", flags);
   }
 

@@ -89,10 +89,9 @@ public final class Embedding implements ChunkModel, AutoCloseable {
     for (EmbeddingSource source : EmbeddingSource.allIn(schema)) {
       texts
           .entrySet()
-          .removeIf(
-              each ->
-                  each.getValue().equalsIgnoreCase(source.column())
-                      && isSuperseded(each.getKey(), schema));
+          .removeIf(each ->
+              each.getValue().equalsIgnoreCase(source.column())
+                  && isSuperseded(each.getKey(), schema));
     }
     return texts;
   }
@@ -107,10 +106,8 @@ public final class Embedding implements ChunkModel, AutoCloseable {
     CollectionSchema last = withField.get(withField.size() - 1);
     return schema.vectorFields().stream()
         .map(VectorField::name)
-        .allMatch(
-            name ->
-                last.findVectorField(name).isPresent()
-                    || EmbeddingSource.in(schema, name).isPresent());
+        .allMatch(name ->
+            last.findVectorField(name).isPresent() || EmbeddingSource.in(schema, name).isPresent());
   }
 
   /** Refuses a schema whose fields do not suit the texts or the model. */
@@ -173,11 +170,10 @@ public final class Embedding implements ChunkModel, AutoCloseable {
       // The node embeds each chunk into any other field of that text, such as the former model's.
       others
           .keySet()
-          .removeIf(
-              field ->
-                  EmbeddingSource.in(schema, field)
-                      .filter(source -> source.column().equals(chunking.get().text()))
-                      .isPresent());
+          .removeIf(field ->
+              EmbeddingSource.in(schema, field)
+                  .filter(source -> source.column().equals(chunking.get().text()))
+                  .isPresent());
       if (text != null && !text.equalsIgnoreCase(chunking.get().text())) {
         throw Invalid.configuration(
             ("Cannot embed '%s' into '%s', which gets the chunks of '%s'; expected no such option,"
@@ -311,14 +307,13 @@ public final class Embedding implements ChunkModel, AutoCloseable {
                     Input::embedder, Collectors.mapping(Input::text, Collectors.toList())));
     Map<FieldEmbedder, TextVectors> results = computed.results;
     Set<Input> truncated = computed.truncated;
-    batches.forEach(
-        (model, texts) -> {
-          IntConsumer cut = index -> truncated.add(new Input(model, texts.get(index)));
-          results
-              .computeIfAbsent(model, any -> new TextVectors())
-              .addAll(TextVectors.of(texts, all -> model.embedDocuments(all, cut)));
-          texts.forEach(text -> computed.inputs.add(new Input(model, text)));
-        });
+    batches.forEach((model, texts) -> {
+      IntConsumer cut = index -> truncated.add(new Input(model, texts.get(index)));
+      results
+          .computeIfAbsent(model, any -> new TextVectors())
+          .addAll(TextVectors.of(texts, all -> model.embedDocuments(all, cut)));
+      texts.forEach(text -> computed.inputs.add(new Input(model, text)));
+    });
     for (Unembedded change : changes) {
       change.texts().entrySet().stream()
           .filter(text -> truncated.contains(new Input(of(text.getKey()), text.getValue())))

@@ -166,21 +166,20 @@ public final class TextFields {
     unstored.forEach(removed::remove);
     removed.removeAll(columns.keySet());
     Set<String> changed = patch.fields();
-    columns.forEach(
-        (vector, column) -> {
-          if (changes.vectors().containsKey(vector) && !changed.contains(column)) {
-            throw invalid(
-                arrival,
-                "a vector for '%s' without its source '%s'; expected that text"
-                    .formatted(vector, column));
-          }
-          if (changed.contains(column) && !texts.containsKey(vector)) {
-            requireNullable(arrival, vector);
-            removed.add(vector);
-          } else if (mayInsert && !texts.containsKey(vector)) {
-            requireNullable(arrival, vector);
-          }
-        });
+    columns.forEach((vector, column) -> {
+      if (changes.vectors().containsKey(vector) && !changed.contains(column)) {
+        throw invalid(
+            arrival,
+            "a vector for '%s' without its source '%s'; expected that text"
+                .formatted(vector, column));
+      }
+      if (changed.contains(column) && !texts.containsKey(vector)) {
+        requireNullable(arrival, vector);
+        removed.add(vector);
+      } else if (mayInsert && !texts.containsKey(vector)) {
+        requireNullable(arrival, vector);
+      }
+    });
     note(texts);
     return new Unembedded(patch.with(stored(changes), removed), texts);
   }
@@ -189,19 +188,18 @@ public final class TextFields {
   private Map<String, String> texts(
       Arrival<?> arrival, VectorRecord record, Map<String, Object> values) {
     Map<String, String> texts = new HashMap<>();
-    columns.forEach(
-        (vector, column) -> {
-          if (record.vectors().containsKey(vector) && !declared.contains(vector)) {
-            throw invalid(
-                arrival,
-                ("a vector of an unknown model for '%s', which is computed from '%s'; expected"
-                        + " none, or another vector field to embed into")
-                    .formatted(vector, column));
-          }
-          if (values.get(column) instanceof String text && !text.isBlank()) {
-            texts.put(vector, text);
-          }
-        });
+    columns.forEach((vector, column) -> {
+      if (record.vectors().containsKey(vector) && !declared.contains(vector)) {
+        throw invalid(
+            arrival,
+            ("a vector of an unknown model for '%s', which is computed from '%s'; expected"
+                    + " none, or another vector field to embed into")
+                .formatted(vector, column));
+      }
+      if (values.get(column) instanceof String text && !text.isBlank()) {
+        texts.put(vector, text);
+      }
+    });
     return texts;
   }
 

@@ -21,12 +21,11 @@ public record Unembedded(Mutation change, Map<String, String> texts) {
   /** The error of the change, if the model of a field has refused its text. */
   Optional<VicinalException> refusal(Function<String, TextVectors> ofField) {
     return texts.entrySet().stream()
-        .flatMap(
-            text ->
-                ofField
-                    .apply(text.getKey())
-                    .refusal("record " + change.id(), List.of(text.getValue()))
-                    .stream())
+        .flatMap(text ->
+            ofField
+                .apply(text.getKey())
+                .refusal("record " + change.id(), List.of(text.getValue()))
+                .stream())
         .findFirst();
   }
 
@@ -44,11 +43,10 @@ public record Unembedded(Mutation change, Map<String, String> texts) {
 
   private VectorRecord with(VectorRecord record, Function<String, TextVectors> ofField) {
     Map<String, DenseVector> vectors = new HashMap<>(record.vectors());
-    texts.forEach(
-        (field, text) ->
-            vectors.put(
-                field,
-                DenseVector.of(Objects.requireNonNull(ofField.apply(field).vectors().get(text)))));
+    texts.forEach((field, text) ->
+        vectors.put(
+            field,
+            DenseVector.of(Objects.requireNonNull(ofField.apply(field).vectors().get(text)))));
     return new VectorRecord(record.id(), vectors, record.sparseVectors(), record.attributes());
   }
 }

@@ -30,22 +30,19 @@ public final class OffsetMirror {
     try {
       brokers
           .groupOffsets(group)
-          .forEach(
-              (partition, found) -> {
-                Long offset = stored.get(partition);
-                if (offset != null
-                    && offset != found.offset()
-                    && !METADATA.equals(found.metadata())) {
-                  LOG.warn(
-                      "{}: offset {} of consumer group {} has no effect; reading from the"
-                          + " collection's offset {}. To replay or skip, use Connect's offsets"
-                          + " API, or a new --group with --start",
-                      Arrival.place(partition),
-                      found.offset(),
-                      Printable.of(group),
-                      offset);
-                }
-              });
+          .forEach((partition, found) -> {
+            Long offset = stored.get(partition);
+            if (offset != null && offset != found.offset() && !METADATA.equals(found.metadata())) {
+              LOG.warn(
+                  "{}: offset {} of consumer group {} has no effect; reading from the"
+                      + " collection's offset {}. To replay or skip, use Connect's offsets"
+                      + " API, or a new --group with --start",
+                  Arrival.place(partition),
+                  found.offset(),
+                  Printable.of(group),
+                  offset);
+            }
+          });
     } catch (VicinalException e) {
       LOG.warn("Cannot check whether the consumer group was reset: {}", e.getMessage());
     }

@@ -85,17 +85,16 @@ public sealed interface StartPosition {
       offsets.putAll(brokers.firstSince(offsets.keySet(), time));
       EARLIEST
           .offsets(brokers, topic)
-          .forEach(
-              (partition, beginning) -> {
-                if (beginning > 0 && beginning.equals(offsets.get(partition))) {
-                  LOG.warn(
-                      "{}: retention has deleted the offsets below {}, which may include messages"
-                          + " since the start time {}",
-                      Arrival.place(partition),
-                      beginning,
-                      time);
-                }
-              });
+          .forEach((partition, beginning) -> {
+            if (beginning > 0 && beginning.equals(offsets.get(partition))) {
+              LOG.warn(
+                  "{}: retention has deleted the offsets below {}, which may include messages"
+                      + " since the start time {}",
+                  Arrival.place(partition),
+                  beginning,
+                  time);
+            }
+          });
       return offsets;
     }
   }

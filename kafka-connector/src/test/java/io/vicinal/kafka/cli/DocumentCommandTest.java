@@ -133,10 +133,9 @@ class DocumentCommandTest {
 
     assertThat(books.records().values())
         .hasSize(2)
-        .allSatisfy(
-            chunk ->
-                assertThat(chunk.vectors())
-                    .containsEntry("heading", DenseVector.of(MockEndpoint.vector("Pumps"))));
+        .allSatisfy(chunk ->
+            assertThat(chunk.vectors())
+                .containsEntry("heading", DenseVector.of(MockEndpoint.vector("Pumps"))));
   }
 
   @Test
@@ -190,16 +189,14 @@ class DocumentCommandTest {
     assertThat(values(books, "title")).containsExactly("a0=new", "a9=new", "c0=too");
     assertThat(books.records().values())
         .first()
-        .satisfies(
-            chunk -> {
-              assertThat(chunk.vectors()).containsEntry("v", DenseVector.of(4, 4));
-              assertThat(chunk.sparseVectors())
-                  .containsEntry("words", SparseVector.of(new int[] {7}, new float[] {2}));
-            });
+        .satisfies(chunk -> {
+          assertThat(chunk.vectors()).containsEntry("v", DenseVector.of(4, 4));
+          assertThat(chunk.sparseVectors())
+              .containsEntry("words", SparseVector.of(new int[] {7}, new float[] {2}));
+        });
     assertThat(bad.messages(3))
-        .extracting(
-            letter ->
-                new String(letter.headers().lastHeader("vicinal.error.message").value(), UTF_8))
+        .extracting(letter ->
+            new String(letter.headers().lastHeader("vicinal.error.message").value(), UTF_8))
         .satisfiesExactly(
             reason -> assertThat(reason).contains("offset 6", "'v'", "expected 2"),
             reason -> assertThat(reason).contains("offset 7", "occurs twice"),
@@ -289,10 +286,8 @@ class DocumentCommandTest {
     assertThat(body.length()).isGreaterThan(10_000_000);
     assertThat(
             books.records().values().stream()
-                .mapToInt(
-                    chunk ->
-                        String.valueOf(chunk.attributes().get("body")).split("Part ", -1).length
-                            - 1)
+                .mapToInt(chunk ->
+                    String.valueOf(chunk.attributes().get("body")).split("Part ", -1).length - 1)
                 .sum())
         .isGreaterThanOrEqualTo(125_000);
   }

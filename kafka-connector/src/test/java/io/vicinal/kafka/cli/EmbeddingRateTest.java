@@ -82,13 +82,12 @@ class EmbeddingRateTest {
     producer.flush();
     // Each earlier transaction has left a marker.
     long end = (pair + 1L) * TEXTS + pair;
-    return rate(
-        () -> {
-          producer.commitTransaction();
-          Books.eventually()
-              .pollInterval(Duration.ofMillis(100))
-              .until(() -> books.stored(RunningCommand.group(books), 0) >= end);
-        });
+    return rate(() -> {
+      producer.commitTransaction();
+      Books.eventually()
+          .pollInterval(Duration.ofMillis(100))
+          .until(() -> books.stored(RunningCommand.group(books), 0) >= end);
+    });
   }
 
   private static double rate(Runnable work) {

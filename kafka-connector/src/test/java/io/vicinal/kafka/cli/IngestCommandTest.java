@@ -389,12 +389,11 @@ class IngestCommandTest {
     try (RunningCommand command = RunningCommand.on(books, "--metrics-port=0")) {
       eventually().until(() -> command.metric("lag").size() == 1);
 
-      platform.withoutNode(
-          () -> {
-            books.publish(0, "a", json("first"));
-            books.publish(0, "a", json("second"));
-            eventually().until(() -> command.total("lag") == 2);
-          });
+      platform.withoutNode(() -> {
+        books.publish(0, "a", json("first"));
+        books.publish(0, "a", json("second"));
+        eventually().until(() -> command.total("lag") == 2);
+      });
 
       eventually().until(() -> command.total("records_total") == 2);
       assertThat(command.err()).isEmpty();

@@ -140,9 +140,8 @@ class StandbyTest {
   private static Map<String, String> titles(VectorCollection collection) {
     Map<String, String> titles = new HashMap<>();
     try (RecordCursor records = collection.scan(ScanRequest.ALL)) {
-      records.forEachRemaining(
-          each ->
-              titles.put(((RecordId.Text) each.id()).value(), "" + each.attributes().get("title")));
+      records.forEachRemaining(each ->
+          titles.put(((RecordId.Text) each.id()).value(), "" + each.attributes().get("title")));
     }
     return titles;
   }

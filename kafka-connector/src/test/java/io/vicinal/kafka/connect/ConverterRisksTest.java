@@ -72,7 +72,8 @@ class ConverterRisksTest {
         """
         {"schema": {"type": "struct", "fields":
            [{"field": "pages", "type": "int32", "optional": true, "default": 5}]},
-         "payload": {"pages": null}}""";
+         "payload": {"pages": null}}\
+        """;
     try (JsonConverter converter = new JsonConverter()) {
       converter.configure(settings, false);
       Struct row = (Struct) converter.toConnectData("books", message.getBytes(UTF_8)).value();

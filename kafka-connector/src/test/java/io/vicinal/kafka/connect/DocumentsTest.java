@@ -93,10 +93,9 @@ class DocumentsTest {
   void goesOnWhenTheChunksMoveToAModelThatOnlyTheNodeHas() {
     VectorField next = VectorField.of("next", 384, Metric.COSINE).asNullable();
     try (FakeWorker worker = worker()) {
-      books.alter(
-          schema ->
-              new EmbeddingSource("next", "body", EmbeddingSource.BUILT_IN_MODEL)
-                  .applyTo(schema.withColumns(List.of(next))));
+      books.alter(schema ->
+          new EmbeddingSource("next", "body", EmbeddingSource.BUILT_IN_MODEL)
+              .applyTo(schema.withColumns(List.of(next))));
       worker.reads("a", Map.of("body", "Both.")).puts();
       alter(
           new SchemaChange.SetProperty("chunking.vector", Optional.of("next")),
@@ -123,12 +122,11 @@ class DocumentsTest {
 
     AtomicBoolean done = new AtomicBoolean();
     CompletableFuture<Void> reader =
-        CompletableFuture.runAsync(
-            () -> {
-              while (!done.get()) {
-                assertOneVersionOfEach();
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          while (!done.get()) {
+            assertOneVersionOfEach();
+          }
+        });
     try {
       while (books.stored(FakeWorker.GROUP, 0) < topic.size()) {
         readSomeAndDie(topic, random);
@@ -180,20 +178,18 @@ class DocumentsTest {
     Map<String, Set<Object>> titles = new HashMap<>();
     books
         .records()
-        .forEach(
-            (id, chunk) ->
-                titles
-                    .computeIfAbsent(id.substring(0, id.indexOf(',')), none -> new HashSet<>())
-                    .add(chunk.attributes().get("title")));
+        .forEach((id, chunk) ->
+            titles
+                .computeIfAbsent(id.substring(0, id.indexOf(',')), none -> new HashSet<>())
+                .add(chunk.attributes().get("title")));
     assertThat(titles.values()).allSatisfy(versions -> assertThat(versions).hasSize(1));
   }
 
   private Map<String, VectorRecord> freshLoad(Map<String, Map<String, Object>> table) {
     Books fresh = Manuals.books(platform, Manuals.CHUNKS);
     List<Mutation> rows = new ArrayList<>();
-    table.forEach(
-        (key, row) ->
-            rows.add(new Mutation.Upsert(new VectorRecord(RecordId.of(key), Map.of(), row))));
+    table.forEach((key, row) ->
+        rows.add(new Mutation.Upsert(new VectorRecord(RecordId.of(key), Map.of(), row))));
     try (SharedEmbedder embedder = SharedEmbedder.open(model.toString(), 1)) {
       fresh.collection().write(embedder.forNewField().chunk(fresh.collection(), rows));
     }
@@ -214,13 +210,12 @@ class DocumentsTest {
     }
     assertThat(books.records().values())
         .hasSize(50)
-        .allSatisfy(
-            chunk ->
-                assertThat(chunk.vectors())
-                    .containsEntry(
-                        "v",
-                        DenseVector.of(
-                            MockEndpoint.vector(String.valueOf(chunk.attributes().get("body"))))));
+        .allSatisfy(chunk ->
+            assertThat(chunk.vectors())
+                .containsEntry(
+                    "v",
+                    DenseVector.of(
+                        MockEndpoint.vector(String.valueOf(chunk.attributes().get("body"))))));
   }
 
   @Test

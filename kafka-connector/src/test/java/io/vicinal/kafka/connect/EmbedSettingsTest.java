@@ -163,10 +163,9 @@ class EmbedSettingsTest {
       worker.puts();
       worker.reads("a", Map.of("title", MEAL));
       worker.reads("b", Map.of("title", MEAL, "meaning", Collections.nCopies(384, 1f))).puts();
-      books.alter(
-          schema ->
-              new EmbeddingSource("later", "title", EmbeddingSource.BUILT_IN_MODEL)
-                  .applyTo(schema.withColumns(List.of(Texts.MEANING.named("later").asNullable()))));
+      books.alter(schema ->
+          new EmbeddingSource("later", "title", EmbeddingSource.BUILT_IN_MODEL)
+              .applyTo(schema.withColumns(List.of(Texts.MEANING.named("later").asNullable()))));
       worker.reads("c", Map.of("title", STOCKS)).puts();
     }
 
@@ -208,10 +207,9 @@ class EmbedSettingsTest {
     try (MockEndpoint endpoint = MockEndpoint.start();
         FakeWorker worker = worker(books, endpoint.folder(folder))) {
       worker.puts();
-      books.alter(
-          schema ->
-              new EmbeddingSource("meaning", "title", EmbeddingSource.BUILT_IN_MODEL)
-                  .applyTo(schema.withColumns(List.of(Texts.MEANING.asNullable()))));
+      books.alter(schema ->
+          new EmbeddingSource("meaning", "title", EmbeddingSource.BUILT_IN_MODEL)
+              .applyTo(schema.withColumns(List.of(Texts.MEANING.asNullable()))));
       worker.reads("a", Map.of("title", MEAL)).puts();
       assertThat(Objects.requireNonNull(books.records().get("a")).vectors())
           .containsOnlyKeys("v", "meaning");
@@ -233,10 +231,9 @@ class EmbedSettingsTest {
     platform
         .database()
         .updateSchema(books.name(), List.of(new SchemaChange.Rename(List.of("title"), "name")));
-    books.alter(
-        schema ->
-            new EmbeddingSource("meaning", "name", EmbeddingSource.BUILT_IN_MODEL)
-                .applyTo(schema.withColumns(List.of(MEANING.asNullable()))));
+    books.alter(schema ->
+        new EmbeddingSource("meaning", "name", EmbeddingSource.BUILT_IN_MODEL)
+            .applyTo(schema.withColumns(List.of(MEANING.asNullable()))));
 
     try (FakeWorker worker = new FakeWorker(books, Map.of("vicinal.batch.bytes", "3000"), 0)) {
       worker.puts();

@@ -368,11 +368,10 @@ class VicinalSinkTaskTest {
         registry.recover();
         Books.eventually()
             .pollInSameThread()
-            .until(
-                () -> {
-                  worker.puts();
-                  return books.stored(GROUP, 0) == 2;
-                });
+            .until(() -> {
+              worker.puts();
+              return books.stored(GROUP, 0) == 2;
+            });
         assertThat(worker.metric("stalled-ms")).isZero();
         assertThat(worker.metric("dead-letters-total")).isEqualTo(1);
         assertThat(worker.reported).containsOnlyKeys(1L);

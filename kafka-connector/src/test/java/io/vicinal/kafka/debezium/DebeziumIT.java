@@ -281,10 +281,9 @@ class DebeziumIT {
     Map<String, String> properties = converters();
     properties.putAll(pairs(schemaless ? NO_SCHEMAS : ""));
     pairs(options)
-        .forEach(
-            (name, value) ->
-                properties.put(
-                    name.equals("format") ? "vicinal.format" : "vicinal.format." + name, value));
+        .forEach((name, value) ->
+            properties.put(
+                name.equals("format") ? "vicinal.format" : "vicinal.format." + name, value));
     properties.putAll(
         Map.of(
             "connector.class", VicinalSinkConnector.class.getName(),
@@ -307,12 +306,11 @@ class DebeziumIT {
   private static RunningCommand ingest(Books topic, String options, String... more) {
     List<String> arguments = new ArrayList<>(List.of(more));
     pairs(options)
-        .forEach(
-            (name, value) ->
-                arguments.add(
-                    name.equals("format")
-                        ? "--format=" + value
-                        : "--format-option=" + name + "=" + value));
+        .forEach((name, value) ->
+            arguments.add(
+                name.equals("format")
+                    ? "--format=" + value
+                    : "--format-option=" + name + "=" + value));
     return RunningCommand.on(topic, arguments.toArray(String[]::new));
   }
 
@@ -330,11 +328,10 @@ class DebeziumIT {
       Books books, Map<String, VectorRecord> expected, RunningCommand command) {
     patiently()
         .failFast(() -> assertThat(command.err()).isEmpty())
-        .untilAsserted(
-            () -> {
-              worker.requireRunning();
-              assertThat(differences(books.records(), expected)).isEmpty();
-            });
+        .untilAsserted(() -> {
+          worker.requireRunning();
+          assertThat(differences(books.records(), expected)).isEmpty();
+        });
   }
 
   /** Records are too large to print. */
@@ -344,20 +341,19 @@ class DebeziumIT {
     found.keySet().stream()
         .filter(id -> !expected.containsKey(id))
         .forEach(id -> differences.add(id + " is left over"));
-    expected.forEach(
-        (id, row) -> {
-          VectorRecord record = found.get(id);
-          if (record == null) {
-            differences.add(id + " is missing");
-          } else if (!record.equals(row)) {
-            differences.add(
-                id
-                    + " differs in "
-                    + Articles.SCHEMA.fieldNames().stream()
-                        .filter(name -> !record.only(Set.of(name)).equals(row.only(Set.of(name))))
-                        .toList());
-          }
-        });
+    expected.forEach((id, row) -> {
+      VectorRecord record = found.get(id);
+      if (record == null) {
+        differences.add(id + " is missing");
+      } else if (!record.equals(row)) {
+        differences.add(
+            id
+                + " differs in "
+                + Articles.SCHEMA.fieldNames().stream()
+                    .filter(name -> !record.only(Set.of(name)).equals(row.only(Set.of(name))))
+                    .toList());
+      }
+    });
     return differences;
   }
 

@@ -123,7 +123,8 @@ class DryRunTest {
               offset 2: delete a
               offset 3: passed over
 
-            4 of 4 messages fit.""");
+            4 of 4 messages fit.\
+            """);
   }
 
   @ParameterizedTest
@@ -244,14 +245,13 @@ class DryRunTest {
 
     assertThat(proposals()).hasSize(6).doesNotHaveDuplicates();
     Map.of("time-zone", 0, "binary-encoding", 1, "=op", 2)
-        .forEach(
-            (option, offset) ->
-                assertThat(proposals())
-                    .filteredOn(flags -> flags.contains(option))
-                    .hasSize(2)
-                    .map(flags -> lines.get(lines.indexOf("  " + flags) + 1))
-                    .doesNotHaveDuplicates()
-                    .allMatch(example -> example.contains("offset " + offset)));
+        .forEach((option, offset) ->
+            assertThat(proposals())
+                .filteredOn(flags -> flags.contains(option))
+                .hasSize(2)
+                .map(flags -> lines.get(lines.indexOf("  " + flags) + 1))
+                .doesNotHaveDuplicates()
+                .allMatch(example -> example.contains("offset " + offset)));
   }
 
   @Test
@@ -427,7 +427,8 @@ class DryRunTest {
               offset 0: upsert u
                 embedding = vector(2)[1.0, 2.0]
               offset 1: upsert u
-                embedding = vector(2)[3.0, 4.0]""");
+                embedding = vector(2)[3.0, 4.0]\
+            """);
   }
 
   @Test
@@ -529,7 +530,8 @@ class DryRunTest {
         """
         {'schema': {'type': 'struct', 'fields': [{'field': 'price', 'type': 'bytes',
            'name': 'org.apache.kafka.connect.data.Decimal', 'parameters': {'scale': '2'}}]},
-         'payload': {'price': 'BNI=', 'v': [0.5, 1.5]}}""");
+         'payload': {'price': 'BNI=', 'v': [0.5, 1.5]}}\
+        """);
 
     assertThat(allFit(Map.of())).isTrue();
 

@@ -67,10 +67,8 @@ public record FillRequest(String field, String model, List<Fill> records) {
                   .formatted(field, model, source.model())));
     }
     return records.stream()
-        .map(
-            each ->
-                new VectorFill(
-                    parseId(schema, each.id()), each.text(), DenseVector.of(each.vector())))
+        .map(each ->
+            new VectorFill(parseId(schema, each.id()), each.text(), DenseVector.of(each.vector())))
         .toList();
   }
 

@@ -164,16 +164,14 @@ public record CollectionJson(
 
   /** The inverse of that: a field without these keys gets what it has in a schema. */
   public CollectionJson withNewSettingsOf(CollectionSchema present) {
-    return withVectors(
-        (field, document) ->
-            present
-                .findVectorField(field)
-                .map(
-                    known ->
-                        document.with(
-                            Objects.requireNonNullElse(document.index(), known.index()),
-                            Objects.requireNonNullElse(document.precision(), known.precision())))
-                .orElse(document));
+    return withVectors((field, document) ->
+        present
+            .findVectorField(field)
+            .map(known ->
+                document.with(
+                    Objects.requireNonNullElse(document.index(), known.index()),
+                    Objects.requireNonNullElse(document.precision(), known.precision())))
+            .orElse(document));
   }
 
   private CollectionJson withVectors(BiFunction<String, VectorFieldJson, VectorFieldJson> change) {
@@ -365,10 +363,8 @@ public record CollectionJson(
     /** The declaration of the field of that name, with a default for its model. */
     Optional<EmbeddingSource> toSource(String field, String defaultModel) {
       return Optional.ofNullable(source)
-          .map(
-              column ->
-                  new EmbeddingSource(
-                      field, column, Objects.requireNonNullElse(model, defaultModel)));
+          .map(column ->
+              new EmbeddingSource(field, column, Objects.requireNonNullElse(model, defaultModel)));
     }
 
     private CollectionSchema declareIn(CollectionSchema schema, String field) {

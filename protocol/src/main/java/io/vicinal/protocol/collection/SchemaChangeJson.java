@@ -166,12 +166,11 @@ public record SchemaChangeJson(
     List<String> allowed = Objects.requireNonNull(KEYS.get(op));
     Json.writeTree(this)
         .fieldNames()
-        .forEachRemaining(
-            key -> {
-              if (!key.equals("op") && !allowed.contains(key)) {
-                throw invalid("Cannot use key '%s' with op '%s'; it takes %s", key, op, allowed);
-              }
-            });
+        .forEachRemaining(key -> {
+          if (!key.equals("op") && !allowed.contains(key)) {
+            throw invalid("Cannot use key '%s' with op '%s'; it takes %s", key, op, allowed);
+          }
+        });
   }
 
   private TableColumn newColumn(String column) {

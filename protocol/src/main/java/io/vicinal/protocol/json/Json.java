@@ -351,12 +351,11 @@ public final class Json {
       String what, IOException cause, Reread reread, Class<?> type) {
     try {
       return UnknownKeys.find(reread.tree(), type)
-          .map(
-              found ->
-                  new VicinalException(
-                      ErrorCode.INVALID_ARGUMENT,
-                      prefix(what, withoutFirstDot(found.path())) + found.message(),
-                      cause));
+          .map(found ->
+              new VicinalException(
+                  ErrorCode.INVALID_ARGUMENT,
+                  prefix(what, withoutFirstDot(found.path())) + found.message(),
+                  cause));
     } catch (IOException e) {
       // Malformed behind the place that was refused: the first error is the one to tell.
       cause.addSuppressed(e);

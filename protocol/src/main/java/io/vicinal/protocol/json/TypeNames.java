@@ -44,16 +44,15 @@ public final class TypeNames {
     return Arrays.stream(constants)
         .filter(constant -> ofConstant(constant).equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "'"
-                        + name
-                        + "'; expected one of '"
-                        + Arrays.stream(constants)
-                            .map(TypeNames::ofConstant)
-                            .collect(Collectors.joining("', '"))
-                        + "'"));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.INVALID_ARGUMENT,
+                "'"
+                    + name
+                    + "'; expected one of '"
+                    + Arrays.stream(constants)
+                        .map(TypeNames::ofConstant)
+                        .collect(Collectors.joining("', '"))
+                    + "'"));
   }
 }

@@ -63,15 +63,14 @@ public final class UnknownKeys {
     List<String> keys = Arrays.stream(components).map(RecordComponent::getName).toList();
     return first(
         json.properties().stream()
-            .map(
-                property -> {
-                  String key = property.getKey();
-                  int component = keys.indexOf(key);
-                  return component < 0
-                      ? Optional.of(new Found("", explain(key, keys)))
-                      : find(property.getValue(), components[component].getGenericType())
-                          .map(found -> found.below("." + key));
-                }));
+            .map(property -> {
+              String key = property.getKey();
+              int component = keys.indexOf(key);
+              return component < 0
+                  ? Optional.of(new Found("", explain(key, keys)))
+                  : find(property.getValue(), components[component].getGenericType())
+                      .map(found -> found.below("." + key));
+            }));
   }
 
   private static Optional<Found> first(Stream<Optional<Found>> each) {

@@ -140,12 +140,11 @@ public final class RecordCodec {
   private static void requireKeys(JsonNode json, String place, List<String> known) {
     requireObject(json, place, "with the keys " + known);
     json.fieldNames()
-        .forEachRemaining(
-            key -> {
-              if (!known.contains(key)) {
-                throw Invalid.record(place + ": " + UnknownKeys.explain(key, known));
-              }
-            });
+        .forEachRemaining(key -> {
+          if (!known.contains(key)) {
+            throw Invalid.record(place + ": " + UnknownKeys.explain(key, known));
+          }
+        });
   }
 
   private VectorRecord decodeFields(JsonNode json, RecordId id, String owner) {

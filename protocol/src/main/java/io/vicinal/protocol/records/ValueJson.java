@@ -79,11 +79,10 @@ public final class ValueJson {
       return json;
     }
     ArrayNode json = NODES.arrayNode();
-    entries.forEach(
-        (key, value) ->
-            json.addObject()
-                .<ObjectNode>set("key", encode(type.key(), key))
-                .set("value", encode(type.value(), value)));
+    entries.forEach((key, value) ->
+        json.addObject()
+            .<ObjectNode>set("key", encode(type.key(), key))
+            .set("value", encode(type.value(), value)));
     return json;
   }
 

@@ -113,11 +113,9 @@ public final class HighlightColumn {
     }
     ObjectNode json = neighbor.putObject(KEY);
     new TreeMap<>(highlights)
-        .forEach(
-            (column, ranges) -> {
-              ArrayNode list = json.putArray(column);
-              ranges.forEach(
-                  each -> list.addObject().put(START, each.start()).put(END, each.end()));
-            });
+        .forEach((column, ranges) -> {
+          ArrayNode list = json.putArray(column);
+          ranges.forEach(each -> list.addObject().put(START, each.start()).put(END, each.end()));
+        });
   }
 }

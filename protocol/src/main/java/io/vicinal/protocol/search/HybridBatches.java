@@ -152,10 +152,8 @@ public final class HybridBatches {
 
   /** The group of a row, without its neighbours; empty if the search does not group. */
   public Optional<FusedGroup> readGroup(VectorSchemaRoot batch, int row) {
-    return groups.map(
-        column ->
-            new FusedGroup(
-                column.read(batch, row), scores(batch, GROUP_SCORE).get(row), List.of()));
+    return groups.map(column ->
+        new FusedGroup(column.read(batch, row), scores(batch, GROUP_SCORE).get(row), List.of()));
   }
 
   /** The neighbour in a row. */

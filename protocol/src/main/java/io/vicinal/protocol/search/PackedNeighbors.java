@@ -61,10 +61,8 @@ public final class PackedNeighbors {
           neighbors,
           STRINGS,
           neighbors.stream()
-              .map(
-                  each ->
-                      ByteBuffer.wrap(
-                          each.record().id().toString().getBytes(StandardCharsets.UTF_8)))
+              .map(each ->
+                  ByteBuffer.wrap(each.record().id().toString().getBytes(StandardCharsets.UTF_8)))
               .toList());
     }
     ByteBuffer bytes = begin(neighbors, INTEGERS, (long) Long.BYTES * neighbors.size());

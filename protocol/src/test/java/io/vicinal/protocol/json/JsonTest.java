@@ -133,7 +133,8 @@ class JsonTest {
   void findsTheMistakeBehindAMissingKeyOfANestedDocument() {
     String json =
         """
-        {"name": "books", "vectors": {"v": {"dimensions": 3, "metric": "dot"}}}""";
+        {"name": "books", "vectors": {"v": {"dimensions": 3, "metric": "dot"}}}\
+        """;
 
     assertThatThrownBy(() -> Json.read(json, CollectionJson.class, "body"))
         .hasMessage(

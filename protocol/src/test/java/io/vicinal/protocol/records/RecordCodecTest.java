@@ -50,10 +50,8 @@ class RecordCodecTest {
 
   @Test
   void decodesWhatItEncodesForEveryType() {
-    VALUES.forEach(
-        (type, values) ->
-            values.forEach(
-                value -> assertRoundTrip(Map.of("s_" + type, value, "l_" + type, values))));
+    VALUES.forEach((type, values) ->
+        values.forEach(value -> assertRoundTrip(Map.of("s_" + type, value, "l_" + type, values))));
     assertThat(VALUES.keySet()).containsExactlyInAnyOrder(ScalarType.values());
   }
 

@@ -102,10 +102,8 @@ class SparseVectorJsonTest {
     assertThatThrownBy(() -> options.toRequest(dense, VECTOR))
         .isInstanceOf(VicinalException.class)
         .hasMessageContaining("a collection without sparse vector fields");
-    assertThatThrownBy(
-            () ->
-                Json.read(
-                    "{\"metric\": \"cosine\"}", CollectionJson.SparseFieldJson.class, "field"))
+    assertThatThrownBy(() ->
+            Json.read("{\"metric\": \"cosine\"}", CollectionJson.SparseFieldJson.class, "field"))
         .isInstanceOf(VicinalException.class)
         .hasMessageContaining("metric cosine of a sparse vector field; expected dot");
   }
@@ -114,9 +112,8 @@ class SparseVectorJsonTest {
     assertThatThrownBy(() -> record(words))
         .as(words)
         .isInstanceOf(VicinalException.class)
-        .satisfies(
-            error ->
-                assertThat(error.getMessage()).contains("record 1", "'words'").contains(parts));
+        .satisfies(error ->
+            assertThat(error.getMessage()).contains("record 1", "'words'").contains(parts));
   }
 
   private static VectorRecord record(String words) {

@@ -110,12 +110,10 @@ public final class Interceptor implements BatchDatabase {
 
   /** The time of a model counts as an operation of its own, beside the search of its candidates. */
   RerankStage rerankStage() {
-    return new RerankStage(
-        name -> {
-          TextScorer model = rerankers.apply(name);
-          return (query, texts) ->
-              metrics.measure(Operation.RERANK, () -> model.score(query, texts));
-        });
+    return new RerankStage(name -> {
+      TextScorer model = rerankers.apply(name);
+      return (query, texts) -> metrics.measure(Operation.RERANK, () -> model.score(query, texts));
+    });
   }
 
   String resolveAlias(String name) {

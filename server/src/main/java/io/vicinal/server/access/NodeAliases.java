@@ -56,17 +56,16 @@ public record NodeAliases(Aliases aliases, Supplier<ApiKeys> keys) implements Al
       List<ApiKey> keys, Map<String, String> aliases, Map<String, String> before) {
     List<String> found = new ArrayList<>();
     for (ApiKey key : keys) {
-      aliases.forEach(
-          (alias, collection) -> {
-            boolean isMeant =
-                key.allows(Role.READ, alias)
-                    || key.allows(Role.READ, before.getOrDefault(alias, alias));
-            if (isMeant && !key.allows(Role.READ, collection)) {
-              found.add(
-                  "key '%s' cannot use alias '%s' of collection '%s'"
-                      .formatted(key.name(), alias, collection));
-            }
-          });
+      aliases.forEach((alias, collection) -> {
+        boolean isMeant =
+            key.allows(Role.READ, alias)
+                || key.allows(Role.READ, before.getOrDefault(alias, alias));
+        if (isMeant && !key.allows(Role.READ, collection)) {
+          found.add(
+              "key '%s' cannot use alias '%s' of collection '%s'"
+                  .formatted(key.name(), alias, collection));
+        }
+      });
     }
     if (found.isEmpty()) {
       return Optional.empty();

@@ -180,12 +180,10 @@ public final class AuditLog {
   }
 
   private void summarize(RefusalWindow.Cause cause, Map<RefusalWindow.Source, Long> counts) {
-    counts.forEach(
-        (source, count) -> {
-          ObjectNode line =
-              line(cause.reason().label(), cause.key(), source.client(), source.action());
-          write(trailOf(cause.key()), line.put("count", count));
-        });
+    counts.forEach((source, count) -> {
+      ObjectNode line = line(cause.reason().label(), cause.key(), source.client(), source.action());
+      write(trailOf(cause.key()), line.put("count", count));
+    });
   }
 
   private static Trail trailOf(@Nullable String key) {

@@ -106,11 +106,10 @@ final class BackfillRun implements VectorFiller.Calls, WaitPolicy {
 
   private void flush() {
     report("; writing segments");
-    retried(
-        () -> {
-          collection.flush();
-          return true;
-        });
+    retried(() -> {
+      collection.flush();
+      return true;
+    });
     // The pauses have already allowed for this indexing.
     pace.beginStep();
   }

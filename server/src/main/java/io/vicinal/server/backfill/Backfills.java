@@ -175,11 +175,10 @@ public final class Backfills {
       BackfillClaim claim, Optional<String> runner, Job job) {
     return runner
         .flatMap(claim::job)
-        .filter(
-            each ->
-                !each.hasEnded()
-                    && !each.state().equals(JobResponse.QUEUED)
-                    && !each.id().equals(job.id()));
+        .filter(each ->
+            !each.hasEnded()
+                && !each.state().equals(JobResponse.QUEUED)
+                && !each.id().equals(job.id()));
   }
 
   private static boolean isCancelled(JobResponse job) {
@@ -189,9 +188,8 @@ public final class Backfills {
   private static boolean tryToClaim(BackfillClaim claim, Optional<String> runner, Job job) {
     EmbeddingSource unused = claim.properties().source(claim.schema());
     Optional<JobResponse> other = otherRunningJob(claim, runner, job);
-    other.ifPresent(
-        each ->
-            job.progress().begin("waiting for job " + each.id() + ": " + each.progress().step()));
+    other.ifPresent(each ->
+        job.progress().begin("waiting for job " + each.id() + ": " + each.progress().step()));
     return other.isEmpty() && claim.replace(runner, BackfillClaim.runnerOf(job));
   }
 

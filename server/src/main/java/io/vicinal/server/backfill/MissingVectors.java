@@ -64,11 +64,10 @@ record MissingVectors(VectorCollection collection, EmbeddingSource source) {
   /** Counts and samples all the records. */
   TextSample total(TokenCounter counter) {
     TextSample all = new TextSample(counter);
-    scanWhile(
-        (id, text) -> {
-          all.add(id, text);
-          return true;
-        });
+    scanWhile((id, text) -> {
+      all.add(id, text);
+      return true;
+    });
     return all;
   }
 

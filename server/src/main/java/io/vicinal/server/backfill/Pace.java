@@ -91,11 +91,10 @@ final class Pace {
   /** Pauses, and runs a check now and then, which throws to stop. */
   static void pause(Duration time, Runnable check) {
     long end = System.nanoTime() + time.toNanos();
-    pauseUntil(
-        () -> {
-          check.run();
-          return end;
-        });
+    pauseUntil(() -> {
+      check.run();
+      return end;
+    });
   }
 
   private static void pauseUntil(LongSupplier end) {

@@ -110,12 +110,11 @@ public record BackupJobs(ConfiguredStore store, ShardedDatabase database) {
   /** Logs and returns the warning for a restore of a cluster backup that has an expiry. */
   public Optional<String> expiryWarningOfCluster(String name) {
     BackupStore backups = store.backups();
-    return expiryWarning(
-        () ->
-            backups.clusters().find(name).parts().stream()
-                .map(backups::find)
-                .map(Backup::spec)
-                .toList());
+    return expiryWarning(() ->
+        backups.clusters().find(name).parts().stream()
+            .map(backups::find)
+            .map(Backup::spec)
+            .toList());
   }
 
   /** Backs up the whole cluster, and cleans up after the cluster backups that were interrupted. */
@@ -136,9 +135,8 @@ public record BackupJobs(ConfiguredStore store, ShardedDatabase database) {
           ClusterBackup created = cluster.create(name);
           cleanUp(() -> owners(backups).add(name));
           // Only now: their parts were the newest backups of some collections.
-          cleanUp(
-              () ->
-                  abandoned(backups).forEach(one -> cleanUp(() -> cluster.discardUnfinished(one))));
+          cleanUp(() ->
+              abandoned(backups).forEach(one -> cleanUp(() -> cluster.discardUnfinished(one))));
           afterChange(backups, created.parts());
           return answer.apply(created);
         });

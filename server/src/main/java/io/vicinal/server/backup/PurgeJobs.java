@@ -44,10 +44,9 @@ public record PurgeJobs(ClusterAdmin admin, List<ConfiguredStore> stores) {
     List<DroppedCollection> dropped =
         admin
             .dropped()
-            .matching(
-                entry ->
-                    isOfNoOther.test(entry.dropped().orElseThrow().name())
-                        || firstColumns(entry.schemas()).equals(columns));
+            .matching(entry ->
+                isOfNoOther.test(entry.dropped().orElseThrow().name())
+                    || firstColumns(entry.schemas()).equals(columns));
     List<StoredBackup> own = new ArrayList<>();
     List<StoredBackup> orphaned = new ArrayList<>();
     List<StoredBackup> similar = new ArrayList<>();
@@ -76,12 +75,8 @@ public record PurgeJobs(ClusterAdmin admin, List<ConfiguredStore> stores) {
         unfinished,
         dropped.stream().map(DroppedCollectionJson::of).toList(),
         present.stream()
-            .filter(
-                name ->
-                    StagedName.parse(name)
-                        .map(StagedName::collection)
-                        .filter(isOfNoOther)
-                        .isPresent())
+            .filter(name ->
+                StagedName.parse(name).map(StagedName::collection).filter(isOfNoOther).isPresent())
             .sorted()
             .toList(),
         remains.absentNodes(),

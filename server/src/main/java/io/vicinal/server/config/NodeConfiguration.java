@@ -326,15 +326,14 @@ public record NodeConfiguration(
             "%s is %s, as %s is; expected a prefix of its own"
                 .formatted(Options.SHARED_LOCATION.key(), location.get(), other));
       }
-      return location.map(
-          place ->
-              new Sharing(
-                  place,
-                  S3Options.ofShared(settings),
-                  settings.value(Options.SHARED_CACHE_SIZE),
-                  new SharedLocation.VersionTimes(
-                      settings.value(Options.SHARED_VERSION_INTERVAL),
-                      settings.value(Options.SHARED_VERSION_RETENTION))));
+      return location.map(place ->
+          new Sharing(
+              place,
+              S3Options.ofShared(settings),
+              settings.value(Options.SHARED_CACHE_SIZE),
+              new SharedLocation.VersionTimes(
+                  settings.value(Options.SHARED_VERSION_INTERVAL),
+                  settings.value(Options.SHARED_VERSION_RETENTION))));
     }
   }
 

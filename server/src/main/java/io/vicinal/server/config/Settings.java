@@ -47,12 +47,11 @@ public final class Settings {
     return environment.entrySet().stream()
         .filter(variable -> variable.getKey().startsWith(Option.ENVIRONMENT_PREFIX))
         .sorted(Map.Entry.comparingByKey())
-        .map(
-            variable ->
-                new Setting(
-                    keyOf(variable.getKey()),
-                    variable.getValue(),
-                    "environment variable " + variable.getKey()))
+        .map(variable ->
+            new Setting(
+                keyOf(variable.getKey()),
+                variable.getValue(),
+                "environment variable " + variable.getKey()))
         .toList();
   }
 
@@ -76,14 +75,13 @@ public final class Settings {
         .type()
         .parse()
         .apply(setting.text().strip())
-        .orElseThrow(
-            () ->
-                refused(
-                    setting,
-                    "is "
-                        + option.type().shown().apply(setting.text())
-                        + "; expected "
-                        + option.type().expected()));
+        .orElseThrow(() ->
+            refused(
+                setting,
+                "is "
+                    + option.type().shown().apply(setting.text())
+                    + "; expected "
+                    + option.type().expected()));
   }
 
   /** The text of an option and where it comes from. */

@@ -152,10 +152,9 @@ record MemberAnswers(
       result
           .statistics()
           .explanation()
-          .ifPresent(
-              told ->
-                  segments.addAll(
-                      new ShardPlan(0, "", told.segments()).ofShard(member.getKey()).segments()));
+          .ifPresent(told ->
+              segments.addAll(
+                  new ShardPlan(0, "", told.segments()).ofShard(member.getKey()).segments()));
     }
     return new Hits(
         nearest.values().stream().sorted(Hit.NEAREST).limit(batch.wanted()).toList(),

@@ -44,10 +44,9 @@ record MemberCalls(
               MemberCheck.require(collection, schema.orElseGet(collection::schema));
               return work.apply(collection);
             })
-        .exceptionally(
-            thrown -> {
-              throw failure(member, FutureValue.cause(thrown));
-            });
+        .exceptionally(thrown -> {
+          throw failure(member, FutureValue.cause(thrown));
+        });
   }
 
   /** The answers of members that are asked at once, or the first failure. */

@@ -46,13 +46,12 @@ final class MemberCheck {
     schema.sparseFields().forEach(field -> fields.add(field.name() + ":sparse"));
     schema
         .attributes()
-        .forEach(
-            each ->
-                fields.add(
-                    each.name()
-                        + ":"
-                        + TypeNames.of(each.type())
-                        + (each.nullable() ? "" : ":not null")));
+        .forEach(each ->
+            fields.add(
+                each.name()
+                    + ":"
+                    + TypeNames.of(each.type())
+                    + (each.nullable() ? "" : ":not null")));
     return fields;
   }
 }

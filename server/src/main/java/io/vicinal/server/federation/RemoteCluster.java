@@ -79,13 +79,12 @@ final class RemoteCluster {
     Future<?> task = threads.submit(() -> trace.run(() -> run(work, node, result)));
     return result
         .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS)
-        .whenComplete(
-            (value, failure) -> {
-              if (failure instanceof TimeoutException) {
-                passOver(node.get());
-                task.cancel(true);
-              }
-            });
+        .whenComplete((value, failure) -> {
+          if (failure instanceof TimeoutException) {
+            passOver(node.get());
+            task.cancel(true);
+          }
+        });
   }
 
   private <T> void run(

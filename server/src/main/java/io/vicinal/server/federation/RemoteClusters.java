@@ -64,10 +64,9 @@ public final class RemoteClusters implements AutoCloseable {
       values.put(setting.key(), setting.text());
     }
     Map<String, RemoteCluster> clusters = new HashMap<>();
-    names.forEach(
-        name ->
-            clusters.put(
-                name, new RemoteCluster(name, nodes(name, values), () -> nodes(name, values))));
+    names.forEach(name ->
+        clusters.put(
+            name, new RemoteCluster(name, nodes(name, values), () -> nodes(name, values))));
     return new RemoteClusters(clusters);
   }
 

@@ -37,17 +37,16 @@ record AttachedBatches(AttachedCollection collection) implements BatchCollection
 
   @Override
   public BatchSource scan(int shard, ScanRequest request, BufferAllocator allocator) {
-    return collection.read(
-        version -> {
-          BatchScan rows = version.reader().scanBatches(request, allocator);
-          try {
-            // At once, while another version can still take the place of this one.
-            return new Scan(rows, rows.loadNext(), collection.directory(), version.versionId());
-          } catch (RuntimeException | Error e) {
-            rows.close();
-            throw e;
-          }
-        });
+    return collection.read(version -> {
+      BatchScan rows = version.reader().scanBatches(request, allocator);
+      try {
+        // At once, while another version can still take the place of this one.
+        return new Scan(rows, rows.loadNext(), collection.directory(), version.versionId());
+      } catch (RuntimeException | Error e) {
+        rows.close();
+        throw e;
+      }
+    });
   }
 
   @Override

@@ -126,14 +126,13 @@ record AttachedCollection(
   public List<SearchResult> searchAll(List<SearchRequest> requests) {
     List<SearchResult> results =
         new ArrayList<>(
-            read(
-                version -> {
-                  // Examples are read from the version that is searched.
-                  VectorCollection same = at(version);
-                  List<SearchRequest> resolved =
-                      requests.stream().map(each -> each.resolve(same)).toList();
-                  return search(version, shard -> NearestSearch.run(resolved, schema(), shard));
-                }));
+            read(version -> {
+              // Examples are read from the version that is searched.
+              VectorCollection same = at(version);
+              List<SearchRequest> resolved =
+                  requests.stream().map(each -> each.resolve(same)).toList();
+              return search(version, shard -> NearestSearch.run(resolved, schema(), shard));
+            }));
     for (int i = 0; i < results.size(); i++) {
       if (options.isPresent() || requests.get(i).explained()) {
         results.set(i, results.get(i).with(report()));
@@ -211,17 +210,16 @@ record AttachedCollection(
 
   /** Finds the first record at once, while another version can still take the place of this one. */
   private RecordCursor cursor(Function<CollectionReader, RecordCursor> scan) {
-    return read(
-        version -> {
-          RecordCursor records = scan.apply(version.reader());
-          try {
-            boolean unused = records.hasNext();
-            return new Cursor(records, directory, version.versionId());
-          } catch (RuntimeException | Error e) {
-            records.close();
-            throw e;
-          }
-        });
+    return read(version -> {
+      RecordCursor records = scan.apply(version.reader());
+      try {
+        boolean unused = records.hasNext();
+        return new Cursor(records, directory, version.versionId());
+      } catch (RuntimeException | Error e) {
+        records.close();
+        throw e;
+      }
+    });
   }
 
   private record Cursor(RecordCursor records, AttachedDirectory directory, VersionId versionId)

@@ -53,11 +53,10 @@ record AttachedDirectory(
   DirectoryVersion acquire() {
     return follower
         .acquire()
-        .orElseGet(
-            () -> {
-              await(follower.poll(), Optional.of(VERSION_TIMEOUT), ErrorCode.UNAVAILABLE);
-              return follower.acquire().orElseThrow();
-            });
+        .orElseGet(() -> {
+          await(follower.poll(), Optional.of(VERSION_TIMEOUT), ErrorCode.UNAVAILABLE);
+          return follower.acquire().orElseThrow();
+        });
   }
 
   /**

@@ -91,12 +91,11 @@ final class LakeStorage implements AutoCloseable {
   private LakeLocation allowed(String text) {
     LakeLocation location =
         LakeLocation.parse(text)
-            .orElseThrow(
-                () ->
-                    new VicinalException(
-                        ErrorCode.INVALID_ARGUMENT,
-                        "the location is '%s'; expected %s"
-                            .formatted(Redaction.ofUri(text), LakeLocation.EXPECTED)));
+            .orElseThrow(() ->
+                new VicinalException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "the location is '%s'; expected %s"
+                        .formatted(Redaction.ofUri(text), LakeLocation.EXPECTED)));
     if (options.locations().stream().noneMatch(each -> each.contains(location))) {
       throw outside(location, "is");
     }

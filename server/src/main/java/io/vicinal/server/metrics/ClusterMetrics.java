@@ -49,13 +49,12 @@ record ClusterMetrics(String self, Supplier<Optional<DatabaseStatus>> database)
         GaugeSnapshot.builder()
             .name("vicinal_peer_silence_seconds")
             .help("Time since the last message from another node in the Raft log of the metadata.");
-    silences.forEach(
-        (peer, silence) ->
-            gauge.dataPoint(
-                GaugeDataPointSnapshot.builder()
-                    .labels(Labels.of("peer", peer))
-                    .value(silence.toMillis() / 1e3)
-                    .build()));
+    silences.forEach((peer, silence) ->
+        gauge.dataPoint(
+            GaugeDataPointSnapshot.builder()
+                .labels(Labels.of("peer", peer))
+                .value(silence.toMillis() / 1e3)
+                .build()));
     return gauge.build();
   }
 }

@@ -155,13 +155,11 @@ final class CollectionMetrics implements MultiCollector {
 
   private static void forEachField(
       Map<String, CollectionStatistics> statistics, BiConsumer<Labels, FieldStatistics> each) {
-    statistics.forEach(
-        (collection, counts) ->
-            counts
-                .fields()
-                .forEach(
-                    (field, known) ->
-                        each.accept(Labels.of("collection", collection, "field", field), known)));
+    statistics.forEach((collection, counts) ->
+        counts
+            .fields()
+            .forEach((field, known) ->
+                each.accept(Labels.of("collection", collection, "field", field), known)));
   }
 
   private static void add(GaugeSnapshot.Builder gauge, Labels labels, double value) {

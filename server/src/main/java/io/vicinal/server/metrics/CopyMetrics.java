@@ -72,13 +72,12 @@ final class CopyMetrics implements MultiCollector {
         GaugeSnapshot.builder()
             .name("vicinal_collection_" + kind + "_timestamp_seconds")
             .help("Of when the records in the newest " + kind + " are; 0 without one.");
-    seconds.forEach(
-        (label, value) ->
-            gauge.dataPoint(
-                GaugeDataPointSnapshot.builder()
-                    .labels(Labels.of("collection", label))
-                    .value(value)
-                    .build()));
+    seconds.forEach((label, value) ->
+        gauge.dataPoint(
+            GaugeDataPointSnapshot.builder()
+                .labels(Labels.of("collection", label))
+                .value(value)
+                .build()));
     return gauge.build();
   }
 }

@@ -59,12 +59,11 @@ record JobMetrics(Supplier<Optional<LocalJobs>> jobs, Supplier<List<ConfiguredSt
               .max(Comparator.naturalOrder())
               .orElse(Instant.EPOCH);
       Map.of("cluster", store.newest().ofCluster(), "collection", ofAny)
-          .forEach(
-              (scope, time) ->
-                  gauge.dataPoint(
-                      point(
-                          Labels.of("store", store.name(), "scope", scope),
-                          time.toEpochMilli() / 1e3)));
+          .forEach((scope, time) ->
+              gauge.dataPoint(
+                  point(
+                      Labels.of("store", store.name(), "scope", scope),
+                      time.toEpochMilli() / 1e3)));
     }
     return gauge.build();
   }

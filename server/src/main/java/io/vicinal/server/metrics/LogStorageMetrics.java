@@ -47,24 +47,20 @@ final class LogStorageMetrics implements MultiCollector {
             .name("vicinal_log_sync_duration_seconds")
             .help("Duration of recent fsyncs of a Raft log.")
             .unit(Unit.SECONDS);
-    byLabel.forEach(
-        (label, log) -> {
-          Labels labelled = Labels.of("log", label);
-          sizes.dataPoint(
-              GaugeDataPointSnapshot.builder()
-                  .labels(labelled)
-                  .value((double) log.bytes())
-                  .build());
-          syncs.dataPoint(
-              SummaryDataPointSnapshot.builder()
-                  .labels(labelled)
-                  .count(log.syncs())
-                  .quantiles(
-                      Quantiles.of(
-                          new Quantile(0.5, log.medianSyncSeconds()),
-                          new Quantile(0.99, log.slowSyncSeconds())))
-                  .build());
-        });
+    byLabel.forEach((label, log) -> {
+      Labels labelled = Labels.of("log", label);
+      sizes.dataPoint(
+          GaugeDataPointSnapshot.builder().labels(labelled).value((double) log.bytes()).build());
+      syncs.dataPoint(
+          SummaryDataPointSnapshot.builder()
+              .labels(labelled)
+              .count(log.syncs())
+              .quantiles(
+                  Quantiles.of(
+                      new Quantile(0.5, log.medianSyncSeconds()),
+                      new Quantile(0.99, log.slowSyncSeconds())))
+              .build());
+    });
     return MetricSnapshots.of(sizes.build(), syncs.build());
   }
 

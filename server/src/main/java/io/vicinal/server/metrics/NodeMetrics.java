@@ -226,24 +226,22 @@ public final class NodeMetrics {
             "Bytes of shared segments that this node has uploaded, downloaded as whole files, or"
                 + " fetched in ranges.")
         .labelNames("direction")
-        .callback(
-            counter -> {
-              SharedSegments.Statistics now = shared.get();
-              counter.call((double) now.uploadedBytes(), "upload");
-              counter.call((double) now.downloadedBytes(), "download");
-              counter.call((double) now.fetchedBytes(), "fetch");
-            })
+        .callback(counter -> {
+          SharedSegments.Statistics now = shared.get();
+          counter.call((double) now.uploadedBytes(), "upload");
+          counter.call((double) now.downloadedBytes(), "download");
+          counter.call((double) now.fetchedBytes(), "fetch");
+        })
         .register(registry);
     GaugeWithCallback.builder()
         .name("vicinal_shared_file_bytes")
         .help("Bytes of this node's evictable shared files, by whether they are on its disk.")
         .labelNames("state")
-        .callback(
-            gauge -> {
-              SharedSegments.Statistics now = shared.get();
-              gauge.call((double) now.localBytes(), "local");
-              gauge.call((double) now.evictedBytes(), "evicted");
-            })
+        .callback(gauge -> {
+          SharedSegments.Statistics now = shared.get();
+          gauge.call((double) now.localBytes(), "local");
+          gauge.call((double) now.evictedBytes(), "evicted");
+        })
         .register(registry);
     GaugeWithCallback.builder()
         .name("vicinal_shared_failing_replicas")

@@ -26,10 +26,9 @@ final class RecallMetrics implements MultiCollector {
     all.values().removeIf(Map::isEmpty);
     labels.update(all.keySet());
     Map<Labels, CheckedRecall> lowest = new TreeMap<>();
-    all.forEach(
-        (name, fields) ->
-            fields.forEach(
-                (field, recall) -> lowest.merge(of(name, field), recall, CheckedRecall::lower)));
+    all.forEach((name, fields) ->
+        fields.forEach(
+            (field, recall) -> lowest.merge(of(name, field), recall, CheckedRecall::lower)));
     GaugeSnapshot.Builder gauge =
         GaugeSnapshot.builder()
             .name("vicinal_collection_observed_recall")
@@ -38,11 +37,10 @@ final class RecallMetrics implements MultiCollector {
         GaugeSnapshot.builder()
             .name("vicinal_collection_observed_recall_timestamp_seconds")
             .help("When that recall was observed, in seconds since 1970.");
-    lowest.forEach(
-        (names, found) -> {
-          gauge.dataPoint(point(names, found.recall()));
-          time.dataPoint(point(names, found.checkedAt().toEpochMilli() / 1e3));
-        });
+    lowest.forEach((names, found) -> {
+      gauge.dataPoint(point(names, found.recall()));
+      time.dataPoint(point(names, found.checkedAt().toEpochMilli() / 1e3));
+    });
     return MetricSnapshots.of(gauge.build(), time.build());
   }
 

@@ -86,11 +86,10 @@ record ChangePlan(FieldSuccession fields, EmbeddingSource source, List<SchemaCha
   static FieldSuccession toUndo(CollectionSchema schema, ModelChangeRequest request) {
     String field = field(schema, request).name();
     return FieldSuccession.of(schema, field)
-        .orElseThrow(
-            () ->
-                refused(
-                    "field '%s' has no old field to go back to; change to the former model instead"
-                        .formatted(field)));
+        .orElseThrow(() ->
+            refused(
+                "field '%s' has no old field to go back to; change to the former model instead"
+                    .formatted(field)));
   }
 
   private static VectorField field(CollectionSchema schema, ModelChangeRequest request) {
@@ -118,15 +117,14 @@ record ChangePlan(FieldSuccession fields, EmbeddingSource source, List<SchemaCha
         .filter(source -> request.newField() == null || request.newField().equals(source.field()))
         .filter(source -> request.source() == null || request.source().equals(source.column()))
         .map(source -> new ChangePlan(begun, source, List.of()))
-        .orElseThrow(
-            () ->
-                refused(
-                    ("another change, from field '%s' to '%s' with the model '%s', has not"
-                            + " ended; repeat or undo it, and then drop the unused field")
-                        .formatted(
-                            begun.former(),
-                            begun.successor(),
-                            EmbeddingModel.nameIn(schema, begun.successor()).orElse(""))));
+        .orElseThrow(() ->
+            refused(
+                ("another change, from field '%s' to '%s' with the model '%s', has not"
+                        + " ended; repeat or undo it, and then drop the unused field")
+                    .formatted(
+                        begun.former(),
+                        begun.successor(),
+                        EmbeddingModel.nameIn(schema, begun.successor()).orElse(""))));
   }
 
   /** Counts on from {@code v} to {@code v_2}, and from that to {@code v_3}. */
@@ -155,10 +153,8 @@ record ChangePlan(FieldSuccession fields, EmbeddingSource source, List<SchemaCha
         .or(() -> Optional.ofNullable(properties.get(ColumnProperties.source(field))))
         .or(() -> chunked)
         .or(() -> syncedText(schema, field))
-        .orElseThrow(
-            () ->
-                refused(
-                    "field '%s' names no text column; set the option 'source'".formatted(field)));
+        .orElseThrow(() ->
+            refused("field '%s' names no text column; set the option 'source'".formatted(field)));
   }
 
   /** A sync keeps names as its user has spelled them. */

@@ -112,9 +112,8 @@ public record RerankStage(Function<String, TextScorer> models) {
               candidates.get(group.place()).value(),
               group.hits().stream()
                   // Not −score, which would make −0.0 of a score of 0.
-                  .map(
-                      each ->
-                          new Neighbor(each.record(), 0 - each.score(), each.hit().highlights()))
+                  .map(each ->
+                      new Neighbor(each.record(), 0 - each.score(), each.hit().highlights()))
                   .toList()));
     }
     SearchResult grouped = SearchResult.ofGroups(best, found.statistics());
@@ -139,13 +138,12 @@ public record RerankStage(Function<String, TextScorer> models) {
               candidates.get(group.place()).value(),
               group.score(),
               group.hits().stream()
-                  .map(
-                      each ->
-                          new FusedNeighbor(
-                              each.record(),
-                              each.score(),
-                              each.hit().branches(),
-                              each.hit().highlights()))
+                  .map(each ->
+                      new FusedNeighbor(
+                          each.record(),
+                          each.score(),
+                          each.hit().branches(),
+                          each.hit().highlights()))
                   .toList()));
     }
     FusedResult grouped = FusedResult.ofGroups(best, found.statistics());

@@ -113,15 +113,14 @@ final class ClusterRoutes {
     List<LogMember> members =
         MemberList.parse(wanted.name() + "=" + wanted.address())
             .filter(all -> all.size() == 1)
-            .orElseThrow(
-                () ->
-                    new VicinalException(
-                        ErrorCode.INVALID_ARGUMENT,
-                        "node '"
-                            + wanted.name()
-                            + "' at '"
-                            + wanted.address()
-                            + "'; expected a name, and an address as in db4:8742"));
+            .orElseThrow(() ->
+                new VicinalException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "node '"
+                        + wanted.name()
+                        + "' at '"
+                        + wanted.address()
+                        + "'; expected a name, and an address as in db4:8742"));
     changes(exchange).addNode(members.get(0));
     exchange.answer(201, new NodeReference(wanted.name()));
   }

@@ -37,11 +37,10 @@ final class RecallRoutes {
     observed
         .get()
         .getOrDefault(name, Map.of())
-        .forEach(
-            (field, found) -> {
-              recalls.put(field, found.recall());
-              times.put(field, found.checkedAt().toString());
-            });
+        .forEach((field, found) -> {
+          recalls.put(field, found.recall());
+          times.put(field, found.checkedAt().toString());
+        });
     exchange.answer(200, new RecallResponse(recalls, times.isEmpty() ? null : times));
   }
 }

@@ -21,11 +21,10 @@ record ScrubRoutes(Supplier<DatabaseStatus> status) {
     DatabaseStatus node = status.get();
     List<String> damaged = new ArrayList<>();
     List<ReplicaDamage> replicas = node.damagedReplicas();
-    replicas.forEach(
-        each ->
-            damaged.add(
-                "collection '%s', shard %d: %s"
-                    .formatted(each.collection(), each.shard(), each.problem())));
+    replicas.forEach(each ->
+        damaged.add(
+            "collection '%s', shard %d: %s"
+                .formatted(each.collection(), each.shard(), each.problem())));
     node.unopened().forEach(each -> damaged.add(String.valueOf(each.error().getMessage())));
     exchange.answer(
         200,

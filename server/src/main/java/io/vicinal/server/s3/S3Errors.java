@@ -41,14 +41,13 @@ record S3Errors(String section, String origin, String noBucket) {
       return new Answer(0, "", true);
     }
     return Causes.find(failure, AwsServiceException.class)
-        .map(
-            refusal ->
-                new Answer(
-                    refusal.statusCode(),
-                    Optional.ofNullable(refusal.awsErrorDetails())
-                        .map(AwsErrorDetails::errorCode)
-                        .orElse(""),
-                    refusal.statusCode() >= 500 || refusal.isThrottlingException()))
+        .map(refusal ->
+            new Answer(
+                refusal.statusCode(),
+                Optional.ofNullable(refusal.awsErrorDetails())
+                    .map(AwsErrorDetails::errorCode)
+                    .orElse(""),
+                refusal.statusCode() >= 500 || refusal.isThrottlingException()))
         .orElseGet(() -> Answer.none(failure));
   }
 }

@@ -97,10 +97,9 @@ final class S3Reader implements AutoCloseable {
     this.client =
         S3Clients.builder(options, region, credentials)
             .httpClient(http)
-            .overrideConfiguration(
-                all ->
-                    all.retryStrategy(S3Clients.retries(attempts, pauses))
-                        .apiCallAttemptTimeout(attemptTimeout))
+            .overrideConfiguration(all ->
+                all.retryStrategy(S3Clients.retries(attempts, pauses))
+                    .apiCallAttemptTimeout(attemptTimeout))
             .build();
   }
 
@@ -205,15 +204,14 @@ final class S3Reader implements AutoCloseable {
             .putHeader("Range", "bytes=" + range)
             .build();
     return signer
-        .sign(
-            signing ->
-                signing
-                    .identity(keys())
-                    .request(request)
-                    .putProperty(AwsV4FamilyHttpSigner.SERVICE_SIGNING_NAME, "s3")
-                    .putProperty(AwsV4HttpSigner.REGION_NAME, region.id())
-                    .putProperty(AwsV4FamilyHttpSigner.DOUBLE_URL_ENCODE, false)
-                    .putProperty(AwsV4FamilyHttpSigner.NORMALIZE_PATH, false))
+        .sign(signing ->
+            signing
+                .identity(keys())
+                .request(request)
+                .putProperty(AwsV4FamilyHttpSigner.SERVICE_SIGNING_NAME, "s3")
+                .putProperty(AwsV4HttpSigner.REGION_NAME, region.id())
+                .putProperty(AwsV4FamilyHttpSigner.DOUBLE_URL_ENCODE, false)
+                .putProperty(AwsV4FamilyHttpSigner.NORMALIZE_PATH, false))
         .request();
   }
 

@@ -152,13 +152,12 @@ public final class S3SegmentStore implements SegmentStore {
           "write",
           key,
           client ->
-              client.completeMultipartUpload(
-                  request ->
-                      request
-                          .bucket(bucket)
-                          .key(key)
-                          .uploadId(id)
-                          .multipartUpload(whole -> whole.parts(parts))));
+              client.completeMultipartUpload(request ->
+                  request
+                      .bucket(bucket)
+                      .key(key)
+                      .uploadId(id)
+                      .multipartUpload(whole -> whole.parts(parts))));
     }
 
     @Override

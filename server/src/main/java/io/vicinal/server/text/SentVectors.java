@@ -55,13 +55,12 @@ final class SentVectors {
   /** A replacement of chunks that writes the text does not inherit the vector. */
   Mutation withoutInherited(Mutation change) {
     return tryWithoutInherited(change)
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.INVALID_RECORD,
-                    ("Cannot patch '%s' in the document of %s and inherit '%s'; replace the"
-                            + " whole document")
-                        .formatted(source.column(), change.id(), source.field())));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.INVALID_RECORD,
+                ("Cannot patch '%s' in the document of %s and inherit '%s'; replace the"
+                        + " whole document")
+                    .formatted(source.column(), change.id(), source.field())));
   }
 
   /** As {@link #withoutInherited}; empty if the change would stop being a patch. */

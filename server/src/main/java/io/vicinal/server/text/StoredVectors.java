@@ -98,11 +98,10 @@ final class StoredVectors {
 
   private Optional<EmbeddingSource> trustedSource(String field) {
     return EmbeddingSource.in(collection.schema(), field)
-        .filter(
-            source ->
-                schemas
-                    .get()
-                    .filter(all -> all.hasOriginalSource(collection.schemaId(), source))
-                    .isPresent());
+        .filter(source ->
+            schemas
+                .get()
+                .filter(all -> all.hasOriginalSource(collection.schemaId(), source))
+                .isPresent());
   }
 }

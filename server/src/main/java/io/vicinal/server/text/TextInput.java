@@ -112,11 +112,10 @@ public record TextInput(
 
   private static Chunking chunking(CollectionSchema collection) {
     return Chunking.in(collection)
-        .orElseThrow(
-            () ->
-                Invalid.argument(
-                    "Cannot write documents to a collection without the property '%s'"
-                            .formatted(ChunkingProperties.TEXT)
-                        + "; set it to the column of their text, or write records"));
+        .orElseThrow(() ->
+            Invalid.argument(
+                "Cannot write documents to a collection without the property '%s'"
+                        .formatted(ChunkingProperties.TEXT)
+                    + "; set it to the column of their text, or write records"));
   }
 }

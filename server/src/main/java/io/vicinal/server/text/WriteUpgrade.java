@@ -96,10 +96,9 @@ public final class WriteUpgrade {
   private TextInput mapped(TextInput sent) {
     Map<String, String> embed = new HashMap<>();
     sent.embed()
-        .forEach(
-            (field, text) ->
-                nameOf(field, names)
-                    .ifPresent(name -> embed.put(name, nameOf(text, names).orElseThrow())));
+        .forEach((field, text) ->
+            nameOf(field, names)
+                .ifPresent(name -> embed.put(name, nameOf(text, names).orElseThrow())));
     Map<String, String> models = new HashMap<>();
     sent.models()
         .forEach((field, model) -> nameOf(field, names).ifPresent(name -> models.put(name, model)));

@@ -264,9 +264,8 @@ class AccessMatrixTest {
   private void addFlightCalls() {
     for (FlightMethod method : FlightMethod.values()) {
       flightCalls(method)
-          .forEach(
-              (kind, call) ->
-                  calls.put((method + " " + kind).strip(), (key, body) -> flight(key, body, call)));
+          .forEach((kind, call) ->
+              calls.put((method + " " + kind).strip(), (key, body) -> flight(key, body, call)));
     }
   }
 

@@ -173,16 +173,15 @@ class AccessTest {
             "",
             "nodes/d",
             "")
-        .forEach(
-            (route, body) -> {
-              String method = route.equals("nodes/d") ? "DELETE" : "POST";
-              String path = "/v1/cluster/" + route;
-              assertThat(send("", method, path, body).status()).as(path).isEqualTo(401);
-              assertThat(send(owner, method, path, body).status()).as(path).isEqualTo(403);
-              assertThat(send(writer, method, path, body).status()).as(path).isEqualTo(403);
-              assertThat(send(admin, method, path, body).body())
-                  .contains(route.equals("splits") ? "no collection" : "standalone node");
-            });
+        .forEach((route, body) -> {
+          String method = route.equals("nodes/d") ? "DELETE" : "POST";
+          String path = "/v1/cluster/" + route;
+          assertThat(send("", method, path, body).status()).as(path).isEqualTo(401);
+          assertThat(send(owner, method, path, body).status()).as(path).isEqualTo(403);
+          assertThat(send(writer, method, path, body).status()).as(path).isEqualTo(403);
+          assertThat(send(admin, method, path, body).body())
+              .contains(route.equals("splits") ? "no collection" : "standalone node");
+        });
   }
 
   @Test

@@ -97,10 +97,9 @@ class AuditLogTest {
             "a writable directory",
             "audit.max-size=1KiB",
             "1MiB or more")
-        .forEach(
-            (setting, error) ->
-                assertRefused(
-                    ErrorCode.INVALID_CONFIGURATION, () -> TestNode.start(data, setting), error));
+        .forEach((setting, error) ->
+            assertRefused(
+                ErrorCode.INVALID_CONFIGURATION, () -> TestNode.start(data, setting), error));
   }
 
   private void administer(String body) {

@@ -114,10 +114,8 @@ class BackfillTest {
             .mapToObj(id -> new VectorFill(RecordId.of(id), id == 0 ? "Former" : "Up", vector))
             .toList();
 
-    assertThatThrownBy(
-            () ->
-                earlier.fillVectors(
-                    FillRequest.of(new EmbeddingSource("w", "title", "other"), fills)))
+    assertThatThrownBy(() ->
+            earlier.fillVectors(FillRequest.of(new EmbeddingSource("w", "title", "other"), fills)))
         .hasMessageContaining("the model 'other'");
     assertThat(
             earlier
@@ -302,12 +300,11 @@ class BackfillTest {
       Function<String, Optional<String>> runnerOf =
           name -> properties.runner(own.collection(name).schema());
       Map.of("lost", "spark:1", "resting", "paused", "kept", "manual")
-          .forEach(
-              (name, runner) -> {
-                own.createCollection(CollectionSpec.of(name, schema));
-                own.updateSchema(name, List.of(properties.setRunner(Optional.of(runner))));
-                properties.renew(own, name, "spark:1", 1);
-              });
+          .forEach((name, runner) -> {
+            own.createCollection(CollectionSpec.of(name, schema));
+            own.updateSchema(name, List.of(properties.setRunner(Optional.of(runner))));
+            properties.renew(own, name, "spark:1", 1);
+          });
       own.updateSchema("kept", present -> List.of(properties.claim(present, "spark:2")));
       properties.renew(own, "kept", "spark:2", 1);
       assertThat(runnerOf.apply("kept")).contains("spark:2");
@@ -317,11 +314,10 @@ class BackfillTest {
       Backfills backfills = new Backfills(own, feature -> true, DocumentModels.NONE, () -> false);
       BackfillWatch watch = BackfillWatch.start(own, backfills, Duration.ZERO);
       try (watch) {
-        eventually(
-            () ->
-                assertThat(List.of("lost", "resting", "kept"))
-                    .map(runnerOf)
-                    .isEqualTo(List.of(Optional.empty(), Optional.empty(), Optional.of("manual"))));
+        eventually(() ->
+            assertThat(List.of("lost", "resting", "kept"))
+                .map(runnerOf)
+                .isEqualTo(List.of(Optional.empty(), Optional.empty(), Optional.of("manual"))));
       }
     }
   }
@@ -388,9 +384,8 @@ class BackfillTest {
             "has no source",
             "{'field': 'w', 'rate': 0}",
             "rate is 0")
-        .forEach(
-            (body, error) ->
-                assertThat(node.post("/v1/collections/bad/backfill", body).body()).contains(error));
+        .forEach((body, error) ->
+            assertThat(node.post("/v1/collections/bad/backfill", body).body()).contains(error));
     assertThatThrownBy(() -> films.set("backfill-rate", "fast")).hasMessageContaining("per second");
     assertThat(films.runner()).contains("manual");
   }

@@ -117,11 +117,10 @@ record Films(TestNode node, RemoteDatabase database, String name, String model) 
     assertThat(isComplete()).isTrue();
     assertThat(records())
         .isNotEmpty()
-        .allSatisfy(
-            record -> {
-              String text = String.valueOf(record.attributes().get("title"));
-              assertThat(record.vectors().get("w"))
-                  .isEqualTo(text.isBlank() ? null : DenseVector.of(MockEndpoint.vector(text)));
-            });
+        .allSatisfy(record -> {
+          String text = String.valueOf(record.attributes().get("title"));
+          assertThat(record.vectors().get("w"))
+              .isEqualTo(text.isBlank() ? null : DenseVector.of(MockEndpoint.vector(text)));
+        });
   }
 }

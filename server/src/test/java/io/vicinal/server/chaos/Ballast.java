@@ -52,11 +52,10 @@ final class Ballast {
   static void fill(Member member, Random random) {
     try (VectorDatabase database = member.connectPatiently()) {
       VectorCollection ballast =
-          repeated(
-              () ->
-                  database.collectionNames().contains(NAME)
-                      ? database.collection(NAME)
-                      : database.createCollection(SPEC));
+          repeated(() ->
+              database.collectionNames().contains(NAME)
+                  ? database.collection(NAME)
+                  : database.createCollection(SPEC));
       for (int taken = 0; taken < TOO_MANY; taken += BATCH) {
         List<VectorRecord> batch =
             LongStream.range(taken, taken + BATCH).mapToObj(id -> record(id, random)).toList();
@@ -75,13 +74,12 @@ final class Ballast {
   /** Gives the memory back. */
   static void drop(Member member) {
     try (VectorDatabase database = member.connectPatiently()) {
-      repeated(
-          () -> {
-            if (database.collectionNames().contains(NAME)) {
-              database.dropCollection(NAME);
-            }
-            return NAME;
-          });
+      repeated(() -> {
+        if (database.collectionNames().contains(NAME)) {
+          database.dropCollection(NAME);
+        }
+        return NAME;
+      });
     }
   }
 

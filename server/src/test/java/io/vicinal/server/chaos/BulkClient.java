@@ -187,10 +187,9 @@ final class BulkClient {
                       rows.sealForStore(folder.path(), ticket.schemaId(), 1, allocator),
                       ticket.folder()));
       uploads += uploaded.stream().count();
-      return uploaded.orElseGet(
-          () ->
-              staging.stageSegment(
-                  rows.seal(folder.path(), IndexRevision.CELLS, 1, allocator), Staging.MAX_KEEP));
+      return uploaded.orElseGet(() ->
+          staging.stageSegment(
+              rows.seal(folder.path(), IndexRevision.CELLS, 1, allocator), Staging.MAX_KEEP));
     }
   }
 

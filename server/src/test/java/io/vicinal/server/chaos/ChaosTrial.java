@@ -131,11 +131,10 @@ final class ChaosTrial {
       throws IOException, InterruptedException {
     clients
         .moves()
-        .ifPresent(
-            client -> {
-              client.awaitFullReplication(cluster.processes());
-              checked.append(", " + client.requireMoves());
-            });
+        .ifPresent(client -> {
+          client.awaitFullReplication(cluster.processes());
+          checked.append(", " + client.requireMoves());
+        });
     cluster.awaitReady();
     new Remains(clients).check(cluster.members());
     clients

@@ -301,22 +301,21 @@ final class Clients implements AutoCloseable {
   }
 
   private void repeat(Runnable call, long pauseMillis) {
-    threads.execute(
-        () -> {
-          while (pause(pauseMillis)) {
-            long began = System.nanoTime();
-            calls.readLock().lock();
-            try {
-              call.run();
-            } catch (RuntimeException | Error e) {
-              if (!(e instanceof VicinalException failure && damages.excuses(failure, began))) {
-                problems.add("a client was told: " + e);
-              }
-            } finally {
-              calls.readLock().unlock();
-            }
+    threads.execute(() -> {
+      while (pause(pauseMillis)) {
+        long began = System.nanoTime();
+        calls.readLock().lock();
+        try {
+          call.run();
+        } catch (RuntimeException | Error e) {
+          if (!(e instanceof VicinalException failure && damages.excuses(failure, began))) {
+            problems.add("a client was told: " + e);
           }
-        });
+        } finally {
+          calls.readLock().unlock();
+        }
+      }
+    });
   }
 
   /** Returns when every call has ended. None begins until the same thread calls {@link #resume}. */

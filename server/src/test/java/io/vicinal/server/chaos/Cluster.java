@@ -256,14 +256,13 @@ final class Cluster implements AutoCloseable {
     await("a transfer fails")
         .atMost(START)
         .ignoreExceptionsInstanceOf(IOException.class)
-        .until(
-            () -> {
-              double failing = 0;
-              for (ProcessMember process : processes()) {
-                failing += process.metric("vicinal_shared_failing_replicas");
-              }
-              return failing > 0;
-            });
+        .until(() -> {
+          double failing = 0;
+          for (ProcessMember process : processes()) {
+            failing += process.metric("vicinal_shared_failing_replicas");
+          }
+          return failing > 0;
+        });
   }
 
   private void restartOnFullDisk(int node) throws IOException {

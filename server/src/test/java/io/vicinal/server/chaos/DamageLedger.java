@@ -158,16 +158,15 @@ final class DamageLedger {
     await("that " + node + " finds or deletes " + damage.what())
         .atMost(PATIENCE)
         .pollInterval(POLL)
-        .until(
-            () -> {
-              // First, so that the findings of that pass are logged when the log is read.
-              boolean hasPassed = lastPassBegan(node).isAfter(began);
-              if (damage.isGone() || outcome(node.logFrom(logged), damage).isFound()) {
-                return true;
-              }
-              wasMissed.set(hasPassed);
-              return false;
-            });
+        .until(() -> {
+          // First, so that the findings of that pass are logged when the log is read.
+          boolean hasPassed = lastPassBegan(node).isAfter(began);
+          if (damage.isGone() || outcome(node.logFrom(logged), damage).isFound()) {
+            return true;
+          }
+          wasMissed.set(hasPassed);
+          return false;
+        });
     return wasMissed.get();
   }
 

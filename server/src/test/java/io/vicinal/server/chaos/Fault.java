@@ -123,11 +123,10 @@ record Fault(Kind kind, List<Integer> nodes, Duration length, boolean patient) {
     /** Those of a list with commas, where "all" stands for the possible ones without a store. */
     static List<Kind> parse(String options, List<Kind> possible) {
       return Stream.of(options.split(",", -1))
-          .flatMap(
-              option ->
-                  option.equals("all")
-                      ? possible.stream().filter(kind -> !kind.isOfStore())
-                      : Stream.of(named(option, possible)))
+          .flatMap(option ->
+              option.equals("all")
+                  ? possible.stream().filter(kind -> !kind.isOfStore())
+                  : Stream.of(named(option, possible)))
           .toList();
     }
 

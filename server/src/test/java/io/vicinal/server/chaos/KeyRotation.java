@@ -40,10 +40,9 @@ final class KeyRotation {
     Map<ProcessMember, Long> logged = new HashMap<>();
     nodes.forEach(node -> logged.put(node, node.logLength()));
     handOut(nodes, random);
-    logged.forEach(
-        (node, before) ->
-            await("the new key on " + node)
-                .atMost(PATIENCE)
-                .until(() -> node.logFrom(before).contains("no other is needed to open it")));
+    logged.forEach((node, before) ->
+        await("the new key on " + node)
+            .atMost(PATIENCE)
+            .until(() -> node.logFrom(before).contains("no other is needed to open it")));
   }
 }

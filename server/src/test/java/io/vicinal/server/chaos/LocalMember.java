@@ -59,12 +59,9 @@ final class LocalMember implements Member {
     // No hosts file is its own, so it is told addresses. Ratis keeps those that it hears first.
     List<LogMember> members =
         IntStream.range(0, network.nodes())
-            .mapToObj(
-                node ->
-                    new LogMember(
-                        Network.name(node),
-                        network.address(number, node),
-                        network.ports(node).log()))
+            .mapToObj(node ->
+                new LogMember(
+                    Network.name(node), network.address(number, node), network.ports(node).log()))
             .toList();
     Membership membership =
         new Membership("chaos", toString(), members, REPLICAS, "", Optional.empty());
@@ -144,11 +141,10 @@ final class LocalMember implements Member {
   public void printThreads() {
     if (number == 0) {
       Thread.getAllStackTraces()
-          .forEach(
-              (thread, stack) -> {
-                System.err.println(thread);
-                Stream.of(stack).forEach(frame -> System.err.println("\tat " + frame));
-              });
+          .forEach((thread, stack) -> {
+            System.err.println(thread);
+            Stream.of(stack).forEach(frame -> System.err.println("\tat " + frame));
+          });
     }
   }
 

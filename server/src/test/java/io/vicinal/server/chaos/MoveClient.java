@@ -123,13 +123,11 @@ final class MoveClient {
       await("full replication")
           .atMost(SETTLING)
           .pollInterval(Duration.ofMillis(500))
-          .untilAsserted(
-              () ->
-                  assertThat(shards(member).orElse(List.of()))
-                      .isNotEmpty()
-                      .allMatch(
-                          shard -> isSettled(shard) && shard.nodes().size() == Member.REPLICAS)
-                      .allMatch(shard -> names.containsAll(shard.nodes())));
+          .untilAsserted(() ->
+              assertThat(shards(member).orElse(List.of()))
+                  .isNotEmpty()
+                  .allMatch(shard -> isSettled(shard) && shard.nodes().size() == Member.REPLICAS)
+                  .allMatch(shard -> names.containsAll(shard.nodes())));
     }
   }
 

@@ -186,15 +186,14 @@ final class NameClients {
   String check(Member member, Collection<String> problems) {
     String changes = renames.finish();
     Map<RecordId, Target> stored = stored(member, problems);
-    writes.forEach(
-        (id, write) -> {
-          Target reached = stored.get(id);
-          if (reached != null) {
-            uses.add(new Use(write.what(), write.name(), reached, write.began(), write.ended()));
-          } else if (write.ended() != NameHistory.NEVER) {
-            problems.add("an acknowledged write is lost: " + write);
-          }
-        });
+    writes.forEach((id, write) -> {
+      Target reached = stored.get(id);
+      if (reached != null) {
+        uses.add(new Use(write.what(), write.name(), reached, write.began(), write.ended()));
+      } else if (write.ended() != NameHistory.NEVER) {
+        problems.add("an acknowledged write is lost: " + write);
+      }
+    });
     reads.stream()
         .filter(read -> read.found() != (stored.get(read.wanted()) == read.use().reached()))
         .forEach(read -> problems.add("a read contradicts an acknowledged write: " + read));

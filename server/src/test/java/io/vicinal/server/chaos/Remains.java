@@ -156,11 +156,10 @@ final class Remains {
     Map<RecordId, VectorRecord> records = new TreeMap<>();
     String where = collection.name() + " on " + member;
     try (RecordCursor cursor = collection.scan(ScanRequest.ALL)) {
-      cursor.forEachRemaining(
-          record ->
-              assertThat(records.put(record.id(), record))
-                  .as("a second record " + record.id() + " of " + where)
-                  .isNull());
+      cursor.forEachRemaining(record ->
+          assertThat(records.put(record.id(), record))
+              .as("a second record " + record.id() + " of " + where)
+              .isNull());
     }
     assertThat(collection.statistics().records())
         .as("the count of " + where)

@@ -58,12 +58,11 @@ final class SearchClient {
   private static void scan(VectorCollection collection) {
     Set<RecordId> seen = new HashSet<>();
     try (RecordCursor cursor = collection.scan(ScanRequest.ALL)) {
-      cursor.forEachRemaining(
-          record -> {
-            if (!seen.add(record.id())) {
-              throw new AssertionError("a scan found record " + record.id() + " twice");
-            }
-          });
+      cursor.forEachRemaining(record -> {
+        if (!seen.add(record.id())) {
+          throw new AssertionError("a scan found record " + record.id() + " twice");
+        }
+      });
     }
   }
 

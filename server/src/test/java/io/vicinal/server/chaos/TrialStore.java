@@ -70,9 +70,8 @@ final class TrialStore implements AutoCloseable {
             .stream()
             .filter(files -> files.stream().anyMatch(each -> each.name().equals("segment.json")))
             // The store may have the only copy of those, which no replica could then repair.
-            .filter(
-                files ->
-                    files.stream().noneMatch(each -> each.name().startsWith(BulkClient.VECTOR)))
+            .filter(files ->
+                files.stream().noneMatch(each -> each.name().startsWith(BulkClient.VECTOR)))
             .max(Comparator.comparing(files -> files.get(0).modifiedAt()))
             .orElse(List.of());
     if (upload.isEmpty()) {
@@ -85,11 +84,10 @@ final class TrialStore implements AutoCloseable {
     }
     // If the leader deletes the object meanwhile, it returns as garbage for a later sweep.
     Optional<ByteBuffer> content = objects.get(key);
-    content.ifPresent(
-        bytes -> {
-          int offset = bytes.position() + random.nextInt(bytes.remaining());
-          objects.put(key, bytes.put(offset, (byte) (bytes.get(offset) ^ 1)));
-        });
+    content.ifPresent(bytes -> {
+      int offset = bytes.position() + random.nextInt(bytes.remaining());
+      objects.put(key, bytes.put(offset, (byte) (bytes.get(offset) ^ 1)));
+    });
     return content.isPresent();
   }
 

@@ -23,19 +23,22 @@ class BackfillCommandTest {
           "/v1/collections",
           """
           {'name': 'films', 'attributes': {'title': 'string'},
-           'vectors': {'v': {'metric': 'dot', 'dimension': 3, 'nullable': true}}}""");
+           'vectors': {'v': {'metric': 'dot', 'dimension': 3, 'nullable': true}}}\
+          """);
       node.post(
           "/v1/collections/films/records",
           """
           {'records': [{'id': 1, 'attributes': {'title': 'Up'}},
-                       {'id': 2, 'attributes': {'title': 'poison'}}]}""");
+                       {'id': 2, 'attributes': {'title': 'poison'}}]}\
+          """);
       node.post(
           "/v1/collections/films/schema",
           """
           {'changes': [
             {'op': 'add', 'path': ['w'],
              'vector': {'metric': 'dot', 'dimension': 3, 'source': 'title', 'model': '%s'}},
-            {'op': 'set-property', 'name': 'vicinal.embedding.w.backfill', 'value': 'manual'}]}"""
+            {'op': 'set-property', 'name': 'vicinal.embedding.w.backfill', 'value': 'manual'}]}\
+          """
               .formatted(model.model().name()));
       String at = "--node=" + node.node().restUri();
 

@@ -390,9 +390,8 @@ class ChangeModelCommandTest {
             "not blank",
             "--undo",
             "no old field")
-        .forEach(
-            (options, error) ->
-                assertThat(run("change-model refused " + options).err()).contains(error));
+        .forEach((options, error) ->
+            assertThat(run("change-model refused " + options).err()).contains(error));
     films.createSnapshot("monday", Optional.empty());
     assertThat(run("change-model refused@monday " + second).err()).contains("snapshot");
     assertThat(films.currentSchema()).isEqualTo(films.schema());
@@ -532,14 +531,13 @@ class ChangeModelCommandTest {
       assertThat(chunks)
           .toIterable()
           .hasSizeGreaterThan(2)
-          .allSatisfy(
-              chunk ->
-                  assertThat(chunk.vectors())
-                      .isEqualTo(
-                          Map.of(
-                              "v_2",
-                              DenseVector.of(
-                                  MockEndpoint.vector(PROMPT + chunk.attributes().get("body"))))));
+          .allSatisfy(chunk ->
+              assertThat(chunk.vectors())
+                  .isEqualTo(
+                      Map.of(
+                          "v_2",
+                          DenseVector.of(
+                              MockEndpoint.vector(PROMPT + chunk.attributes().get("body"))))));
     }
   }
 

@@ -72,9 +72,9 @@ class ClusterBackupCommandTest {
             String answer =
                 refused
                     ? """
-                      {"type": "about:blank", "title": "Bad Request", "status": 400,
-                       "code": "INVALID_ARGUMENT", "detail": "body: unknown key 'details'"}
-                      """
+                    {"type": "about:blank", "title": "Bad Request", "status": 400,
+                     "code": "INVALID_ARGUMENT", "detail": "body: unknown key 'details'"}
+                    """
                     : "{\"collections\": [\"books\"], \"skippedKeys\": []}";
             call.getResponseHeaders()
                 .add("Content-Type", refused ? "application/problem+json" : "application/json");

@@ -119,9 +119,8 @@ class ClusterCommandIT {
   /** A thread for each: they wait for each other. */
   private static void together(List<String> names, Consumer<String> task) {
     names.stream()
-        .map(
-            name ->
-                CompletableFuture.runAsync(() -> task.accept(name), run -> new Thread(run).start()))
+        .map(name ->
+            CompletableFuture.runAsync(() -> task.accept(name), run -> new Thread(run).start()))
         .toList()
         .forEach(CompletableFuture::join);
   }

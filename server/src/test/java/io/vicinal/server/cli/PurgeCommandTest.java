@@ -335,9 +335,8 @@ class PurgeCommandTest {
     for (String name : NODES) {
       await()
           .atMost(Duration.ofMinutes(1))
-          .untilAsserted(
-              () ->
-                  assertThat(Erasure.tracesIn(folder.resolve(name))).containsOnlyKeys(Erasure.ALL));
+          .untilAsserted(() ->
+              assertThat(Erasure.tracesIn(folder.resolve(name))).containsOnlyKeys(Erasure.ALL));
     }
   }
 
@@ -396,9 +395,8 @@ class PurgeCommandTest {
   /** A thread for each: they wait for each other. */
   private static void together(List<String> names, Consumer<String> task) {
     names.stream()
-        .map(
-            name ->
-                CompletableFuture.runAsync(() -> task.accept(name), run -> new Thread(run).start()))
+        .map(name ->
+            CompletableFuture.runAsync(() -> task.accept(name), run -> new Thread(run).start()))
         .toList()
         .forEach(CompletableFuture::join);
   }

@@ -130,21 +130,17 @@ class ReplicaReplacementIT {
   private static void awaitRecords(TestNode node) {
     await()
         .atMost(PATIENCE)
-        .untilAsserted(
-            () ->
-                assertThat(node.post("/v1/collections/books/scan", "{}").json().path("records"))
-                    .map(record -> record.get("id").asInt())
-                    .containsExactlyInAnyOrderElementsOf(
-                        IntStream.range(0, RECORDS).boxed().toList()));
+        .untilAsserted(() ->
+            assertThat(node.post("/v1/collections/books/scan", "{}").json().path("records"))
+                .map(record -> record.get("id").asInt())
+                .containsExactlyInAnyOrderElementsOf(IntStream.range(0, RECORDS).boxed().toList()));
   }
 
   private void awaitReady() {
     await()
         .atMost(PATIENCE)
-        .until(
-            () ->
-                nodes.values().stream()
-                    .allMatch(node -> node.get("/readyz?strict").status() == 200));
+        .until(() ->
+            nodes.values().stream().allMatch(node -> node.get("/readyz?strict").status() == 200));
   }
 
   /** As the metadata's leader has it. */

@@ -102,11 +102,8 @@ class S3BackupIT {
   private void assertBackupsLeaveADeletionAlone(TestNode deleting, TestNode other) {
     run(deleting, "backup cluster create old");
     AtomicBoolean first = new AtomicBoolean(true);
-    s3.fail(
-        request ->
-            request.startsWith("DELETE p/backups") && first.getAndSet(false)
-                ? slowDeletion.join()
-                : 0);
+    s3.fail(request ->
+        request.startsWith("DELETE p/backups") && first.getAndSet(false) ? slowDeletion.join() : 0);
     String job =
         deleting.ask("DELETE", "/v1/cluster/backups/old?wait=false", "").json().path("id").asText();
     await().atMost(Duration.ofMinutes(2)).until(() -> !first.get());
@@ -137,11 +134,10 @@ class S3BackupIT {
     node.close();
 
     Set<String> seen = ConcurrentHashMap.newKeySet();
-    s3.fail(
-        request ->
-            !seen.add(request) || !request.contains("films")
-                ? 0
-                : request.startsWith("GET") ? FakeS3.BROKEN_OFF : 503);
+    s3.fail(request ->
+        !seen.add(request) || !request.contains("films")
+            ? 0
+            : request.startsWith("GET") ? FakeS3.BROKEN_OFF : 503);
     node = start("data");
     assertThat(run(node, "jobs show " + job)).contains("failed", "STORAGE_FAILURE");
     // The part that the failed backup has left is about to go, and replaces no other.
@@ -201,13 +197,12 @@ class S3BackupIT {
     run(node, "collections create " + name + " --vector=v:16:dot --shards=2");
     List<String> rows =
         IntStream.range(0, records)
-            .mapToObj(
-                id ->
-                    "{'id': "
-                        + id
-                        + ", 'vectors': {'v': "
-                        + random.ints(16, 1, 99).boxed().toList()
-                        + "}}")
+            .mapToObj(id ->
+                "{'id': "
+                    + id
+                    + ", 'vectors': {'v': "
+                    + random.ints(16, 1, 99).boxed().toList()
+                    + "}}")
             .toList();
     assertThat(
             node.post("/v1/collections/" + name + "/records", "{'records': " + rows + "}").status())

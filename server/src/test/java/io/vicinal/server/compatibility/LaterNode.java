@@ -107,14 +107,13 @@ public final class LaterNode implements AutoCloseable {
 
   private JsonNode extend(JsonNode json) {
     if (json instanceof ObjectNode object) {
-      object.forEachEntry(
-          (key, value) -> {
-            if (MAPS.contains(key)) {
-              value.forEach(this::extend);
-            } else {
-              extend(value);
-            }
-          });
+      object.forEachEntry((key, value) -> {
+        if (MAPS.contains(key)) {
+          value.forEach(this::extend);
+        } else {
+          extend(value);
+        }
+      });
       object.putObject(KEY).put("since", "9.0.0");
     } else {
       json.forEach(this::extend);

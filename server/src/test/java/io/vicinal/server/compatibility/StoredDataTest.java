@@ -64,8 +64,9 @@ class StoredDataTest {
       node.post(
           "/v1/collections/books/schema",
           """
-      {"changes": [{"op": "drop", "path": ["one_string"]},
-                   {"op": "rename", "path": ["added"], "name": "one_string"}]}""");
+          {"changes": [{"op": "drop", "path": ["one_string"]},
+                       {"op": "rename", "path": ["added"], "name": "one_string"}]}\
+          """);
       for (JsonNode book : books.values()) {
         ObjectNode attributes = (ObjectNode) book.get("attributes");
         attributes.remove("one_string");
@@ -196,7 +197,8 @@ class StoredDataTest {
     String changes =
         """
         {"changes": [{"delete": %s}, {"upsert": %s},
-                     {"patch": {"id": %s, "attributes": {"added": "by this build"}}}]}"""
+                     {"patch": {"id": %s, "attributes": {"added": "by this build"}}}]}\
+        """
             .formatted(deleted.get("id"), inserted, patched.get("id"));
 
     node.post("/v1/collections/" + collection + "/records/write", changes);

@@ -161,12 +161,11 @@ class FederationTest {
         .upsert(
             IntStream.range(0, 40)
                 .filter(ids)
-                .mapToObj(
-                    id ->
-                        new VectorRecord(
-                            RecordId.of(id),
-                            Map.of("v", DenseVector.of(id, id * id % 7)),
-                            Map.of("n", id % 3L)))
+                .mapToObj(id ->
+                    new VectorRecord(
+                        RecordId.of(id),
+                        Map.of("v", DenseVector.of(id, id * id % 7)),
+                        Map.of("n", id % 3L)))
                 .toList());
   }
 

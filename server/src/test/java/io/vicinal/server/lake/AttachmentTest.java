@@ -326,10 +326,9 @@ class AttachmentTest {
     directory.publish(
         directory.segment(
             IntStream.range(0, 200)
-                .mapToObj(
-                    id ->
-                        VectorRecord.of(RecordId.of(id), "v", DenseVector.of((float) id))
-                            .withAttributes(Map.of("body", id % 4 == 0 ? "red foxes" : "a hen")))
+                .mapToObj(id ->
+                    VectorRecord.of(RecordId.of(id), "v", DenseVector.of((float) id))
+                        .withAttributes(Map.of("body", id % 4 == 0 ? "red foxes" : "a hen")))
                 .toList()));
     VectorCollection attached = client.attachCollection("worded", directory.location());
     SearchRequest fox = SearchRequest.nearest("body", MatchQuery.of("fox").highlighted(), 1);
@@ -516,12 +515,9 @@ class AttachmentTest {
             "no folder",
             "s3://id:hush@bucket/a",
             "'***@bucket/a'")
-        .forEach(
-            (location, reason) ->
-                assertRefused(
-                    ErrorCode.INVALID_ARGUMENT,
-                    () -> client.attachCollection("no", location),
-                    reason));
+        .forEach((location, reason) ->
+            assertRefused(
+                ErrorCode.INVALID_ARGUMENT, () -> client.attachCollection("no", location), reason));
 
     assertThat(client.collectionNames()).doesNotContain("no");
     assertThat(Files.readString(folder.resolve("audit/administration.jsonl")))
@@ -555,10 +551,9 @@ class AttachmentTest {
       try (Stream<Path> pages = Files.list(folder.resolve("restarts/lake-cache"))) {
         assertThat(pages.filter(file -> file.toFile().length() > 0))
             .hasSizeGreaterThan(1)
-            .allSatisfy(
-                file ->
-                    assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
-                        .doesNotContain("00070007"));
+            .allSatisfy(file ->
+                assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
+                    .doesNotContain("00070007"));
       }
       try (TestNode second =
           start("second", "lake.cache-directory=" + folder.resolve("restarts/lake-cache"))) {

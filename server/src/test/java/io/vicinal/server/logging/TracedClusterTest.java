@@ -62,14 +62,13 @@ class TracedClusterTest {
                     "log.slow-search=0s"));
     TestNode first = nodes.get(0);
     // Any request may meet an election, and is then repeated.
-    eventually(
-        () -> {
-          first.post(
-              "/v1/collections",
-              "{'name': 'points', 'vectors': {'v': {'dimension': 2, 'metric': 'dot'}}}");
-          String records = "{'records': [{'id': 1, 'vectors': {'v': [1, 1]}}]}";
-          assertThat(first.post("/v1/collections/points/records", records).status()).isEqualTo(200);
-        });
+    eventually(() -> {
+      first.post(
+          "/v1/collections",
+          "{'name': 'points', 'vectors': {'v': {'dimension': 2, 'metric': 'dot'}}}");
+      String records = "{'records': [{'id': 1, 'vectors': {'v': [1, 1]}}]}";
+      assertThat(first.post("/v1/collections/points/records", records).status()).isEqualTo(200);
+    });
     String replicas = first.get("/v1/cluster").json().at("/shards/0/nodes").toString();
     String without =
         NAMES.stream().filter(name -> !replicas.contains(name)).findAny().orElseThrow();
@@ -126,9 +125,8 @@ class TracedClusterTest {
   }
 
   private void call(String digit, Consumer<VectorCollection> call) {
-    eventually(
-        () ->
-            Tracing.run(traceparent(digit, "01"), () -> call.accept(client.collection("points"))));
+    eventually(() ->
+        Tracing.run(traceparent(digit, "01"), () -> call.accept(client.collection("points"))));
   }
 
   @Test
@@ -136,11 +134,10 @@ class TracedClusterTest {
     TestDirectory directory = new TestDirectory(lake, TestDirectory.books(IndexType.HNSW));
     directory.publish(directory.segment(TestDirectory.books(0, 10)));
     String path = "/v1/collections/books";
-    eventually(
-        () -> {
-          coordinator.post("/v1/attachments", "{'name': 'books', 'location': 'file:" + lake + "'}");
-          nodes.forEach(node -> assertThat(node.get(path).body()).contains("\"records\":10"));
-        });
+    eventually(() -> {
+      coordinator.post("/v1/attachments", "{'name': 'books', 'location': 'file:" + lake + "'}");
+      nodes.forEach(node -> assertThat(node.get(path).body()).contains("\"records\":10"));
+    });
 
     directory.publish(directory.segment(TestDirectory.books(0, 3)));
 
@@ -152,12 +149,10 @@ class TracedClusterTest {
                   .asInt())
           .isEqualTo(3);
     }
-    eventually(
-        () -> {
-          nodes.get(0).ask("DELETE", path, "");
-          nodes.forEach(
-              node -> assertThat(node.get("/metrics").body()).doesNotContain("\"books\""));
-        });
+    eventually(() -> {
+      nodes.get(0).ask("DELETE", path, "");
+      nodes.forEach(node -> assertThat(node.get("/metrics").body()).doesNotContain("\"books\""));
+    });
   }
 
   @Test
@@ -179,14 +174,13 @@ class TracedClusterTest {
     call("3", points -> points.searchFused(FusedRequest.of(1, branch, branch)));
 
     // A Flight call is logged after its client has the answer.
-    eventually(
-        () -> {
-          assertThat(logged("2", "rpc.method"))
-              .contains("DO_ACTION", "DO_PUT")
-              .containsAnyOf("WRITE", "WRITE_ALL");
-          assertThat(logged("3", "rpc.method")).contains("DO_GET");
-          assertThat(logged("3", "vicinal.collection")).contains("points");
-        });
+    eventually(() -> {
+      assertThat(logged("2", "rpc.method"))
+          .contains("DO_ACTION", "DO_PUT")
+          .containsAnyOf("WRITE", "WRITE_ALL");
+      assertThat(logged("3", "rpc.method")).contains("DO_GET");
+      assertThat(logged("3", "vicinal.collection")).contains("points");
+    });
   }
 
   @Test
@@ -206,14 +200,13 @@ class TracedClusterTest {
 
   @Test
   void reportsTheClusterInItsMetrics() {
-    eventually(
-        () ->
-            assertThat(coordinator.get("/metrics").body())
-                .contains(
-                    "vicinal_cluster_nodes 4.0",
-                    "vicinal_ready 1.0",
-                    "vicinal_logs_failed 0.0",
-                    "vicinal_peer_silence_seconds{peer=")
-                .containsPattern("vicinal_disk_available_bytes [1-9]"));
+    eventually(() ->
+        assertThat(coordinator.get("/metrics").body())
+            .contains(
+                "vicinal_cluster_nodes 4.0",
+                "vicinal_ready 1.0",
+                "vicinal_logs_failed 0.0",
+                "vicinal_peer_silence_seconds{peer=")
+            .containsPattern("vicinal_disk_available_bytes [1-9]"));
   }
 }

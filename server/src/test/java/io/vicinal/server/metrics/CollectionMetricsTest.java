@@ -44,12 +44,11 @@ class CollectionMetricsTest {
     for (MetricSnapshot snapshot : metrics.collect()) {
       snapshot.getDataPoints().stream()
           .filter(each -> each.getLabels().contains("field"))
-          .forEach(
-              each ->
-                  fields.add(
-                      each.getLabels().get("collection").startsWith("m")
-                          + " "
-                          + each.getLabels().get("field")));
+          .forEach(each ->
+              fields.add(
+                  each.getLabels().get("collection").startsWith("m")
+                      + " "
+                      + each.getLabels().get("field")));
     }
     assertThat(fields).containsExactly("false _others", "true v");
   }

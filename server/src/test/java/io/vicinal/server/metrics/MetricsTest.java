@@ -71,16 +71,15 @@ class MetricsTest {
     await()
         .atMost(Duration.ofMinutes(1))
         .pollDelay(Duration.ZERO)
-        .untilAsserted(
-            () -> {
-              lines = node.get("/metrics").body().lines().toList();
-              assertThat(lines)
-                  .contains(
-                      "vicinal_unindexed_rows 0.0",
-                      "vicinal_operations_in_flight{operation=\"scan\"} 0.0",
-                      "vicinal_rest_requests_in_flight 1.0")
-                  .anyMatch(line -> line.contains("method=\"DO_GET\""));
-            });
+        .untilAsserted(() -> {
+          lines = node.get("/metrics").body().lines().toList();
+          assertThat(lines)
+              .contains(
+                  "vicinal_unindexed_rows 0.0",
+                  "vicinal_operations_in_flight{operation=\"scan\"} 0.0",
+                  "vicinal_rest_requests_in_flight 1.0")
+              .anyMatch(line -> line.contains("method=\"DO_GET\""));
+        });
   }
 
   @AfterAll
@@ -97,16 +96,15 @@ class MetricsTest {
         .forEach(parts -> types.put(parts[2], parts[3]));
 
     assertThat(types).hasSizeGreaterThan(30);
-    types.forEach(
-        (name, type) -> {
-          assertThat(name).matches("(vicinal|jvm|process)_[a-z0-9_]+");
-          assertThat(type).as(name).isIn("counter", "gauge", "histogram", "summary");
-          assertThat(name.endsWith("_total")).as(name).isEqualTo(type.equals("counter"));
-          if (type.equals("histogram")) {
-            assertThat(name).endsWith("_seconds");
-          }
-          assertThat(name).doesNotContainPattern("_(ms|millis|micros|kb|mb|percent)(_|$)");
-        });
+    types.forEach((name, type) -> {
+      assertThat(name).matches("(vicinal|jvm|process)_[a-z0-9_]+");
+      assertThat(type).as(name).isIn("counter", "gauge", "histogram", "summary");
+      assertThat(name.endsWith("_total")).as(name).isEqualTo(type.equals("counter"));
+      if (type.equals("histogram")) {
+        assertThat(name).endsWith("_seconds");
+      }
+      assertThat(name).doesNotContainPattern("_(ms|millis|micros|kb|mb|percent)(_|$)");
+    });
     Set<String> explained =
         lines.stream()
             .filter(line -> line.startsWith("# HELP "))
@@ -171,10 +169,9 @@ class MetricsTest {
     assertThat(value(memory + "\"codes\"}")).isZero();
     assertThat(value(memory + "\"graph\"}")).isPositive();
     assertThat(lines)
-        .anyMatch(
-            line ->
-                line.startsWith("vicinal_build_info{")
-                    && line.contains("version=\"" + NodeVersion.current() + "\""));
+        .anyMatch(line ->
+            line.startsWith("vicinal_build_info{")
+                && line.contains("version=\"" + NodeVersion.current() + "\""));
     assertThat(lines).anyMatch(line -> line.startsWith("jvm_memory_used_bytes{"));
   }
 

@@ -73,12 +73,11 @@ class ConsoleTest {
     try (Stream<Path> files = Files.walk(SOURCES)) {
       assertThat(files.filter(file -> file.toString().endsWith(".js")))
           .isNotEmpty()
-          .allSatisfy(
-              file -> {
-                Answer module = node.get("/console/" + SOURCES.toUri().relativize(file.toUri()));
-                assertThat(module.body()).isEqualTo(Files.readString(file));
-                assertThat(module.header("Content-Type")).startsWith("text/javascript");
-              });
+          .allSatisfy(file -> {
+            Answer module = node.get("/console/" + SOURCES.toUri().relativize(file.toUri()));
+            assertThat(module.body()).isEqualTo(Files.readString(file));
+            assertThat(module.header("Content-Type")).startsWith("text/javascript");
+          });
     }
     assertThat(node.get("/console/lib/d3.js").body()).contains("scaleLinear");
   }

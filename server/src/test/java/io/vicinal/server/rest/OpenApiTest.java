@@ -217,13 +217,11 @@ class OpenApiTest {
     description
         .at("/paths")
         .properties()
-        .forEach(
-            path ->
-                path.getValue()
-                    .fieldNames()
-                    .forEachRemaining(
-                        method ->
-                            described.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
+        .forEach(path ->
+            path.getValue()
+                .fieldNames()
+                .forEachRemaining(method ->
+                    described.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
 
     List<String> served =
         RestService.routes(
@@ -257,14 +255,11 @@ class OpenApiTest {
 
   @Test
   void describesTheKeysOfEachDocument() {
-    DOCUMENTS.forEach(
-        (schema, type) ->
-            assertThat(keys("/components/schemas/" + schema + "/properties"))
-                .as(schema)
-                .containsExactlyInAnyOrderElementsOf(
-                    Arrays.stream(type.getRecordComponents())
-                        .map(RecordComponent::getName)
-                        .toList()));
+    DOCUMENTS.forEach((schema, type) ->
+        assertThat(keys("/components/schemas/" + schema + "/properties"))
+            .as(schema)
+            .containsExactlyInAnyOrderElementsOf(
+                Arrays.stream(type.getRecordComponents()).map(RecordComponent::getName).toList()));
   }
 
   @Test
@@ -273,9 +268,8 @@ class OpenApiTest {
 
     assertThat(description.findValuesAsText("$ref"))
         .isNotEmpty()
-        .allSatisfy(
-            reference ->
-                assertThat(schemas).contains(reference.replace("#/components/schemas/", "")));
+        .allSatisfy(reference ->
+            assertThat(schemas).contains(reference.replace("#/components/schemas/", "")));
   }
 
   @Test

@@ -64,10 +64,8 @@ class TlsTest {
           ErrorCode.UNAVAILABLE,
           () -> RemoteDatabase.connect(options(byNumber + identity.certificate())),
           "127.0.0.1");
-      assertThatThrownBy(
-              () ->
-                  RemoteDatabase.connect(
-                      options("grpc://localhost:" + port(node.node().flightUri()))))
+      assertThatThrownBy(() ->
+              RemoteDatabase.connect(options("grpc://localhost:" + port(node.node().flightUri()))))
           .isInstanceOf(VicinalException.class);
     }
   }

@@ -27,13 +27,12 @@ record RankingExpression(Metric metric, Expression query, Expression target) {
     }
     boolean byDistance = join.direction().equals(NearestByDistance$.MODULE$);
     return (byDistance ? distance(ranking) : similarity(ranking))
-        .flatMap(
-            call ->
-                Stream.of(
-                        new RankingExpression(call.metric(), call.left(), call.right()),
-                        new RankingExpression(call.metric(), call.right(), call.left()))
-                    .filter(order -> order.fits(join))
-                    .findFirst());
+        .flatMap(call ->
+            Stream.of(
+                    new RankingExpression(call.metric(), call.left(), call.right()),
+                    new RankingExpression(call.metric(), call.right(), call.left()))
+                .filter(order -> order.fits(join))
+                .findFirst());
   }
 
   private boolean fits(NearestByJoin join) {

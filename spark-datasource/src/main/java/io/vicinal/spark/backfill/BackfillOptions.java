@@ -23,19 +23,18 @@ record BackfillOptions(FolderModel model, Optional<Long> rate, boolean estimates
 
   static BackfillOptions of(Map<String, String> call) {
     CaseInsensitiveStringMap given = new CaseInsensitiveStringMap(call);
-    given.forEach(
-        (name, value) -> {
-          String pattern = PATTERNS.get(name);
-          if (pattern == null || value == null || !value.matches(pattern)) {
-            throw new VicinalException(
-                ErrorCode.INVALID_ARGUMENT,
-                Printable.of(
-                    ("Cannot backfill with the option '%s' = '%s'; expected '%s' with"
-                            + " a folder, '%s' with 1 or more records per second, or '%s' with"
-                            + " true or false")
-                        .formatted(name, value, EMBED_MODEL, RATE, ESTIMATE)));
-          }
-        });
+    given.forEach((name, value) -> {
+      String pattern = PATTERNS.get(name);
+      if (pattern == null || value == null || !value.matches(pattern)) {
+        throw new VicinalException(
+            ErrorCode.INVALID_ARGUMENT,
+            Printable.of(
+                ("Cannot backfill with the option '%s' = '%s'; expected '%s' with"
+                        + " a folder, '%s' with 1 or more records per second, or '%s' with"
+                        + " true or false")
+                    .formatted(name, value, EMBED_MODEL, RATE, ESTIMATE)));
+      }
+    });
     return new BackfillOptions(
         Optional.ofNullable(given.get(EMBED_MODEL))
             .map(FolderModel::new)

@@ -153,10 +153,9 @@ public final class BackfillProcedure {
       long rows) {
     // The endpoints travel in the closure, because Kryo would get the elements of an RDD.
     List<ScanEndpoint> endpoints =
-        collection.plan(
-            open ->
-                open.reading(ReadOptions.of(ReadLevel.LINEARIZABLE))
-                    .planScan(VectorFiller.scanOf(source)));
+        collection.plan(open ->
+            open.reading(ReadOptions.of(ReadLevel.LINEARIZABLE))
+                .planScan(VectorFiller.scanOf(source)));
     SparkSession session = SparkSession.active();
     int tasks = TaskSlots.of(session).forCount(rows);
     long nanosPerRecord =

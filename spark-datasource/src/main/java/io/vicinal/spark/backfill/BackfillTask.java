@@ -62,10 +62,9 @@ record BackfillTask(
         loaded ->
             IntStream.range(0, loaded.root().getRowCount())
                 .mapToObj(row -> layout.read(loaded.root(), row))
-                .map(
-                    each ->
-                        new Tuple2<>(
-                            String.valueOf(each.attributes().get(column)), each.id().toString()))
+                .map(each ->
+                    new Tuple2<>(
+                        String.valueOf(each.attributes().get(column)), each.id().toString()))
                 .filter(each -> !each._1().isBlank())
                 .toList()
                 .iterator());

@@ -64,15 +64,11 @@ public final class CheckpointFiles {
 
     List<Tuple2<String, int[]>> prefixesIn(String folder) {
       List<Tuple2<String, int[]>> all = new ArrayList<>();
-      orWarn(
-          () ->
-              files.list(folder).stream()
-                  .map(name -> folder + "/" + name)
-                  .forEach(
-                      file ->
-                          orWarn(
-                              () ->
-                                  all.add(new Tuple2<>(file, format.prefixes(files.read(file)))))));
+      orWarn(() ->
+          files.list(folder).stream()
+              .map(name -> folder + "/" + name)
+              .forEach(file ->
+                  orWarn(() -> all.add(new Tuple2<>(file, format.prefixes(files.read(file)))))));
       all.removeIf(file -> file._2().length == 0);
       return all;
     }
@@ -94,11 +90,10 @@ public final class CheckpointFiles {
             (file, place) -> places.computeIfAbsent(file, any -> new BitSet()).set(place));
       }
       Map<String, float[]> found = new HashMap<>();
-      places.forEach(
-          (file, wanted) ->
-              files
-                  .readBlocks(file, format.entryBytes(), wanted)
-                  .forEach(entry -> format.decode(entry, found::put)));
+      places.forEach((file, wanted) ->
+          files
+              .readBlocks(file, format.entryBytes(), wanted)
+              .forEach(entry -> format.decode(entry, found::put)));
       found.keySet().retainAll(keys);
       return found;
     }

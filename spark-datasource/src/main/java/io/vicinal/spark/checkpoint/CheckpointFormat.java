@@ -30,15 +30,14 @@ record CheckpointFormat(int dimension) implements Serializable {
 
   ByteBuffer encode(Map<String, float[]> vectors) {
     ByteBuffer file = ByteBuffer.allocate(vectors.size() * entryBytes());
-    vectors.forEach(
-        (key, vector) -> {
-          // The write refuses any other vector, with a message that names its record.
-          if (vector.length == dimension) {
-            ByteBuffer entry = ByteBuffer.allocate(entryBytes());
-            entry.put(HexFormat.of().parseHex(key)).asFloatBuffer().put(vector);
-            file.put(entry.putInt(checksumOffset(), checksum(entry.array())).array());
-          }
-        });
+    vectors.forEach((key, vector) -> {
+      // The write refuses any other vector, with a message that names its record.
+      if (vector.length == dimension) {
+        ByteBuffer entry = ByteBuffer.allocate(entryBytes());
+        entry.put(HexFormat.of().parseHex(key)).asFloatBuffer().put(vector);
+        file.put(entry.putInt(checksumOffset(), checksum(entry.array())).array());
+      }
+    });
     return file.flip();
   }
 

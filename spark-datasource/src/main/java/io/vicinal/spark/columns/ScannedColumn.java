@@ -23,11 +23,10 @@ public record ScannedColumn(String name, String original, DataType dataType)
   public static List<ScannedColumn> allOf(CollectionSchema schema) {
     DataType floats = DataTypes.createArrayType(DataTypes.FloatType);
     return SourceProperties.lenient(schema).stream()
-        .flatMap(
-            source ->
-                Stream.of(
-                    of(schema, source.column(), DataTypes.StringType),
-                    of(schema, source.field(), floats)))
+        .flatMap(source ->
+            Stream.of(
+                of(schema, source.column(), DataTypes.StringType),
+                of(schema, source.field(), floats)))
         .distinct()
         .toList();
   }

@@ -62,14 +62,13 @@ public final class SparkTypes {
   /** Columns as a table declares them. */
   public static Column[] columns(StructType columns) {
     return Arrays.stream(columns.fields())
-        .map(
-            column ->
-                Column.create(
-                    column.name(),
-                    column.dataType(),
-                    column.nullable(),
-                    Conversions.toJava(column.getComment()).orElse(null),
-                    null))
+        .map(column ->
+            Column.create(
+                column.name(),
+                column.dataType(),
+                column.nullable(),
+                Conversions.toJava(column.getComment()).orElse(null),
+                null))
         .toArray(Column[]::new);
   }
 
@@ -104,9 +103,8 @@ public final class SparkTypes {
     return DataTypes.createStructType(
         ((AttributeType.Struct) type)
             .fields().stream()
-                .map(
-                    each ->
-                        field(each.name(), attribute(each.type()), each.nullable(), each.comment()))
+                .map(each ->
+                    field(each.name(), attribute(each.type()), each.nullable(), each.comment()))
                 .toList());
   }
 

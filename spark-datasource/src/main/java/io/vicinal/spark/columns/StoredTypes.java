@@ -77,9 +77,8 @@ public final class StoredTypes {
     if (type instanceof MapType map) {
       Optional<AttributeType> values = attribute(map.valueType());
       return attribute(map.keyType())
-          .flatMap(
-              key ->
-                  values.map(value -> new AttributeType.Map(key, value, map.valueContainsNull())));
+          .flatMap(key ->
+              values.map(value -> new AttributeType.Map(key, value, map.valueContainsNull())));
     }
     if (type instanceof StructType struct) {
       return struct(struct);

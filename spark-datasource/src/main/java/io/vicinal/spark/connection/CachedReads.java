@@ -121,11 +121,10 @@ public final class CachedReads extends Rule<LogicalPlan> {
   private static boolean isValid(CollectionHandle read, CollectionHandle now) {
     return SnapshotAddress.parse(read.name())
         .map(snapshot -> snapshot.named(now.open().snapshots()).isPresent())
-        .orElseGet(
-            () ->
-                now.spec().shards() == read.spec().shards()
-                    && now.schema().key().equals(read.schema().key())
-                    && now.schema().columns().containsAll(read.schema().columns())
-                    && read.pinned().changedColumn(now.open()).isEmpty());
+        .orElseGet(() ->
+            now.spec().shards() == read.spec().shards()
+                && now.schema().key().equals(read.schema().key())
+                && now.schema().columns().containsAll(read.schema().columns())
+                && read.pinned().changedColumn(now.open()).isEmpty());
   }
 }

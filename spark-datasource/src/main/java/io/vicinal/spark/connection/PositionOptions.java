@@ -113,11 +113,10 @@ public final class PositionOptions {
   public static PositionOptions in(CaseInsensitiveStringMap options) {
     List<Given> given = new ArrayList<>();
     new TreeMap<>(options.asCaseSensitiveMap())
-        .forEach(
-            (name, value) ->
-                Kind.of(name)
-                    .filter(kind -> value != null)
-                    .ifPresent(kind -> given.add(new Given(kind, name, value.strip()))));
+        .forEach((name, value) ->
+            Kind.of(name)
+                .filter(kind -> value != null)
+                .ifPresent(kind -> given.add(new Given(kind, name, value.strip()))));
     return new PositionOptions(given.stream().filter(each -> !each.isDefault()).toList());
   }
 

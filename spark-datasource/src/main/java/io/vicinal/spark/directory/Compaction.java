@@ -82,10 +82,8 @@ public final class Compaction {
     try {
       List<Rewrite> rewrites = job.rewrite(sizes, settings);
       if (!rewrites.isEmpty() || job.changesRevision(job.base)) {
-        commit.revise(
-            latest ->
-                job.revised(
-                    latest.orElseThrow(() -> VersionId.noneIn(files.toString())), rewrites));
+        commit.revise(latest ->
+            job.revised(latest.orElseThrow(() -> VersionId.noneIn(files.toString())), rewrites));
       }
       return job.result;
     } catch (Exception e) {

@@ -130,12 +130,9 @@ final class DirectoryCommit {
   /** As {@link #begin}, and reads the latest version. */
   Optional<DirectoryHandle> beginOnLatest() {
     return begin()
-        .flatMap(
-            any ->
-                onLatest(
-                    versionIds ->
-                        VersionId.greatest(versionIds)
-                            .map(last -> DirectoryHandle.of(files, last))));
+        .flatMap(any ->
+            onLatest(versionIds ->
+                VersionId.greatest(versionIds).map(last -> DirectoryHandle.of(files, last))));
   }
 
   /** The version that an overwrite found when it began. */
@@ -153,16 +150,15 @@ final class DirectoryCommit {
    * was faster, and returns nothing to give the job up.
    */
   void revise(Function<Optional<DirectoryHandle>, Optional<DirectoryManifest>> change) {
-    publishFirst(
-        versionIds -> {
-          Optional<VersionId> base = VersionId.greatest(versionIds);
-          Optional<DirectoryHandle> latest =
-              base.map(versionId -> DirectoryHandle.of(files, versionId));
-          return change
-              .apply(latest)
-              .map(manifest -> manifest.with(revisionAfter(latest.map(DirectoryHandle::manifest))))
-              .map(manifest -> new Draft(VersionId.after(base), manifest));
-        });
+    publishFirst(versionIds -> {
+      Optional<VersionId> base = VersionId.greatest(versionIds);
+      Optional<DirectoryHandle> latest =
+          base.map(versionId -> DirectoryHandle.of(files, versionId));
+      return change
+          .apply(latest)
+          .map(manifest -> manifest.with(revisionAfter(latest.map(DirectoryHandle::manifest))))
+          .map(manifest -> new Draft(VersionId.after(base), manifest));
+    });
   }
 
   private void publishFirst(Function<List<VersionId>, Optional<Draft>> drafting) {

@@ -37,15 +37,14 @@ record DirectoryHandle(HadoopDirectory files, long version, DirectoryManifest ma
         .filter(versionId -> Long.toString(versionId.number()).equals(version.strip()))
         .max(VersionId::compareTo)
         .map(versionId -> DirectoryDamage.advising(() -> of(files, versionId)))
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.UNKNOWN_SNAPSHOT,
-                    "directory %s has no version '%s'; expected one of %s"
-                        .formatted(
-                            files,
-                            Printable.of(version),
-                            versionIds.stream().map(VersionId::number).toList())));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.UNKNOWN_SNAPSHOT,
+                "directory %s has no version '%s'; expected one of %s"
+                    .formatted(
+                        files,
+                        Printable.of(version),
+                        versionIds.stream().map(VersionId::number).toList())));
   }
 
   static DirectoryHandle of(HadoopDirectory files, VersionId versionId) {

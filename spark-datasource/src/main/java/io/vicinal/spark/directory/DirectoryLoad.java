@@ -204,10 +204,9 @@ public final class DirectoryLoad {
     return SparkTypes.table(schema).simpleString()
         + " with "
         + schema.vectorFields().stream()
-            .map(
-                field ->
-                    (field.name() + " of dimension " + field.dimension())
-                        + (" under " + TableProperties.name(field.metric())))
+            .map(field ->
+                (field.name() + " of dimension " + field.dimension())
+                    + (" under " + TableProperties.name(field.metric())))
             .toList();
   }
 

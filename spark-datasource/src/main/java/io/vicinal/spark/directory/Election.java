@@ -95,13 +95,12 @@ record Election(SharedFiles files, long version, UUID job) {
     return files.list(".").stream()
         .map(CLAIM::matcher)
         .filter(Matcher::matches)
-        .map(
-            name ->
-                new Claim(
-                    name.group(),
-                    Long.parseLong(name.group(1)),
-                    Integer.parseInt(name.group(2)),
-                    UUID.fromString(name.group(3))))
+        .map(name ->
+            new Claim(
+                name.group(),
+                Long.parseLong(name.group(1)),
+                Integer.parseInt(name.group(2)),
+                UUID.fromString(name.group(3))))
         .filter(which)
         .toList();
   }

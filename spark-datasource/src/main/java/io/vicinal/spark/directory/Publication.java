@@ -91,10 +91,8 @@ record Publication(SharedFiles files, long version, UUID job) {
       // Another job was faster, or only the answer was lost.
     }
     Optional<UUID> other = winner.filter(won -> !won.equals(job));
-    other.ifPresent(
-        won ->
-            logger.warn(
-                "version {} of {} is the unfinished commit of job {}", version, files, won));
+    other.ifPresent(won ->
+        logger.warn("version {} of {} is the unfinished commit of job {}", version, files, won));
     return other.isPresent();
   }
 

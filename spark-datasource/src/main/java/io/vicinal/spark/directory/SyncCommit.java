@@ -115,19 +115,17 @@ public final class SyncCommit {
             () -> base().flatMap(manifest -> DirectoryLayout.in(files, manifest))),
         ofTasks -> {
           built = ofTasks;
-          commit.revise(
-              latest -> {
-                Optional<DirectoryManifest> before = latest.map(DirectoryHandle::manifest);
-                requireSameRecords(before);
-                return Optional.of(
-                    new DirectoryManifest(
-                        spec,
-                        segments.apply(latest),
-                        commit.keepHoursAfter(
-                            before.orElse(new DirectoryManifest(spec, List.of()))),
-                        latest.map(DirectoryHandle::version).orElse(0L) + 1,
-                        state.get()));
-              });
+          commit.revise(latest -> {
+            Optional<DirectoryManifest> before = latest.map(DirectoryHandle::manifest);
+            requireSameRecords(before);
+            return Optional.of(
+                new DirectoryManifest(
+                    spec,
+                    segments.apply(latest),
+                    commit.keepHoursAfter(before.orElse(new DirectoryManifest(spec, List.of()))),
+                    latest.map(DirectoryHandle::version).orElse(0L) + 1,
+                    state.get()));
+          });
         });
   }
 

@@ -21,10 +21,9 @@ public record DistanceCall(Metric metric, Expression left, Expression right) {
   public static Optional<DistanceCall> of(Expression expression) {
     if (expression instanceof StaticInvoke call) {
       return function(call)
-          .map(
-              function ->
-                  new DistanceCall(
-                      function.metric(), call.arguments().apply(0), call.arguments().apply(1)));
+          .map(function ->
+              new DistanceCall(
+                  function.metric(), call.arguments().apply(0), call.arguments().apply(1)));
     }
     if (expression instanceof ApplyFunctionExpression call
         && call.function() instanceof MllibCall<?> bound

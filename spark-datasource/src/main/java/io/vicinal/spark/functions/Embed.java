@@ -64,11 +64,10 @@ public record Embed() implements SystemFunction<ArrayData> {
   private static ServiceLoader.Provider<TextEmbedding> provider() {
     return ServiceLoader.load(TextEmbedding.class).stream()
         .findFirst()
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.INVALID_CONFIGURATION,
-                    "function embed finds no model on the class path" + REMEDY));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.INVALID_CONFIGURATION,
+                "function embed finds no model on the class path" + REMEDY));
   }
 
   @Override

@@ -137,10 +137,9 @@ public record FolderModel(String folder) implements Serializable {
   static ModelLoader loader() {
     return ServiceLoader.load(ModelLoader.class)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.INVALID_CONFIGURATION,
-                    "Cannot embed: no model is on the class path" + JARS));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.INVALID_CONFIGURATION,
+                "Cannot embed: no model is on the class path" + JARS));
   }
 }

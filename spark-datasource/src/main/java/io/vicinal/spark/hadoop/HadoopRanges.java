@@ -97,13 +97,12 @@ public final class HadoopRanges implements RemoteFiles {
   @Override
   public void read(String path, long position, byte[] into) {
     try {
-      request(
-          () -> {
-            try (FSDataInputStream input = openFile(path)) {
-              input.readFully(position, into);
-              return into;
-            }
-          });
+      request(() -> {
+        try (FSDataInputStream input = openFile(path)) {
+          input.readFully(position, into);
+          return into;
+        }
+      });
     } catch (FileNotFoundException e) {
       throw missing(path);
     } catch (EOFException e) {

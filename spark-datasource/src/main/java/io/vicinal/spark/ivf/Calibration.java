@@ -92,10 +92,9 @@ final class Calibration {
     Candidate withoutGraphs = scan(exact, work, targets, selfJoin);
     Candidate best =
         graphs(withoutGraphs.seconds())
-            .filter(
-                graphs ->
-                    settings.hint() == IvfSettings.Hint.HNSW
-                        || graphs.seconds() < withoutGraphs.seconds())
+            .filter(graphs ->
+                settings.hint() == IvfSettings.Hint.HNSW
+                    || graphs.seconds() < withoutGraphs.seconds())
             .orElse(withoutGraphs);
     SampledRecall.Summary recall = best.recall();
     if (recall.neighbors() > 0) {
@@ -175,12 +174,11 @@ final class Calibration {
   private double fewestTargets(Probes probes) {
     InvertedLists lists = listed.layout().lists();
     return IntStream.range(0, orders.length)
-        .mapToDouble(
-            query ->
-                Arrays.stream(orders[query])
-                    .limit(probes.counts()[query])
-                    .mapToDouble(lists::size)
-                    .sum())
+        .mapToDouble(query ->
+            Arrays.stream(orders[query])
+                .limit(probes.counts()[query])
+                .mapToDouble(lists::size)
+                .sum())
         .min()
         .orElse(0);
   }

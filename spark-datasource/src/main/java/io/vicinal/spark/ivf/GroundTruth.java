@@ -127,14 +127,13 @@ final class GroundTruth implements Serializable {
   /** The rows end in the number of the query, the distance and the order. */
   private static long[][] collect(Iterator<InternalRow> joined, int queries, int distanceColumn) {
     List<LongStream.Builder> found = Stream.generate(LongStream::builder).limit(queries).toList();
-    joined.forEachRemaining(
-        row -> {
-          if (!row.isNullAt(distanceColumn)) {
-            new Neighbor(row.getFloat(distanceColumn), row.getLong(distanceColumn + 1))
-                .encode()
-                .forEach(found.get(row.getInt(distanceColumn - 1)));
-          }
-        });
+    joined.forEachRemaining(row -> {
+      if (!row.isNullAt(distanceColumn)) {
+        new Neighbor(row.getFloat(distanceColumn), row.getLong(distanceColumn + 1))
+            .encode()
+            .forEach(found.get(row.getInt(distanceColumn - 1)));
+      }
+    });
     return found.stream().map(some -> some.build().toArray()).toArray(long[][]::new);
   }
 

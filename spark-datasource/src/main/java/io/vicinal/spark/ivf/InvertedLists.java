@@ -166,11 +166,10 @@ final class InvertedLists implements Serializable {
   int[][] all(List<KeyedRow> queries) {
     Map<UnsafeRow, int[]> byKey = new HashMap<>();
     return queries.stream()
-        .map(
-            query ->
-                isClustered(query.key()) && query.vector().length == 0
-                    ? new int[0]
-                    : byKey.computeIfAbsent(query.key(), this::allOf))
+        .map(query ->
+            isClustered(query.key()) && query.vector().length == 0
+                ? new int[0]
+                : byKey.computeIfAbsent(query.key(), this::allOf))
         .toArray(int[][]::new);
   }
 
@@ -197,14 +196,13 @@ final class InvertedLists implements Serializable {
         batches.computeIfAbsent(own, first -> new ArrayList<>()).add(i);
       }
     }
-    batches.forEach(
-        (own, places) -> {
-          List<float[]> vectors = places.stream().map(i -> rows.get(i).vector()).toList();
-          int[][] lists = search.apply(own, vectors);
-          for (int i = 0; i < lists.length; i++) {
-            found[places.get(i)] = lists[i];
-          }
-        });
+    batches.forEach((own, places) -> {
+      List<float[]> vectors = places.stream().map(i -> rows.get(i).vector()).toList();
+      int[][] lists = search.apply(own, vectors);
+      for (int i = 0; i < lists.length; i++) {
+        found[places.get(i)] = lists[i];
+      }
+    });
     return found;
   }
 }

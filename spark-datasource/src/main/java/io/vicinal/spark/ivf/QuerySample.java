@@ -57,12 +57,11 @@ record QuerySample(List<KeyedRow> queries, double weight) {
   private static Iterator<UnsafeRow> withVectors(JoinTask task, Iterator<InternalRow> rows) {
     SideReader reader = SideReader.ofQueries(task);
     List<UnsafeRow> kept = new ArrayList<>();
-    rows.forEachRemaining(
-        row -> {
-          if (reader.vector(row, SideReader.ANY_DIMENSION) != null) {
-            kept.add(reader.binary(row).copy());
-          }
-        });
+    rows.forEachRemaining(row -> {
+      if (reader.vector(row, SideReader.ANY_DIMENSION) != null) {
+        kept.add(reader.binary(row).copy());
+      }
+    });
     return kept.iterator();
   }
 

@@ -136,22 +136,17 @@ record Symmetry(
         .rows()
         .toJavaRDD()
         .filter(row -> Arrays.binarySearch(sorted, row.getLong(orderColumn)) >= 0)
-        .mapPartitions(
-            rows -> {
-              InvertedLists lists = layout.lists();
-              Router ranked =
-                  new Router(
-                      rows,
-                      SideReader.ofTargets(task),
-                      lists,
-                      batch -> lists.rank(batch, mostProbes));
-              return Collections.singleton(probesToReach(ranked, targets, wanted)).iterator();
-            })
-        .treeReduce(
-            (some, others) -> {
-              Arrays.setAll(some, pair -> Math.min(some[pair], others[pair]));
-              return some;
-            });
+        .mapPartitions(rows -> {
+          InvertedLists lists = layout.lists();
+          Router ranked =
+              new Router(
+                  rows, SideReader.ofTargets(task), lists, batch -> lists.rank(batch, mostProbes));
+          return Collections.singleton(probesToReach(ranked, targets, wanted)).iterator();
+        })
+        .treeReduce((some, others) -> {
+          Arrays.setAll(some, pair -> Math.min(some[pair], others[pair]));
+          return some;
+        });
   }
 
   private static int[] probesToReach(Iterator<Router.Routed> ranked, long[] targets, int[] wanted) {
@@ -161,14 +156,13 @@ record Symmetry(
     }
     int[] probes = new int[targets.length];
     Arrays.fill(probes, Integer.MAX_VALUE);
-    ranked.forEachRemaining(
-        target -> {
-          int[] order = target.lists();
-          List<Integer> pairs = open.remove(ListedTargets.order(order[0], target.keyed()));
-          if (pairs != null) {
-            pairs.forEach(i -> probes[i] = ProbeCalibration.probesToReach(wanted[i], order));
-          }
-        });
+    ranked.forEachRemaining(target -> {
+      int[] order = target.lists();
+      List<Integer> pairs = open.remove(ListedTargets.order(order[0], target.keyed()));
+      if (pairs != null) {
+        pairs.forEach(i -> probes[i] = ProbeCalibration.probesToReach(wanted[i], order));
+      }
+    });
     return probes;
   }
 }

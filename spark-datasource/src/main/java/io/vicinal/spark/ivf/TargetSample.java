@@ -47,11 +47,10 @@ record TargetSample(Map<UnsafeRow, List<float[]>> byKey, double weight) {
     side.sample(fraction, SEED)
         .mapPartitions(rows -> read(task, rows, asked, dimension))
         .collect()
-        .forEach(
-            some ->
-                byKey
-                    .computeIfAbsent(some._1(), key -> new ArrayList<>())
-                    .addAll(Arrays.asList(some._2())));
+        .forEach(some ->
+            byKey
+                .computeIfAbsent(some._1(), key -> new ArrayList<>())
+                .addAll(Arrays.asList(some._2())));
     byKey.values().forEach(vectors -> Collections.shuffle(vectors, new Random(SEED)));
     return new TargetSample(byKey, 1 / fraction);
   }
@@ -67,14 +66,13 @@ record TargetSample(Map<UnsafeRow, List<float[]>> byKey, double weight) {
       JoinTask task, Iterator<InternalRow> rows, Set<UnsafeRow> asked, int dimension) {
     SideReader reader = SideReader.ofTargets(task);
     Map<UnsafeRow, List<float[]>> byKey = new HashMap<>();
-    rows.forEachRemaining(
-        row -> {
-          UnsafeRow key = reader.key(row);
-          float[] vector = asked.contains(key) ? reader.vector(row, dimension) : KeyedRow.NO_VECTOR;
-          if (vector != null) {
-            byKey.computeIfAbsent(key.copy(), first -> new ArrayList<>()).add(vector);
-          }
-        });
+    rows.forEachRemaining(row -> {
+      UnsafeRow key = reader.key(row);
+      float[] vector = asked.contains(key) ? reader.vector(row, dimension) : KeyedRow.NO_VECTOR;
+      if (vector != null) {
+        byKey.computeIfAbsent(key.copy(), first -> new ArrayList<>()).add(vector);
+      }
+    });
     return byKey.entrySet().stream()
         .map(each -> new Tuple2<>(each.getKey(), each.getValue().toArray(float[][]::new)))
         .iterator();

@@ -56,10 +56,9 @@ sealed interface IndexAccess {
     Optional<String> obstacle =
         textObstacle(index.schema(), parts)
             .or(() -> vectorObstacle(index.schema(), parts))
-            .or(
-                () ->
-                    QueryConditions.of(parts, join.queryColumns(), index.schema())
-                        .obstacle(parts.spec()));
+            .or(() ->
+                QueryConditions.of(parts, join.queryColumns(), index.schema())
+                    .obstacle(parts.spec()));
     if (obstacle.isPresent()) {
       return new Closed(obstacle.get());
     }
@@ -92,10 +91,9 @@ sealed interface IndexAccess {
     }
     return found
         .filter(field -> field.metric() != parts.spec().metric())
-        .map(
-            field ->
-                "vector field '%s' has metric %s"
-                    .formatted(field.name(), TableProperties.name(field.metric())));
+        .map(field ->
+            "vector field '%s' has metric %s"
+                .formatted(field.name(), TableProperties.name(field.metric())));
   }
 
   private static Optional<String> textObstacle(CollectionSchema schema, JoinParts parts) {

@@ -99,14 +99,13 @@ public final class NamedArguments {
     List<String> names =
         Stream.of(choices).map(each -> each.name().toLowerCase(Locale.ROOT)).toList();
     return text(name)
-        .map(
-            text -> {
-              int place = names.indexOf(text.toLowerCase(Locale.ROOT));
-              if (place < 0) {
-                throw invalid(name, "is '" + text + "'; expected one of " + names);
-              }
-              return choices[place];
-            });
+        .map(text -> {
+          int place = names.indexOf(text.toLowerCase(Locale.ROOT));
+          if (place < 0) {
+            throw invalid(name, "is '" + text + "'; expected one of " + names);
+          }
+          return choices[place];
+        });
   }
 
   Optional<Integer> integer(String name) {

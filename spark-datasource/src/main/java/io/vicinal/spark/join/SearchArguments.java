@@ -78,9 +78,8 @@ final class SearchArguments {
 
     List<Attribute> output = new ArrayList<>();
     Seqs.toList(table.output())
-        .forEach(
-            column ->
-                output.add(column.newInstance().withNullability(true).withQualifier(Seqs.of())));
+        .forEach(column ->
+            output.add(column.newInstance().withNullability(true).withQualifier(Seqs.of())));
     output.add(NearestJoin.distanceBeside(output).withMetadata(Metadata.empty()));
     return new VectorSearch(
         Seqs.of(queries),
@@ -133,12 +132,11 @@ final class SearchArguments {
             .toList();
     return ColumnNames.find(table.schema(), name)
         .flatMap(found -> texts.stream().filter(each -> each.name().equals(found.name())).findAny())
-        .orElseThrow(
-            () ->
-                arguments.invalid(
-                    "rerank_column",
-                    "is '%s'; expected one of the table's string columns, %s"
-                        .formatted(name, texts.stream().map(Attribute::name).toList())));
+        .orElseThrow(() ->
+            arguments.invalid(
+                "rerank_column",
+                "is '%s'; expected one of the table's string columns, %s"
+                    .formatted(name, texts.stream().map(Attribute::name).toList())));
   }
 
   private RerankJson rerank(String model, Attribute column, NearestSpec spec) {
@@ -275,9 +273,8 @@ final class SearchArguments {
   private Metric metric(String name) {
     List<String> names = Arrays.stream(Metric.values()).map(TableProperties::name).toList();
     return Metric.named(name)
-        .orElseThrow(
-            () ->
-                arguments.invalid("distance_type", "is '" + name + "'; expected one of " + names));
+        .orElseThrow(() ->
+            arguments.invalid("distance_type", "is '" + name + "'; expected one of " + names));
   }
 
   private Metric metric(LogicalPlan table, Attribute vector) {

@@ -117,13 +117,12 @@ public final class StoredTables {
   /** Whether the rows of a plan are known to differ, for they have the key of a table of ours. */
   public static boolean showsKey(LogicalPlan analyzed) {
     return below(EliminateSubqueryAliases.apply(analyzed))
-        .filter(
-            relation ->
-                Seqs.toList(relation.output()).stream()
-                    .filter(analyzed.outputSet()::contains)
-                    .map(Attribute::name)
-                    .toList()
-                    .containsAll(key(relation)))
+        .filter(relation ->
+            Seqs.toList(relation.output()).stream()
+                .filter(analyzed.outputSet()::contains)
+                .map(Attribute::name)
+                .toList()
+                .containsAll(key(relation)))
         .isPresent();
   }
 

@@ -56,10 +56,9 @@ public final class VectorSearch extends LogicalNode {
   /** What the join compares, once the columns of the outer rows are its own. */
   List<Comparison> compared() {
     return IntStream.range(0, queries.size())
-        .mapToObj(
-            i ->
-                new Comparison(
-                    SubExprUtils.stripOuterReference(queries.apply(i)), request.columns().get(i)))
+        .mapToObj(i ->
+            new Comparison(
+                SubExprUtils.stripOuterReference(queries.apply(i)), request.columns().get(i)))
         .toList();
   }
 

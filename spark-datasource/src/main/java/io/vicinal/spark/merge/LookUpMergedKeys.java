@@ -66,11 +66,10 @@ public final class LookUpMergedKeys extends Rule<LogicalPlan> {
       return plan;
     }
     return collectionOf(target)
-        .map(
-            written ->
-                plan.transformUp(
-                    Functions.<LogicalPlan, Join>partial(
-                        Join.class, join -> lookUp(join, written).orElse(join))))
+        .map(written ->
+            plan.transformUp(
+                Functions.<LogicalPlan, Join>partial(
+                    Join.class, join -> lookUp(join, written).orElse(join))))
         .orElse(plan);
   }
 
@@ -105,16 +104,14 @@ public final class LookUpMergedKeys extends Rule<LogicalPlan> {
     LogicalPlan source = onlyInserts ? join.left() : join.right();
     return TargetSide.of(onlyInserts ? join.right() : join.left())
         .filter(side -> onlyInserts || side.relation().table() instanceof RowLevelOperationTable)
-        .filter(
-            side ->
-                collectionOf(side.relation())
-                    .map(CollectionHandle::pinned)
-                    .equals(Optional.of(written.pinned())))
+        .filter(side ->
+            collectionOf(side.relation())
+                .map(CollectionHandle::pinned)
+                .equals(Optional.of(written.pinned())))
         .map(side -> side.filtered(condition))
-        .flatMap(
-            side ->
-                keys(side, source, written.schema())
-                    .map(keys -> joined(join, side, lookup(side, source, keys))));
+        .flatMap(side ->
+            keys(side, source, written.schema())
+                .map(keys -> joined(join, side, lookup(side, source, keys))));
   }
 
   /** An equality for each column of the key, if the conditions have one and the store takes it. */
@@ -127,11 +124,10 @@ public final class LookUpMergedKeys extends Rule<LogicalPlan> {
           .filter(EqualTo.class::isInstance)
           .map(EqualTo.class::cast)
           .flatMap(equal -> Stream.of(equal, new EqualTo(equal.right(), equal.left())))
-          .filter(
-              equal ->
-                  isColumn(equal.left(), name)
-                      && !rows.isUsedBy(equal.left())
-                      && rows.gives(equal.right()))
+          .filter(equal ->
+              isColumn(equal.left(), name)
+                  && !rows.isUsedBy(equal.left())
+                  && rows.gives(equal.right()))
           .filter(equal -> new FilterTemplate(equal, rows, schema).obstacle().isEmpty())
           .findFirst()
           .ifPresent(keys::add);

@@ -75,13 +75,12 @@ final class LookedUpRows implements Iterator<InternalRow> {
     this.noRecord = new GenericInternalRow(parts.found().size());
     template
         .obstacle()
-        .ifPresent(
-            key -> {
-              throw new VicinalException(
-                  ErrorCode.CONDITION_FAILED,
-                  "Cannot look up %s in %s, which was replaced meanwhile; run the statement again"
-                      .formatted(Printable.of(key.sql()), parts.records()));
-            });
+        .ifPresent(key -> {
+          throw new VicinalException(
+              ErrorCode.CONDITION_FAILED,
+              "Cannot look up %s in %s, which was replaced meanwhile; run the statement again"
+                  .formatted(Printable.of(key.sql()), parts.records()));
+        });
   }
 
   @Override

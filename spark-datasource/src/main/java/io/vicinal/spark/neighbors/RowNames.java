@@ -23,13 +23,12 @@ final class RowNames {
     return IntStream.range(0, columns.size())
         .filter(i -> NAMING_TYPES.contains(columns.get(i).dataType()) && !row.isNullAt(i))
         .limit(NAMING_COLUMNS)
-        .mapToObj(
-            i ->
-                String.format(
-                    Locale.ROOT,
-                    " with %s = %.40s",
-                    columns.get(i).name(),
-                    row.get(i, columns.get(i).dataType())))
+        .mapToObj(i ->
+            String.format(
+                Locale.ROOT,
+                " with %s = %.40s",
+                columns.get(i).name(),
+                row.get(i, columns.get(i).dataType())))
         .collect(Collectors.joining(","));
   }
 

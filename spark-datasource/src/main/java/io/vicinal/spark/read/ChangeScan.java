@@ -97,11 +97,10 @@ public record ChangeScan(
   public InputPartition[] planInputPartitions() {
     return tasks()
         .of(
-            range.orElseThrow(
-                () ->
-                    invalid(
-                        "a batch without bounds",
-                        "FROM and TO, vicinal_changes(TABLE, FROM, TO), or a stream")));
+            range.orElseThrow(() ->
+                invalid(
+                    "a batch without bounds",
+                    "FROM and TO, vicinal_changes(TABLE, FROM, TO), or a stream")));
   }
 
   @Override

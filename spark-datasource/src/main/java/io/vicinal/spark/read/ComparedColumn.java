@@ -49,13 +49,11 @@ record ComparedColumn(StoredField field, DataType type, Optional<WideningCast> c
   static Optional<ComparedColumn> elementsOf(Expression list, CollectionSchema schema) {
     return stored(list, schema)
         .flatMap(StoredField::elements)
-        .flatMap(
-            field ->
-                of(
-                    field,
-                    list,
-                    type ->
-                        type instanceof ArrayType array ? array.elementType() : DataTypes.NullType))
+        .flatMap(field ->
+            of(
+                field,
+                list,
+                type -> type instanceof ArrayType array ? array.elementType() : DataTypes.NullType))
         // A filter can ask a list for a value, but not for a range.
         .filter(column -> column.cast.map(WideningCast::keepsNumbersApart).orElse(true));
   }
@@ -81,10 +79,9 @@ record ComparedColumn(StoredField field, DataType type, Optional<WideningCast> c
     }
     // The store compares integers of any width.
     if (casts.stream()
-        .allMatch(
-            cast ->
-                WideningCast.isWiderInteger(
-                    part.apply(cast.child().dataType()), part.apply(cast.dataType())))) {
+        .allMatch(cast ->
+            WideningCast.isWiderInteger(
+                part.apply(cast.child().dataType()), part.apply(cast.dataType())))) {
       return Optional.of(new ComparedColumn(field, type, Optional.empty()));
     }
     return WideningCast.of(casts, part)

@@ -199,12 +199,11 @@ public final class FilterTemplate {
     return Conversions.toJava(new V2ExpressionBuilder(condition, true).build())
         .filter(Predicate.class::isInstance)
         .flatMap(predicate -> new PredicateTranslation(schema).translate((Predicate) predicate))
-        .map(
-            translated ->
-                translated
-                    .filter()
-                    .map(filter -> negated ? new Filter.Not(filter) : filter)
-                    .orElse(negated ? Filters.NONE : Filters.ALL))
+        .map(translated ->
+            translated
+                .filter()
+                .map(filter -> negated ? new Filter.Not(filter) : filter)
+                .orElse(negated ? Filters.NONE : Filters.ALL))
         .map(filter -> row -> Optional.of(filter));
   }
 
@@ -213,14 +212,13 @@ public final class FilterTemplate {
       return comparison(compared, negated);
     } else if (condition instanceof StartsWith starts) {
       return column(starts.left())
-          .flatMap(
-              column ->
-                  unlessNull(
-                      starts.right(),
-                      prefix ->
-                          column
-                              .startsWith(prefix)
-                              .map(filter -> negated ? new Filter.Not(filter) : filter)));
+          .flatMap(column ->
+              unlessNull(
+                  starts.right(),
+                  prefix ->
+                      column
+                          .startsWith(prefix)
+                          .map(filter -> negated ? new Filter.Not(filter) : filter)));
     } else if (condition instanceof In in) {
       return in(in, negated);
     } else if (condition instanceof InSet in) {
@@ -254,16 +252,15 @@ public final class FilterTemplate {
       return unlessNull(given, value -> column.compare(operator, value));
     }
     Function<InternalRow, @Nullable Object> values = parameters.value(given);
-    return Optional.of(
-        row -> {
-          Object value = values.apply(row);
-          if (value == null) {
-            return Optional.of(negated ? column.isNotNull() : column.isNull());
-          }
-          return column
-              .compare(operator, value)
-              .map(filter -> negated ? Filters.any(List.of(column.isNull(), filter)) : filter);
-        });
+    return Optional.of(row -> {
+      Object value = values.apply(row);
+      if (value == null) {
+        return Optional.of(negated ? column.isNotNull() : column.isNull());
+      }
+      return column
+          .compare(operator, value)
+          .map(filter -> negated ? Filters.any(List.of(column.isNull(), filter)) : filter);
+    });
   }
 
   private static Operator opposite(Operator operator) {
@@ -291,18 +288,15 @@ public final class FilterTemplate {
     List<Function<InternalRow, @Nullable Object>> values =
         listed.stream().map(parameters::value).toList();
     return column(in.value())
-        .map(
-            column ->
-                row -> column.in(values.stream().map(value -> value.apply(row)).toList(), negated));
+        .map(column ->
+            row -> column.in(values.stream().map(value -> value.apply(row)).toList(), negated));
   }
 
   private Optional<Filling> contains(ArrayContains contains, boolean negated) {
     if (parameters.gives(contains.left())) {
       return column(contains.right())
-          .flatMap(
-              column ->
-                  unlessNull(
-                      contains.left(), array -> column.in(elements(array, column), negated)));
+          .flatMap(column ->
+              unlessNull(contains.left(), array -> column.in(elements(array, column), negated)));
     }
     Optional<ComparedColumn> list = elementsOf(contains.left());
     if (list.filter(ComparedColumn::holdsFloats).isPresent()) {
@@ -355,11 +349,10 @@ public final class FilterTemplate {
       return Optional.empty();
     }
     Function<InternalRow, @Nullable Object> values = parameters.value(given);
-    return Optional.of(
-        row -> {
-          Object value = values.apply(row);
-          return value == null ? NONE : filter.apply(value);
-        });
+    return Optional.of(row -> {
+      Object value = values.apply(row);
+      return value == null ? NONE : filter.apply(value);
+    });
   }
 
   private Optional<ComparedColumn> column(Expression expression) {

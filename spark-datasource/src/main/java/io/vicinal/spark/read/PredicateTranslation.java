@@ -122,10 +122,9 @@ public final class PredicateTranslation {
   /** Whether an expression is a column that every record has a value in. */
   boolean isNeverNull(Expression expression) {
     return column(expression)
-        .filter(
-            name ->
-                schema.key().names().contains(name)
-                    || schema.findVectorField(name).filter(field -> !field.nullable()).isPresent())
+        .filter(name ->
+            schema.key().names().contains(name)
+                || schema.findVectorField(name).filter(field -> !field.nullable()).isPresent())
         .isPresent();
   }
 
@@ -168,9 +167,8 @@ public final class PredicateTranslation {
 
   private Optional<Filter> comparison(Expression left, Operator operator, Expression right) {
     return comparable(left)
-        .flatMap(
-            field ->
-                field.literal(right).map(value -> compare(field.reference(), operator, value)));
+        .flatMap(field ->
+            field.literal(right).map(value -> compare(field.reference(), operator, value)));
   }
 
   static Filter compare(FieldReference field, Operator operator, Object value) {
@@ -194,24 +192,22 @@ public final class PredicateTranslation {
   /** Unlike {@code =} it is false, not unknown, where the field is null. */
   private Optional<Filter> nullSafeEqual(Expression[] operands) {
     return comparison(operands, Operator.EQUAL)
-        .map(
-            equal -> {
-              FieldReference field = ((Filter.Comparison) equal).field();
-              return new Filter.And(List.of(new Filter.Not(new Filter.IsNull(field)), equal));
-            });
+        .map(equal -> {
+          FieldReference field = ((Filter.Comparison) equal).field();
+          return new Filter.And(List.of(new Filter.Not(new Filter.IsNull(field)), equal));
+        });
   }
 
   private Optional<Filter> in(Expression[] operands) {
     List<Expression> given = List.of(operands).subList(1, operands.length);
     return comparable(operands[0])
-        .flatMap(
-            field -> {
-              List<Object> values =
-                  given.stream().flatMap(each -> field.literal(each).stream()).toList();
-              return values.isEmpty() || values.size() < given.size()
-                  ? Optional.empty()
-                  : Optional.of(in(field.reference(), values));
-            });
+        .flatMap(field -> {
+          List<Object> values =
+              given.stream().flatMap(each -> field.literal(each).stream()).toList();
+          return values.isEmpty() || values.size() < given.size()
+              ? Optional.empty()
+              : Optional.of(in(field.reference(), values));
+        });
   }
 
   private static Filter in(FieldReference field, List<Object> values) {
@@ -225,12 +221,11 @@ public final class PredicateTranslation {
 
   private Optional<Filter> startsWith(Expression[] operands) {
     return comparable(operands[0])
-        .flatMap(
-            field ->
-                field
-                    .literal(operands[1])
-                    .filter(String.class::isInstance)
-                    .map(prefix -> new Filter.StartsWith(field.reference(), (String) prefix)));
+        .flatMap(field ->
+            field
+                .literal(operands[1])
+                .filter(String.class::isInstance)
+                .map(prefix -> new Filter.StartsWith(field.reference(), (String) prefix)));
   }
 
   private Optional<StoredField> comparable(Expression expression) {

@@ -54,10 +54,9 @@ record SearchScan(VicinalScan records, VectorField field, DenseVector query)
     }
     Expression[] vectors = orders.get(0).expression().children();
     return NearestFirst.metric(orders.get(0))
-        .flatMap(
-            metric ->
-                of(records, metric, vectors[0], vectors[1])
-                    .or(() -> of(records, metric, vectors[1], vectors[0])));
+        .flatMap(metric ->
+            of(records, metric, vectors[0], vectors[1])
+                .or(() -> of(records, metric, vectors[1], vectors[0])));
   }
 
   private static Optional<NodeScan> of(
@@ -68,11 +67,10 @@ record SearchScan(VicinalScan records, VectorField field, DenseVector query)
         .filter(field -> field.metric() == metric)
         .flatMap(
             field -> query(constant, field).map(query -> new SearchScan(records, field, query)))
-        .filter(
-            scan ->
-                scan.withoutVector()
-                    .map(filter -> FilterBinding.isAccepted(filter, schema))
-                    .orElse(true))
+        .filter(scan ->
+            scan.withoutVector()
+                .map(filter -> FilterBinding.isAccepted(filter, schema))
+                .orElse(true))
         .map(NodeScan.class::cast);
   }
 
@@ -109,9 +107,8 @@ record SearchScan(VicinalScan records, VectorField field, DenseVector query)
     parts.add(new SearchPartition(records.collection().pinned(), search()));
     withoutVector()
         .map(filter -> new ScanRequest(Optional.of(filter), records.projection(), records.limit()))
-        .map(
-            request ->
-                ShardPartition.of(records.collection().plan(remote -> remote.planScan(request))))
+        .map(request ->
+            ShardPartition.of(records.collection().plan(remote -> remote.planScan(request))))
         .ifPresent(shards -> parts.addAll(List.of(shards)));
     return parts.toArray(InputPartition[]::new);
   }

@@ -53,10 +53,9 @@ record ChunkColumns(
     Map<String, String> names = target.map(found -> found.sourceNames(table)).orElse(Map.of());
     String text =
         option(options, ChunkingProperties.TEXT, SyncOptions.EMBED)
-            .or(
-                () ->
-                    Optional.ofNullable(settings.get(ChunkingProperties.TEXT))
-                        .map(name -> names.getOrDefault(name, name)))
+            .or(() ->
+                Optional.ofNullable(settings.get(ChunkingProperties.TEXT))
+                    .map(name -> names.getOrDefault(name, name)))
             .orElse(earlier.text());
     if (text.isEmpty()) {
       throw refusal("no column is named; expected the text's in the option 'embed'");

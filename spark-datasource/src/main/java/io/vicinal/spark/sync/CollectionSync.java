@@ -279,10 +279,9 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
   private WriteSettings writing(CollectionSchema schema) {
     ColumnMapping mapping = source.mapping();
     return SourceProperties.find(schema, mapping.vector())
-        .filter(
-            declared ->
-                declared.column().equalsIgnoreCase(mapping.text())
-                    && declared.hasModel(mapping.model()))
+        .filter(declared ->
+            declared.column().equalsIgnoreCase(mapping.text())
+                && declared.hasModel(mapping.model()))
         .map(options.write()::withVectorsOf)
         .orElse(options.write());
   }
@@ -316,10 +315,9 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
       SyncPosition first = SyncPosition.NONE.next(1, table.commitId(), handle.open());
       WriteResult result = load(job, replaced, first, new Earlier.InRows(), kept);
       // Fails if another sync has committed meanwhile, and fences those that have not.
-      replaced.ifPresent(
-          target ->
-              target.claim(
-                  SchemaPlan.of(target.collection().schema()), source.stored(), options.write()));
+      replaced.ifPresent(target ->
+          target.claim(
+              SchemaPlan.of(target.collection().schema()), source.stored(), options.write()));
       database.publishCollection(
           staged, collection, replaced.isPresent() ? Existing.REPLACED : Existing.KEPT);
       return result;

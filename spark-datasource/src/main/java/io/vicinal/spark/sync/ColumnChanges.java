@@ -88,16 +88,14 @@ final class ColumnChanges {
   Optional<String> obstacle(long since) {
     return obstacles.stream()
         .findFirst()
-        .or(
-            () ->
-                sourceIds.entrySet().stream()
-                    .filter(field -> !held.contains(field.getValue()))
-                    .filter(field -> !startsAsNull(field.getKey(), field.getValue(), since))
-                    .map(field -> String.join(".", field.getKey()))
-                    .sorted()
-                    .findFirst()
-                    .map(
-                        name -> "the new column '" + name + "' may have values in unchanged rows"));
+        .or(() ->
+            sourceIds.entrySet().stream()
+                .filter(field -> !held.contains(field.getValue()))
+                .filter(field -> !startsAsNull(field.getKey(), field.getValue(), since))
+                .map(field -> String.join(".", field.getKey()))
+                .sorted()
+                .findFirst()
+                .map(name -> "the new column '" + name + "' may have values in unchanged rows"));
   }
 
   private boolean startsAsNull(List<String> path, String id, long since) {
@@ -200,14 +198,13 @@ final class ColumnChanges {
   private static List<SchemaChange> renames(List<String> parent, Map<String, String> names) {
     List<SchemaChange> away = new ArrayList<>();
     List<SchemaChange> back = new ArrayList<>();
-    names.forEach(
-        (former, name) -> {
-          if (!former.equals(name)) {
-            String spare = SPARE_NAME + away.size();
-            away.add(new SchemaChange.Rename(ColumnNames.child(parent, former), spare));
-            back.add(new SchemaChange.Rename(ColumnNames.child(parent, spare), name));
-          }
-        });
+    names.forEach((former, name) -> {
+      if (!former.equals(name)) {
+        String spare = SPARE_NAME + away.size();
+        away.add(new SchemaChange.Rename(ColumnNames.child(parent, former), spare));
+        back.add(new SchemaChange.Rename(ColumnNames.child(parent, spare), name));
+      }
+    });
     return Stream.concat(away.stream(), back.stream()).toList();
   }
 
@@ -301,14 +298,13 @@ final class ColumnChanges {
     }
     changes.addAll(SchemaPlan.moves(path, order, List.of(wanted.fieldNames())));
     attempt(changes);
-    kept.forEach(
-        (name, now) ->
-            retype(
-                ColumnNames.child(former, name),
-                ColumnNames.child(path, now),
-                stored.findField(name).orElseThrow().type(),
-                wanted.apply(now).dataType(),
-                leaf -> leaf));
+    kept.forEach((name, now) ->
+        retype(
+            ColumnNames.child(former, name),
+            ColumnNames.child(path, now),
+            stored.findField(name).orElseThrow().type(),
+            wanted.apply(now).dataType(),
+            leaf -> leaf));
   }
 
   private void noteRetyped(List<String> path, DataType type) {

@@ -254,9 +254,8 @@ final class RecordBatches implements SyncTask {
       return Optional.of(row.getArray(settings.copied().size()));
     }
     return stored
-        .filter(
-            record ->
-                isKeyedByText() || text.toString().equals(record.attributes().get(textColumn())))
+        .filter(record ->
+            isKeyedByText() || text.toString().equals(record.attributes().get(textColumn())))
         .map(record -> record.vectors().get(settings.mapping().vector()))
         .map(vector -> UnsafeArrayData.fromPrimitiveArray(vector.toArray()));
   }

@@ -67,12 +67,11 @@ record SourceRows(
     Predicate<String> isCopied = name -> ColumnNames.find(copied, name).isPresent();
     Optional<String> kept =
         target
-            .map(
-                found ->
-                    found.schema().key().names().stream()
-                        .filter(name -> chunks.filter(cut -> cut.number().equals(name)).isEmpty())
-                        .map(name -> sourceNames.getOrDefault(name, name))
-                        .toList())
+            .map(found ->
+                found.schema().key().names().stream()
+                    .filter(name -> chunks.filter(cut -> cut.number().equals(name)).isEmpty())
+                    .map(name -> sourceNames.getOrDefault(name, name))
+                    .toList())
             .filter(key -> !key.isEmpty() && key.stream().allMatch(isCopied))
             .map(SourceRows::keyProperty);
     Optional<String> key =

@@ -17,11 +17,10 @@ final class SyncFailures {
     return causes(failure)
         // A row that is too large would fail a reload as well.
         .filter(cause -> !(cause instanceof RefusedRowException))
-        .filter(
-            cause ->
-                cause instanceof ReloadException
-                    || table.isLostHistory(cause)
-                    || (cause instanceof VicinalException own && own.code() == ErrorCode.TOO_LARGE))
+        .filter(cause ->
+            cause instanceof ReloadException
+                || table.isLostHistory(cause)
+                || (cause instanceof VicinalException own && own.code() == ErrorCode.TOO_LARGE))
         .findFirst()
         .map(cause -> String.valueOf(cause.getMessage()).lines().findFirst().orElse(""))
         .map(message -> "the changes cannot be applied: " + message);

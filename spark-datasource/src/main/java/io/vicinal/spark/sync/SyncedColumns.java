@@ -55,14 +55,13 @@ record SyncedColumns(SyncedFields fields, boolean isComplete, boolean keepsParti
     Map<String, List<String>> paths = new HashMap<>();
     source
         .fieldIds()
-        .forEach(
-            (path, id) -> {
-              List<String> stored = new ArrayList<>(path);
-              if (storedNames.containsKey(path.get(0))) {
-                stored.set(0, storedNames.get(path.get(0)));
-                paths.put(id, stored);
-              }
-            });
+        .forEach((path, id) -> {
+          List<String> stored = new ArrayList<>(path);
+          if (storedNames.containsKey(path.get(0))) {
+            stored.set(0, storedNames.get(path.get(0)));
+            paths.put(id, stored);
+          }
+        });
     return new SyncedColumns(new SyncedFields(paths), storedNames.size() == hashes.size(), true);
   }
 
@@ -97,13 +96,12 @@ record SyncedColumns(SyncedFields fields, boolean isComplete, boolean keepsParti
     Map<String, String> names = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     source
         .fieldIds()
-        .forEach(
-            (path, id) -> {
-              List<String> stored = fields.paths().getOrDefault(id, List.of());
-              if (path.size() == 1 && stored.size() == 1) {
-                names.put(stored.get(0), path.get(0));
-              }
-            });
+        .forEach((path, id) -> {
+          List<String> stored = fields.paths().getOrDefault(id, List.of());
+          if (path.size() == 1 && stored.size() == 1) {
+            names.put(stored.get(0), path.get(0));
+          }
+        });
     return names;
   }
 }

@@ -103,12 +103,11 @@ record SyncedDirectory(String name, CollectionSpec spec, long records) implement
   public Optional<String> obstacle(SourceRows source, SyncOptions options, OptionalLong since) {
     return SyncTarget.super
         .obstacle(source, options, since)
-        .or(
-            () ->
-                ColumnChanges.of(this, source).plan().changesNothing()
-                        && schema().layout().order().equals(List.of(source.stored().fieldNames()))
-                    ? Optional.empty()
-                    : Optional.of("the source's columns have changed"))
+        .or(() ->
+            ColumnChanges.of(this, source).plan().changesNothing()
+                    && schema().layout().order().equals(List.of(source.stored().fieldNames()))
+                ? Optional.empty()
+                : Optional.of("the source's columns have changed"))
         .or(() -> changeOfTextIndexes(source, options));
   }
 

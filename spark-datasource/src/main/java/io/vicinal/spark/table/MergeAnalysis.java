@@ -122,11 +122,10 @@ final class MergeAnalysis {
     return action instanceof UpdateStarAction
         || action instanceof InsertStarAction
         || Seqs.toList(action.children()).stream()
-            .anyMatch(
-                part ->
-                    part instanceof Assignment assignment
-                        && assignment.key() instanceof UnresolvedAttribute key
-                        && key.nameParts().last().equalsIgnoreCase(column));
+            .anyMatch(part ->
+                part instanceof Assignment assignment
+                    && assignment.key() instanceof UnresolvedAttribute key
+                    && key.nameParts().last().equalsIgnoreCase(column));
   }
 
   private static LogicalPlan withTarget(

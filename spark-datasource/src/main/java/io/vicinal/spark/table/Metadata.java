@@ -98,15 +98,14 @@ public enum Metadata {
 
   private static Stream<Row> segments(ShardDescription shard) {
     return shard.contents().segments().stream()
-        .map(
-            segment ->
-                RowFactory.create(
-                    shard.shard(),
-                    segment.id(),
-                    segment.sealed(),
-                    segment.records(),
-                    segment.deletedRows(),
-                    segment.bytes()));
+        .map(segment ->
+            RowFactory.create(
+                shard.shard(),
+                segment.id(),
+                segment.sealed(),
+                segment.records(),
+                segment.deletedRows(),
+                segment.bytes()));
   }
 
   private static Stream<Row> history(RemoteCollection collection) {

@@ -96,17 +96,14 @@ final class OmittedSparseColumns {
     List<Assignment> assignments =
         schema.layout().order().stream()
             .filter(name -> !omitted.contains(name))
-            .map(
-                name ->
-                    new Assignment(
-                        UnresolvedAttribute.quoted(name), UnresolvedAttribute.quoted(name)))
+            .map(name ->
+                new Assignment(UnresolvedAttribute.quoted(name), UnresolvedAttribute.quoted(name)))
             .toList();
     List<MergeAction> actions = new ArrayList<>(Seqs.toList(merge.notMatchedActions()));
-    actions.replaceAll(
-        action ->
-            action instanceof InsertStarAction
-                ? new InsertAction(action.condition(), Seqs.of(assignments))
-                : action);
+    actions.replaceAll(action ->
+        action instanceof InsertStarAction
+            ? new InsertAction(action.condition(), Seqs.of(assignments))
+            : action);
     return (MergeIntoTable) CaseClasses.with(merge, "notMatchedActions", Seqs.of(actions));
   }
 }

@@ -130,14 +130,13 @@ record PlannedWrite(
 
   private static void warnOfOtherSettings(CollectionHandle table, Map<String, String> declared) {
     Map<String, String> present = table.schema().layout().properties();
-    declared.forEach(
-        (key, value) -> {
-          if (TableSettings.isSetting(key) && !value.equals(present.get(key))) {
-            logger.warn(
-                "option '{}' has no effect on the existing table {}; set it by ALTER TABLE",
-                Printable.of(key),
-                Printable.of(table.name()));
-          }
-        });
+    declared.forEach((key, value) -> {
+      if (TableSettings.isSetting(key) && !value.equals(present.get(key))) {
+        logger.warn(
+            "option '{}' has no effect on the existing table {}; set it by ALTER TABLE",
+            Printable.of(key),
+            Printable.of(table.name()));
+      }
+    });
   }
 }

@@ -100,12 +100,11 @@ public record SystemProcedure(
      */
     public String text(Parameter parameter) {
       return findText(parameter)
-          .orElseThrow(
-              () ->
-                  new VicinalException(
-                      ErrorCode.INVALID_ARGUMENT,
-                      ("argument '" + parameter.name() + "' of " + procedure.name())
-                          + " is null; expected a string"));
+          .orElseThrow(() ->
+              new VicinalException(
+                  ErrorCode.INVALID_ARGUMENT,
+                  ("argument '" + parameter.name() + "' of " + procedure.name())
+                      + " is null; expected a string"));
     }
   }
 }

@@ -130,11 +130,10 @@ public final class SystemProcedures {
     return all().stream()
         .filter(procedure -> identifier(procedure).toString().equalsIgnoreCase(name.toString()))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "no procedure " + name + "; expected one of " + names()));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.INVALID_ARGUMENT,
+                "no procedure " + name + "; expected one of " + names()));
   }
 
   private static Identifier identifier(SystemProcedure procedure) {

@@ -304,15 +304,14 @@ public sealed class VicinalTable
     PredicateTranslation.Translated condition =
         new PredicateTranslation(collection.schema())
             .translateAll(predicates)
-            .orElseThrow(
-                () ->
-                    new VicinalException(
-                        ErrorCode.INVALID_ARGUMENT,
-                        "DELETE from collection '"
-                            + collection.name()
-                            + "' where "
-                            + Arrays.toString(predicates)
-                            + "; expected a condition that the store can evaluate"));
+            .orElseThrow(() ->
+                new VicinalException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "DELETE from collection '"
+                        + collection.name()
+                        + "' where "
+                        + Arrays.toString(predicates)
+                        + "; expected a condition that the store can evaluate"));
     if (condition.filter().isEmpty()) {
       new Commit(collection.open(), List.of(), CommitMode.REPLACE).ofJob();
     } else {

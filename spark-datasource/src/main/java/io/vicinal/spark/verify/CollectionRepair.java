@@ -49,12 +49,11 @@ record CollectionRepair(
   void checkVectors(Iterator<Finding> findings) {
     RequiredVectorCheck check = new RequiredVectorCheck(collection.openToRead(), columns);
     RowCheck reader = source.reader();
-    findings.forEachRemaining(
-        finding -> {
-          if (finding.source != null) {
-            check.add(record(reader, finding.source._2()));
-          }
-        });
+    findings.forEachRemaining(finding -> {
+      if (finding.source != null) {
+        check.add(record(reader, finding.source._2()));
+      }
+    });
     check.finish();
   }
 

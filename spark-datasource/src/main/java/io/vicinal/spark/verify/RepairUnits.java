@@ -25,10 +25,9 @@ final class RepairUnits {
   static JavaPairRDD<String, Finding> repairable(
       JavaPairRDD<String, Finding> findings, CollectionSchema schema) {
     return of(findings, schema)
-        .filter(
-            unit ->
-                StreamSupport.stream(unit.spliterator(), false)
-                    .allMatch(each -> each._2().kind.isRepairable()))
+        .filter(unit ->
+            StreamSupport.stream(unit.spliterator(), false)
+                .allMatch(each -> each._2().kind.isRepairable()))
         .flatMapToPair(Iterable::iterator);
   }
 }

@@ -97,9 +97,8 @@ record Verification(Source source, Target target, VerifyOptions options) {
             Spark40.parallelism(SparkSession.active()),
             Math.max(rows.getNumPartitions(), records.getNumPartitions()));
     return rows.cogroup(records, tasks)
-        .flatMapValues(
-            sides ->
-                Finding.of(sides._1(), sides._2(), given.highestVersion()).stream().iterator());
+        .flatMapValues(sides ->
+            Finding.of(sides._1(), sides._2(), given.highestVersion()).stream().iterator());
   }
 
   /** Counts by name, because the hash code of an enum differs between executors. */

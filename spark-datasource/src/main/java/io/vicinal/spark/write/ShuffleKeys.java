@@ -40,10 +40,8 @@ final class ShuffleKeys {
     this.primaryKey =
         new PrimaryKey(
             IntStream.range(0, keyTypes.size())
-                .mapToObj(
-                    i ->
-                        new Attribute(
-                            "c" + i, StoredTypes.attribute(keyTypes.get(i)).orElseThrow()))
+                .mapToObj(i ->
+                    new Attribute("c" + i, StoredTypes.attribute(keyTypes.get(i)).orElseThrow()))
                 .toList());
     this.byTask = new int[tasks];
     BitSet found = new BitSet(tasks);

@@ -98,11 +98,10 @@ final class SegmentCacheTest {
 
   private SegmentCache.Lease use(String key, long limit) {
     SegmentCache.Lease lease = cache.lease(key, limit);
-    lease.open(
-        heap -> {
-          heap.accept(1);
-          return open(key, segment);
-        });
+    lease.open(heap -> {
+      heap.accept(1);
+      return open(key, segment);
+    });
     return lease;
   }
 

@@ -124,11 +124,10 @@ final class SimulatedStore implements SharedFiles {
   @Override
   public void rename(String from, String to) {
     ByteBuffer content = read(from);
-    send(
-        () -> {
-          objects.put(to, content);
-          onCopy.accept(to, content);
-        });
+    send(() -> {
+      objects.put(to, content);
+      onCopy.accept(to, content);
+    });
     delete(from);
   }
 

@@ -65,12 +65,11 @@ final class AzureStore implements SegmentStore {
   @Override
   public List<Entry> list(String prefix) {
     return blobs(prefix, new BlobListDetails()).stream()
-        .map(
-            blob ->
-                new Entry(
-                    blob.getName(),
-                    blob.getProperties().getLastModified().toInstant(),
-                    blob.getProperties().getETag()))
+        .map(blob ->
+            new Entry(
+                blob.getName(),
+                blob.getProperties().getLastModified().toInstant(),
+                blob.getProperties().getETag()))
         .sorted(Comparator.comparing(Entry::key))
         .toList();
   }

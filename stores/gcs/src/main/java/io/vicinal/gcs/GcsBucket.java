@@ -136,10 +136,9 @@ final class GcsBucket implements AutoCloseable {
             .filter(refusal -> refusal.getCode() != 0)
             .map(each -> Answer.of(each.getCode(), Objects.toString(each.getReason(), "")))
             // The service that exchanges a key for a token can refuse too.
-            .or(
-                () ->
-                    Causes.find(failure, HttpResponseException.class)
-                        .map(refusal -> Answer.of(refusal.getStatusCode(), "")))
+            .or(() ->
+                Causes.find(failure, HttpResponseException.class)
+                    .map(refusal -> Answer.of(refusal.getStatusCode(), "")))
             .orElseGet(() -> Answer.none(failure));
     return new StoreErrors(
             source,

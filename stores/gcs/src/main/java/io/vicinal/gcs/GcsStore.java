@@ -69,12 +69,11 @@ final class GcsStore implements SegmentStore {
                 .streamAll()
                 // Consoles and Hadoop keep folders as objects.
                 .filter(object -> !object.getName().endsWith("/"))
-                .map(
-                    object ->
-                        new Entry(
-                            object.getName(),
-                            object.getUpdateTimeOffsetDateTime().toInstant(),
-                            String.valueOf(object.getGeneration())))
+                .map(object ->
+                    new Entry(
+                        object.getName(),
+                        object.getUpdateTimeOffsetDateTime().toInstant(),
+                        String.valueOf(object.getGeneration())))
                 .sorted(Comparator.comparing(Entry::key))
                 .toList());
   }

@@ -194,12 +194,11 @@ public final class HistoryClient {
   private static String refusals(List<HistoryClient> clients, Set<Long> found) {
     StringBuilder lines = new StringBuilder();
     for (HistoryClient client : clients) {
-      client.refusals.forEach(
-          (value, reason) -> {
-            if (found.contains(value)) {
-              lines.append("value " + value + " was refused: " + reason + "\n");
-            }
-          });
+      client.refusals.forEach((value, reason) -> {
+        if (found.contains(value)) {
+          lines.append("value " + value + " was refused: " + reason + "\n");
+        }
+      });
     }
     return lines.toString();
   }

@@ -68,10 +68,9 @@ final class RecordHistory {
   private boolean matters(RecordCall unanswered) {
     return unanswered.kind() == Kind.DELETE
         || calls.stream()
-            .anyMatch(
-                call ->
-                    call.kind() == Kind.REFUSED_INSERT
-                        || (call.kind() == Kind.GET && call.value() == unanswered.value()));
+            .anyMatch(call ->
+                call.kind() == Kind.REFUSED_INSERT
+                    || (call.kind() == Kind.GET && call.value() == unanswered.value()));
   }
 
   /** The values that somebody found. */

@@ -123,11 +123,10 @@ final class Truth {
     List<IndexResult> exact = search.exact(data.queries());
     double[] limits =
         IntStream.range(0, exact.size())
-            .mapToDouble(
-                query -> {
-                  IndexResult nearest = exact.get(query);
-                  return data.limit(query, nearest.ordinal(nearest.size() - 1));
-                })
+            .mapToDouble(query -> {
+              IndexResult nearest = exact.get(query);
+              return data.limit(query, nearest.ordinal(nearest.size() - 1));
+            })
             .toArray();
     return new Truth(data, data.wanted(), limits);
   }

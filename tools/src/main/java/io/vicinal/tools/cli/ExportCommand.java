@@ -33,12 +33,11 @@ final class ExportCommand extends NodeCommand {
 
   private FileKind kindOfName() {
     return FileKind.ofName(flags.file())
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "Cannot tell the format of "
-                        + flags.file()
-                        + "; end its name in .parquet, .jsonl or .csv, or pass --format"));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.INVALID_ARGUMENT,
+                "Cannot tell the format of "
+                    + flags.file()
+                    + "; end its name in .parquet, .jsonl or .csv, or pass --format"));
   }
 }

@@ -100,11 +100,10 @@ final class ExportFlags {
   private String column(String given, List<String> all) {
     return ColumnNames.match(given, all)
         .or(() -> ColumnNames.match(given.strip(), all))
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.UNKNOWN_FIELD,
-                    "Cannot export column '%s', which %s lacks; %s"
-                        .formatted(given, name, NearestName.hint(given, all))));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.UNKNOWN_FIELD,
+                "Cannot export column '%s', which %s lacks; %s"
+                    .formatted(given, name, NearestName.hint(given, all))));
   }
 }

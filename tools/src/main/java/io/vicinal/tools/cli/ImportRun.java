@@ -38,11 +38,10 @@ final class ImportRun {
 
   void run(Path path, String name, Mode mode) {
     String unused = target.path(name);
-    target.usage(
-        () -> {
-          SnapshotAddress.requireCollection(name);
-          return name;
-        });
+    target.usage(() -> {
+      SnapshotAddress.requireCollection(name);
+      return name;
+    });
     FileOptions files = target.usage(flags::fileOptions);
     TableOptions table = target.usage(flags::tableOptions);
     try (ImportEmbedding text = new ImportEmbedding(target.usage(flags::textOptions));

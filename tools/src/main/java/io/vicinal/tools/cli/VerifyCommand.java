@@ -88,12 +88,11 @@ final class VerifyCommand extends StandardCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     RepairGuard guard =
-        target.usage(
-            () ->
-                new RepairGuard(
-                    keptVectors,
-                    maxDeletes == null ? OptionalLong.empty() : OptionalLong.of(maxDeletes),
-                    writersStopped));
+        target.usage(() ->
+            new RepairGuard(
+                keptVectors,
+                maxDeletes == null ? OptionalLong.empty() : OptionalLong.of(maxDeletes),
+                writersStopped));
     TextOptions texts = target.usage(model::options);
     try (ImportEmbedding embedding = new ImportEmbedding(texts);
         RemoteDatabase database = flight.connect(target)) {

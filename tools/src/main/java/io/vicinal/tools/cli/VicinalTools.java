@@ -19,16 +19,15 @@ public final class VicinalTools {
 
   /** The command line with all commands. */
   public static CommandLine commandLine() {
-    return Vicinal.commandLine(
-        root -> {
-          Objects.requireNonNull(root.getSubcommands().get("snapshot"))
-              .addSubcommand(new SnapshotExport())
-              .addSubcommand(new SnapshotImport());
-          Objects.requireNonNull(root.getSubcommands().get("collections"))
-              .addSubcommand(new VerifyCommand());
-          root.addSubcommand(new ImportCommand());
-          root.addSubcommand(new ExportCommand());
-          root.addSubcommand(new BenchCommand());
-        });
+    return Vicinal.commandLine(root -> {
+      Objects.requireNonNull(root.getSubcommands().get("snapshot"))
+          .addSubcommand(new SnapshotExport())
+          .addSubcommand(new SnapshotImport());
+      Objects.requireNonNull(root.getSubcommands().get("collections"))
+          .addSubcommand(new VerifyCommand());
+      root.addSubcommand(new ImportCommand());
+      root.addSubcommand(new ExportCommand());
+      root.addSubcommand(new BenchCommand());
+    });
   }
 }

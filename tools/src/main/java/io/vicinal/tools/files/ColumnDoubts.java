@@ -85,14 +85,13 @@ final class ColumnDoubts {
         .filter(each -> each.getKey() != usual)
         .map(Map.Entry::getValue)
         .min(Comparator.comparingLong(tally -> tally.count))
-        .map(
-            odd ->
-                "%s, while %s of %s values are %ss. Correct the others, or name them with --null"
-                    .formatted(
-                        odd.first,
-                        count(usual),
-                        total(),
-                        usual.name().toLowerCase(Locale.ROOT).replace('_', ' ')));
+        .map(odd ->
+            "%s, while %s of %s values are %ss. Correct the others, or name them with --null"
+                .formatted(
+                    odd.first,
+                    count(usual),
+                    total(),
+                    usual.name().toLowerCase(Locale.ROOT).replace('_', ' ')));
   }
 
   private long count(Kind kind) {

@@ -29,20 +29,18 @@ final class CsvFormat implements FileFormat {
       try (CsvRows rows = CsvRows.open(file, options)) {
         rows.columns().forEach(name -> profiles.putIfAbsent(name, new ValueProfile()));
         for (var row = rows.next(); row != null; row = rows.next(), count++) {
-          row.forEach(
-              (name, value) -> {
-                if (value instanceof String text) {
-                  Objects.requireNonNull(profiles.get(name)).addText(text, numbers, rows);
-                }
-              });
+          row.forEach((name, value) -> {
+            if (value instanceof String text) {
+              Objects.requireNonNull(profiles.get(name)).addText(text, numbers, rows);
+            }
+          });
         }
         escape = escape.or(rows::firstEscapedFormula);
       }
     }
-    escape.ifPresent(
-        found ->
-            notes.accept(
-                found + "; if an export added the ' for spreadsheets, pass --unescape-formulas"));
+    escape.ifPresent(found ->
+        notes.accept(
+            found + "; if an export added the ' for spreadsheets, pass --unescape-formulas"));
     // Spreadsheets write their locale's numbers with any delimiter.
     if (numbers.equals(NumberStyle.PLAIN)) {
       profiles.forEach(this::noteAmbiguity);
@@ -55,11 +53,10 @@ final class CsvFormat implements FileFormat {
     profile
         .doubts()
         .ambiguousNumber()
-        .ifPresent(
-            found ->
-                notes.accept(
-                    "column '%s': %s, whose point is read as a decimal mark. %s"
-                        .formatted(column, found, remedy)));
+        .ifPresent(found ->
+            notes.accept(
+                "column '%s': %s, whose point is read as a decimal mark. %s"
+                    .formatted(column, found, remedy)));
   }
 
   @Override

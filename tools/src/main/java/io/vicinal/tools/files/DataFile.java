@@ -38,9 +38,7 @@ record DataFile(Path path, Map<String, @Nullable String> partition) {
   private static String unescape(String text) {
     return ESCAPES
         .matcher(text)
-        .replaceAll(
-            escapes ->
-                Matcher.quoteReplacement(
-                    URLDecoder.decode(escapes.group(), StandardCharsets.UTF_8)));
+        .replaceAll(escapes ->
+            Matcher.quoteReplacement(URLDecoder.decode(escapes.group(), StandardCharsets.UTF_8)));
   }
 }

@@ -46,11 +46,10 @@ public final class DataSet {
     this.nanIsNull = kind.isText() && !options.values().keepNan();
     for (DataFile file : files) {
       file.partition()
-          .forEach(
-              (name, value) ->
-                  partitions
-                      .computeIfAbsent(name, unused -> new ValueProfile())
-                      .addText(value == null ? "" : value, NumberStyle.PLAIN));
+          .forEach((name, value) ->
+              partitions
+                  .computeIfAbsent(name, unused -> new ValueProfile())
+                  .addText(value == null ? "" : value, NumberStyle.PLAIN));
     }
     // Polars keeps the columns in the files, too, and there they have their types.
     contents.columns().forEach(column -> partitions.remove(column.getName()));
@@ -184,12 +183,11 @@ public final class DataSet {
       files
           .get(index)
           .partition()
-          .forEach(
-              (name, value) -> {
-                if (partitions.containsKey(name) || !row.containsKey(name)) {
-                  row.put(name, value);
-                }
-              });
+          .forEach((name, value) -> {
+            if (partitions.containsKey(name) || !row.containsKey(name)) {
+              row.put(name, value);
+            }
+          });
     }
 
     @Override

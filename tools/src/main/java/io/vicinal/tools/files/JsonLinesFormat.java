@@ -48,11 +48,8 @@ final class JsonLinesFormat implements FileFormat {
     for (Path file : files) {
       try (RowReader rows = open(file)) {
         for (var row = rows.next(); row != null; row = rows.next(), count++) {
-          row.forEach(
-              (name, value) ->
-                  profiles
-                      .computeIfAbsent(name, unused -> new ValueProfile())
-                      .addJson(value, rows));
+          row.forEach((name, value) ->
+              profiles.computeIfAbsent(name, unused -> new ValueProfile()).addJson(value, rows));
         }
       }
     }

@@ -125,12 +125,10 @@ final class ParquetFormat implements FileFormat {
           return null;
         }
         range.ifPresent(index -> values.put(index.name(), index.start() + row * index.step()));
-        tensors.forEach(
-            (name, layout) ->
-                values.computeIfPresent(
-                    name,
-                    (unused, value) ->
-                        value instanceof List<?> list ? layout.flatten(list) : value));
+        tensors.forEach((name, layout) ->
+            values.computeIfPresent(
+                name,
+                (unused, value) -> value instanceof List<?> list ? layout.flatten(list) : value));
         return values;
       }
 

@@ -227,13 +227,12 @@ final class ValueProfile {
   /** What some rows with these columns hold. */
   static FileFormat.Contents contentsOf(Map<String, ValueProfile> profiles, long rows) {
     Map<String, String> reasons = new HashMap<>();
-    profiles.forEach(
-        (name, profile) ->
-            profile
-                .doubts
-                .reason()
-                .filter(any -> !LOCAL_TIMES.containsAll(profile.kinds))
-                .ifPresent(reason -> reasons.put(name, reason)));
+    profiles.forEach((name, profile) ->
+        profile
+            .doubts
+            .reason()
+            .filter(any -> !LOCAL_TIMES.containsAll(profile.kinds))
+            .ifPresent(reason -> reasons.put(name, reason)));
     return new FileFormat.Contents(fieldsOf(profiles), rows, Optional.empty(), reasons);
   }
 

@@ -87,9 +87,8 @@ final class CollectionInference {
     List<Field> fields =
         data.columns().stream()
             .filter(field -> !ignored.contains(field.getName()))
-            .filter(
-                field ->
-                    key.contains(field.getName()) || !ColumnNames.isLeftoverIndex(field.getName()))
+            .filter(field ->
+                key.contains(field.getName()) || !ColumnNames.isLeftoverIndex(field.getName()))
             .toList();
     Map<String, TableColumn> columns = new LinkedHashMap<>();
     exported.ifPresent(schema -> schema.columns().forEach(each -> columns.put(each.name(), each)));
@@ -133,11 +132,10 @@ final class CollectionInference {
         .creation()
         .partitionKey()
         .map(name -> TableOptions.resolve("--partition-key", name, data))
-        .or(
-            () ->
-                exported
-                    .flatMap(CollectionSchema::partitionKey)
-                    .filter(name -> !ignored.contains(name)));
+        .or(() ->
+            exported
+                .flatMap(CollectionSchema::partitionKey)
+                .filter(name -> !ignored.contains(name)));
   }
 
   private Map<String, AttributeType> types() {
@@ -191,10 +189,8 @@ final class CollectionInference {
   private Attribute explained(Attribute column) {
     String type = TypeText.format(column.type());
     data.typeReason(column.name())
-        .ifPresent(
-            reason ->
-                notes.accept(
-                    "column '%s' is %s, because %s".formatted(column.name(), type, reason)));
+        .ifPresent(reason ->
+            notes.accept("column '%s' is %s, because %s".formatted(column.name(), type, reason)));
     return column;
   }
 

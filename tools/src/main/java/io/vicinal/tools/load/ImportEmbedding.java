@@ -56,10 +56,9 @@ public final class ImportEmbedding implements AutoCloseable {
   /** The vector fields that a new collection gets. They are nullable, for texts that are blank. */
   List<VectorField> newFields() {
     return newFieldNames().stream()
-        .map(
-            name ->
-                VectorField.of(name, model().forNewField().model().dimension(), Metric.COSINE)
-                    .asNullable())
+        .map(name ->
+            VectorField.of(name, model().forNewField().model().dimension(), Metric.COSINE)
+                .asNullable())
         .toList();
   }
 
@@ -86,14 +85,12 @@ public final class ImportEmbedding implements AutoCloseable {
     }
     Map<String, String> texts = new HashMap<>(options.embed());
     options.chunk().ifPresent(text -> texts.put(fieldOfChunks(text), text));
-    texts.forEach(
-        (field, text) ->
-            ColumnNames.match(text, table.layout().order())
-                .ifPresent(
-                    column -> {
-                      properties.put(ColumnProperties.source(field), column);
-                      properties.put(ColumnProperties.mode(field), SourceProperties.LENIENT);
-                    }));
+    texts.forEach((field, text) ->
+        ColumnNames.match(text, table.layout().order())
+            .ifPresent(column -> {
+              properties.put(ColumnProperties.source(field), column);
+              properties.put(ColumnProperties.mode(field), SourceProperties.LENIENT);
+            }));
     CollectionSchema named = table.withLayout(table.layout().withProperties(properties));
     if (options.chunk().isEmpty()) {
       return named;

@@ -31,11 +31,10 @@ final class LossCounts implements ScalarConverter.Losses {
 
   /** Says what was lost. */
   void report(String column, Consumer<String> notes) {
-    floats.forEach(
-        (type, count) ->
-            notes.accept(
-                "column '%s': %s values were rounded to %s"
-                    .formatted(column, count, TypeText.format(type))));
+    floats.forEach((type, count) ->
+        notes.accept(
+            "column '%s': %s values were rounded to %s"
+                .formatted(column, count, TypeText.format(type))));
     if (codes > 0) {
       notes.accept(
           "column '%s': %s values such as %s lost a leading zero or +; a string column keeps it"

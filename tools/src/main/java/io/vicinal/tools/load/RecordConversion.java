@@ -170,12 +170,11 @@ final class RecordConversion {
       return value;
     }
     ChronoUnit unit =
-        epochUnit.orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.INVALID_RECORD,
-                    "%s; expected %s, or --epoch-unit with s, ms, us or ns for numbers since 1970"
-                        .formatted(value, ValueConversion.expected(type))));
+        epochUnit.orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.INVALID_RECORD,
+                "%s; expected %s, or --epoch-unit with s, ms, us or ns for numbers since 1970"
+                    .formatted(value, ValueConversion.expected(type))));
     try {
       return Instant.EPOCH.plus(new BigDecimal(value.toString()).longValueExact(), unit);
     } catch (ArithmeticException | DateTimeException e) {

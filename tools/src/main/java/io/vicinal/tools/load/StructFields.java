@@ -59,14 +59,10 @@ final class StructFields {
     names.forEach(name -> isNamed.putIfAbsent(path + "." + name, false));
     for (Map.Entry<?, ?> field : given.entrySet()) {
       ColumnNames.match(String.valueOf(field.getKey()), names)
-          .ifPresent(
-              name -> {
-                isNamed.put(path + "." + name, true);
-                add(
-                    path + "." + name,
-                    type.fields().get(names.indexOf(name)).type(),
-                    field.getValue());
-              });
+          .ifPresent(name -> {
+            isNamed.put(path + "." + name, true);
+            add(path + "." + name, type.fields().get(names.indexOf(name)).type(), field.getValue());
+          });
     }
   }
 

@@ -124,17 +124,15 @@ public final class TableImport {
     }
     options
         .types()
-        .forEach(
-            (name, type) -> {
-              if (spec.schema().columns().stream()
-                  .noneMatch(
-                      column ->
-                          column instanceof Attribute attribute
-                              && attribute.name().equalsIgnoreCase(name)
-                              && attribute.type().equals(type))) {
-                flags.add("--type " + name);
-              }
-            });
+        .forEach((name, type) -> {
+          if (spec.schema().columns().stream()
+              .noneMatch(column ->
+                  column instanceof Attribute attribute
+                      && attribute.name().equalsIgnoreCase(name)
+                      && attribute.type().equals(type))) {
+            flags.add("--type " + name);
+          }
+        });
     if (!flags.isEmpty()) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
@@ -217,9 +215,8 @@ public final class TableImport {
     return existing
         .map(any -> database.collection(collection.name()))
         .filter(now -> hasChanged(now.spec()) && now.schema().continues(collection.schema()))
-        .map(
-            now ->
-                new TableImport(database, data, now.spec(), options, embedding, Optional.of(now)));
+        .map(now ->
+            new TableImport(database, data, now.spec(), options, embedding, Optional.of(now)));
   }
 
   /** In more than the models that this import has named. */
@@ -249,9 +246,8 @@ public final class TableImport {
     Map<String, String> sources = ColumnMatching.of(data, input, options, texts, notes);
     Map<String, String> models =
         data.collection()
-            .map(
-                exported ->
-                    ExportedProperties.matchModels(exported.schema(), collection, sources, notes))
+            .map(exported ->
+                ExportedProperties.matchModels(exported.schema(), collection, sources, notes))
             .orElse(Map.of());
     RepeatedKeys keys = new RepeatedKeys();
     Destination target = destination(notes);

@@ -65,17 +65,16 @@ public record TableOptions(
     for (String name : names) {
       found.add(
           ColumnNames.match(name, columns)
-              .orElseThrow(
-                  () ->
-                      new VicinalException(
-                          ErrorCode.INVALID_ARGUMENT,
-                          "%s %s, but %s has no such column; expected one of %s%s"
-                              .formatted(
-                                  flag,
-                                  name,
-                                  data.path(),
-                                  columns,
-                                  name.contains(",") ? "; repeat " + flag + " for each" : ""))));
+              .orElseThrow(() ->
+                  new VicinalException(
+                      ErrorCode.INVALID_ARGUMENT,
+                      "%s %s, but %s has no such column; expected one of %s%s"
+                          .formatted(
+                              flag,
+                              name,
+                              data.path(),
+                              columns,
+                              name.contains(",") ? "; repeat " + flag + " for each" : ""))));
     }
     return found;
   }

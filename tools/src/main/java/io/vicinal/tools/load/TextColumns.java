@@ -42,14 +42,12 @@ record TextColumns(TextInput input, Map<String, String> sources, Set<String> fie
     columns.removeAll(TableOptions.resolve("--ignore", table.ignored(), data));
     Map<String, String> embed = new HashMap<>();
     text.embed()
-        .forEach(
-            (field, column) ->
-                embed.put(
-                    schema
-                        .vectorField(
-                            ColumnNames.match(field, schema.layout().order()).orElse(field))
-                        .name(),
-                    TableOptions.resolve("--embed", column, data)));
+        .forEach((field, column) ->
+            embed.put(
+                schema
+                    .vectorField(ColumnNames.match(field, schema.layout().order()).orElse(field))
+                    .name(),
+                TableOptions.resolve("--embed", column, data)));
     Set<String> fields = new HashSet<>(embed.keySet());
     Map<String, String> sources = new HashMap<>();
     Optional<Chunking> chunking = chunking(schema, columns, table);
@@ -140,10 +138,9 @@ record TextColumns(TextInput input, Map<String, String> sources, Set<String> fie
     return chunked
         .or(() -> embedded)
         .or(() -> ColumnNames.match(chunking.text(), columns))
-        .orElseThrow(
-            () ->
-                Invalid.argument(
-                    "%s has no column '%s' with the text of documents; name one of %s with --chunk"
-                        .formatted(data.path(), chunking.text(), columns)));
+        .orElseThrow(() ->
+            Invalid.argument(
+                "%s has no column '%s' with the text of documents; name one of %s with --chunk"
+                    .formatted(data.path(), chunking.text(), columns)));
   }
 }

@@ -95,10 +95,8 @@ public record FileSource(
   List<String> read(BufferAllocator allocator, BiConsumer<HashedBatch, List<VectorRecord>> each) {
     Batches batches = new Batches(allocator, each);
     List<String> lacking = new ArrayList<>();
-    files.forEach(
-        file ->
-            lacking.addAll(
-                file.read(ofRows, row -> recordsOfRow.apply(row).forEach(batches::add))));
+    files.forEach(file ->
+        lacking.addAll(file.read(ofRows, row -> recordsOfRow.apply(row).forEach(batches::add))));
     batches.flush();
     return lacking;
   }

@@ -100,27 +100,25 @@ public final class FileVerification {
     Map<RecordId, RecordHash> records = new HashMap<>();
     endpoints.forEach(endpoint -> readRecords(endpoint, records));
     Map<RecordId, List<RecordHash>> rows = new HashMap<>();
-    readAgain(
-        (batch, values) -> {
-          for (int row = 0; row < batch.rows(); row++) {
-            if (ranges.get(batch.range(row))) {
-              rows.computeIfAbsent(batch.id(row), id -> new ArrayList<>(1)).add(batch.hash(row));
-            }
-          }
-        });
+    readAgain((batch, values) -> {
+      for (int row = 0; row < batch.rows(); row++) {
+        if (ranges.get(batch.range(row))) {
+          rows.computeIfAbsent(batch.id(row), id -> new ArrayList<>(1)).add(batch.hash(row));
+        }
+      }
+    });
     records.keySet().forEach(id -> rows.putIfAbsent(id, List.of()));
     rows.forEach((id, hashes) -> compare(id, hashes, records.get(id)));
   }
 
   private void compare(RecordId id, List<RecordHash> rows, @Nullable RecordHash record) {
     Difference.between(rows, record, given.highestVersion())
-        .ifPresent(
-            kind -> {
-              differences.put(id, kind);
-              if (kind.isRepairable()) {
-                repairs.put(id, new Repair(rows.isEmpty() ? null : rows.get(0), record));
-              }
-            });
+        .ifPresent(kind -> {
+          differences.put(id, kind);
+          if (kind.isRepairable()) {
+            repairs.put(id, new Repair(rows.isEmpty() ? null : rows.get(0), record));
+          }
+        });
   }
 
   /** Reads the files, and fails at their end unless they still had the rows of the first read. */
@@ -200,12 +198,11 @@ public final class FileVerification {
 
   private void addRecords(RepairWriter writer) {
     readRepairs((row, repair) -> writer.add(row.id(), row, repair.stored()));
-    repairs.forEach(
-        (id, repair) -> {
-          if (repair.row() == null) {
-            writer.add(id, null, repair.stored());
-          }
-        });
+    repairs.forEach((id, repair) -> {
+      if (repair.row() == null) {
+        writer.add(id, null, repair.stored());
+      }
+    });
   }
 
   private RepairPlan plan() {
@@ -225,18 +222,17 @@ public final class FileVerification {
 
   /** Reads the rows to write, and fails at the first that is not the one that was compared. */
   private void readRepairs(BiConsumer<VectorRecord, Repair> each) {
-    readAgain(
-        (batch, rows) -> {
-          for (int row = 0; row < batch.rows(); row++) {
-            Repair repair = repairs.get(batch.id(row));
-            if (repair == null) {
-              continue;
-            }
-            if (!repair.hasRow(batch.hash(row))) {
-              throw filesChanged();
-            }
-            each.accept(rows.get(row), repair);
-          }
-        });
+    readAgain((batch, rows) -> {
+      for (int row = 0; row < batch.rows(); row++) {
+        Repair repair = repairs.get(batch.id(row));
+        if (repair == null) {
+          continue;
+        }
+        if (!repair.hasRow(batch.hash(row))) {
+          throw filesChanged();
+        }
+        each.accept(rows.get(row), repair);
+      }
+    });
   }
 }

@@ -44,13 +44,12 @@ class SearchLoadTest {
   void passesOnWhyASearchFailed() {
     VicinalException failure = new VicinalException(ErrorCode.INVALID_VECTOR, "no");
     try (SearchLoad load = new SearchLoad(QUERIES, 2)) {
-      assertThatThrownBy(
-              () ->
-                  load.run(
-                      query -> {
-                        throw failure;
-                      },
-                      Duration.ZERO))
+      assertThatThrownBy(() ->
+              load.run(
+                  query -> {
+                    throw failure;
+                  },
+                  Duration.ZERO))
           .isSameAs(failure);
     }
   }

@@ -120,16 +120,15 @@ class TruthTest {
 
   private static int[][] neighbors(List<float[]> base, AnnData data, Metric metric) {
     return data.queries().stream()
-        .map(
-            query ->
-                IntStream.range(0, base.size())
-                    .boxed()
-                    .sorted(
-                        Comparator.comparingDouble(
-                            row -> ExactDistance.of(metric, query, base.get(row))))
-                    .limit(10)
-                    .mapToInt(Integer::intValue)
-                    .toArray())
+        .map(query ->
+            IntStream.range(0, base.size())
+                .boxed()
+                .sorted(
+                    Comparator.comparingDouble(
+                        row -> ExactDistance.of(metric, query, base.get(row))))
+                .limit(10)
+                .mapToInt(Integer::intValue)
+                .toArray())
         .toArray(int[][]::new);
   }
 

@@ -308,15 +308,14 @@ class SnapshotFilesTest {
       components[c] = c % 3 == 0 ? -0.0f : (float) Math.sin(i * 100 + c);
     }
     Map<String, Object> attributes = new LinkedHashMap<>();
-    VALUES.forEach(
-        (type, values) -> {
-          if (i % 2 == 0) {
-            attributes.put("one_" + type, values.get(i / 2 % values.size()));
-          }
-          if (i % 5 > 0) {
-            attributes.put("some_" + type, values.subList(0, Math.min(i % 5 - 1, values.size())));
-          }
-        });
+    VALUES.forEach((type, values) -> {
+      if (i % 2 == 0) {
+        attributes.put("one_" + type, values.get(i / 2 % values.size()));
+      }
+      if (i % 5 > 0) {
+        attributes.put("some_" + type, values.subList(0, Math.min(i % 5 - 1, values.size())));
+      }
+    });
     return new VectorRecord(
         RecordId.of(Long.MAX_VALUE - i),
         Map.of("long", DenseVector.of(components), "short", DenseVector.of(-0.0f)),

@@ -30,10 +30,9 @@ class VicinalToolsTest {
 
   static Stream<String> commands() {
     return names(VicinalTools.commandLine())
-        .filter(
-            name ->
-                name.matches(
-                    "vicinal (bench|import|export|collections verify|snapshot (im|ex)port).*"));
+        .filter(name ->
+            name.matches(
+                "vicinal (bench|import|export|collections verify|snapshot (im|ex)port).*"));
   }
 
   private static Stream<String> names(CommandLine command) {

@@ -45,13 +45,12 @@ class AppendTransactionTest {
         assertRefused(
             ErrorCode.CONDITION_FAILED,
             () ->
-                append.stage(
-                    staging -> {
-                      assertThat(CompletableFuture.runAsync(append::abort))
-                          .succeedsWithin(Duration.ofMinutes(1));
-                      assertThat(books.purge().stagedBatches()).isZero();
-                      return upload(staging, 2);
-                    }),
+                append.stage(staging -> {
+                  assertThat(CompletableFuture.runAsync(append::abort))
+                      .succeedsWithin(Duration.ofMinutes(1));
+                  assertThat(books.purge().stagedBatches()).isZero();
+                  return upload(staging, 2);
+                }),
             "interrupted");
       }
       assertThat(books.purge().stagedBatches()).isZero();

@@ -49,11 +49,10 @@ public record BackfillProperties(String field) {
    */
   public EmbeddingSource source(CollectionSchema schema) {
     return SourceProperties.find(schema, schema.vectorField(field).name())
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.INVALID_ARGUMENT,
-                    Printable.of("Cannot backfill '%s': %s".formatted(field, lack(schema)))));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.INVALID_ARGUMENT,
+                Printable.of("Cannot backfill '%s': %s".formatted(field, lack(schema)))));
   }
 
   private String lack(CollectionSchema schema) {

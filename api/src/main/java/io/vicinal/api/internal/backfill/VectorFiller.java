@@ -103,19 +103,18 @@ public record VectorFiller(VectorField field, String column, int textsPerCall, C
   private List<VectorFill> fills(
       Map<String, List<RecordId>> missing, Map<String, float[]> vectors) {
     List<VectorFill> fills = new ArrayList<>();
-    missing.forEach(
-        (text, ids) -> {
-          float[] components = vectors.get(text);
-          if (components != null) {
-            try {
-              field.check(components, ids.get(0));
-              DenseVector vector = DenseVector.of(components);
-              ids.forEach(id -> fills.add(new VectorFill(id, text, vector)));
-            } catch (VicinalException e) {
-              calls.refused(text, String.valueOf(e.getMessage()));
-            }
-          }
-        });
+    missing.forEach((text, ids) -> {
+      float[] components = vectors.get(text);
+      if (components != null) {
+        try {
+          field.check(components, ids.get(0));
+          DenseVector vector = DenseVector.of(components);
+          ids.forEach(id -> fills.add(new VectorFill(id, text, vector)));
+        } catch (VicinalException e) {
+          calls.refused(text, String.valueOf(e.getMessage()));
+        }
+      }
+    });
     return fills;
   }
 

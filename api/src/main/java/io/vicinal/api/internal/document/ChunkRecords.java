@@ -228,14 +228,13 @@ final class ChunkRecords {
       Mutation.Replace draft, Function<String, @Nullable DenseVector> vectors) {
     return draft.with(
         draft.chunks().stream()
-            .map(
-                chunk ->
-                    keepsVectors(draft)
-                            && unembeddedText(chunk)
-                                .filter(text -> vectors.apply(text) != null)
-                                .isEmpty()
-                        ? withoutEmbedding(chunk)
-                        : embedded(chunk, vectors))
+            .map(chunk ->
+                keepsVectors(draft)
+                        && unembeddedText(chunk)
+                            .filter(text -> vectors.apply(text) != null)
+                            .isEmpty()
+                    ? withoutEmbedding(chunk)
+                    : embedded(chunk, vectors))
             .toList());
   }
 

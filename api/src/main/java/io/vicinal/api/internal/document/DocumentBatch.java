@@ -121,12 +121,11 @@ public final class DocumentBatch {
     this.schema = schema;
     this.chunking =
         Chunking.in(schema)
-            .orElseThrow(
-                () ->
-                    new VicinalException(
-                        ErrorCode.INVALID_ARGUMENT,
-                        "Cannot write documents to '%s'; set its property '%s' to the text's column"
-                            .formatted(collection, ChunkingProperties.TEXT)));
+            .orElseThrow(() ->
+                new VicinalException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "Cannot write documents to '%s'; set its property '%s' to the text's column"
+                        .formatted(collection, ChunkingProperties.TEXT)));
     this.records = new ChunkRecords(schema, chunking, counter);
   }
 
@@ -204,14 +203,13 @@ public final class DocumentBatch {
     boolean isAbsent = chunks.isEmpty();
     return records
         .patch(first, chunks, patch)
-        .map(
-            draft -> {
-              Draft inheriting = records.inheriting(draft, patch);
-              // Offsets that cannot be null would keep the shard from inserting the document.
-              return isAbsent && !ReplaceRules.inserts(schema, inheriting.replacement().inherited())
-                  ? draft
-                  : inheriting;
-            });
+        .map(draft -> {
+          Draft inheriting = records.inheriting(draft, patch);
+          // Offsets that cannot be null would keep the shard from inserting the document.
+          return isAbsent && !ReplaceRules.inserts(schema, inheriting.replacement().inherited())
+              ? draft
+              : inheriting;
+        });
   }
 
   /** The replacements without the vectors that they are yet to get. */
@@ -282,11 +280,10 @@ public final class DocumentBatch {
   public SortedMap<Integer, VicinalException> refusals() {
     SortedMap<Integer, VicinalException> errors = new TreeMap<>(orphans);
     if (!refused.refusals().isEmpty()) {
-      added.forEach(
-          (number, each) ->
-              refused
-                  .refusal("document " + documentOf(each.change()), each.texts())
-                  .ifPresent(error -> errors.put(number, error)));
+      added.forEach((number, each) ->
+          refused
+              .refusal("document " + documentOf(each.change()), each.texts())
+              .ifPresent(error -> errors.put(number, error)));
     }
     return errors;
   }
@@ -305,12 +302,11 @@ public final class DocumentBatch {
     rest.refused.addAll(refused);
     rest.orphans.putAll(orphans);
     rest.orphans.keySet().removeIf(numbers::test);
-    added.forEach(
-        (number, each) -> {
-          if (!numbers.test(number)) {
-            rest.addAgain(number, each.change());
-          }
-        });
+    added.forEach((number, each) -> {
+      if (!numbers.test(number)) {
+        rest.addAgain(number, each.change());
+      }
+    });
     rest.nextNumber = nextNumber;
     return rest;
   }

@@ -23,18 +23,17 @@ public final class ModelChange {
     return changedField(before, altered.schema())
         .filter(field -> !modelsInOrder(before).equals(modelsInOrder(altered.schema())))
         .filter(field -> mayHaveRecords(altered))
-        .map(
-            field ->
-                Printable.of(
-                    ("Vector field '%s' of collection '%s' no longer names the model '%.200s'."
-                            + " If that model made stored vectors, searches by text find wrong"
-                            + " records. In that case set the property '%s' back, and run"
-                            + " 'vicinal collections change-model'")
-                        .formatted(
-                            field,
-                            altered.name(),
-                            EmbeddingModel.nameIn(before, field).orElseThrow(),
-                            EmbeddingModel.property(field))));
+        .map(field ->
+            Printable.of(
+                ("Vector field '%s' of collection '%s' no longer names the model '%.200s'."
+                        + " If that model made stored vectors, searches by text find wrong"
+                        + " records. In that case set the property '%s' back, and run"
+                        + " 'vicinal collections change-model'")
+                    .formatted(
+                        field,
+                        altered.name(),
+                        EmbeddingModel.nameIn(before, field).orElseThrow(),
+                        EmbeddingModel.property(field))));
   }
 
   /** The first vector field that has named a model, and names another one or none. */

@@ -53,13 +53,12 @@ public final class RecentEmbeddings implements EmbeddingCache {
 
   @Override
   public synchronized void save(Map<String, float[]> vectors) {
-    vectors.forEach(
-        (key, vector) -> {
-          Saved saved = new Saved(DenseVector.of(vector), nanoTime.getAsLong());
-          if (oldestFirst.putIfAbsent(key, saved) == null) {
-            bytes += saved.bytes();
-          }
-        });
+    vectors.forEach((key, vector) -> {
+      Saved saved = new Saved(DenseVector.of(vector), nanoTime.getAsLong());
+      if (oldestFirst.putIfAbsent(key, saved) == null) {
+        bytes += saved.bytes();
+      }
+    });
     evict();
   }
 

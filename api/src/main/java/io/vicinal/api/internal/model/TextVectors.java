@@ -95,8 +95,7 @@ public final class TextVectors {
     return texts.stream()
         .filter(refusals::containsKey)
         .findFirst()
-        .map(
-            text ->
-                new VicinalException(ErrorCode.INVALID_RECORD, owner + ": " + refusals.get(text)));
+        .map(text ->
+            new VicinalException(ErrorCode.INVALID_RECORD, owner + ": " + refusals.get(text)));
   }
 }

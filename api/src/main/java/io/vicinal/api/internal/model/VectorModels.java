@@ -38,8 +38,7 @@ public final class VectorModels {
 
   /** Refuses a field that the schema lacks, or that has another model. */
   public static void check(Map<String, String> models, CollectionSchema schema) {
-    models.forEach(
-        (field, name) ->
-            new EmbeddingModel(name, schema.vectorField(field).dimension()).check(schema, field));
+    models.forEach((field, name) ->
+        new EmbeddingModel(name, schema.vectorField(field).dimension()).check(schema, field));
   }
 }

@@ -89,11 +89,10 @@ public interface RequestMeter extends AutoCloseable {
 
   /** As {@link #call}. */
   default void run(Runnable work) {
-    call(
-        () -> {
-          work.run();
-          return true;
-        });
+    call(() -> {
+      work.run();
+      return true;
+    });
   }
 
   /** An executor whose tasks have this as the {@link #current} meter. */

@@ -108,10 +108,9 @@ public final class TraceContext {
 
   /** As {@link #call}. */
   public void run(Runnable work) {
-    call(
-        () -> {
-          work.run();
-          return true;
-        });
+    call(() -> {
+      work.run();
+      return true;
+    });
   }
 }

@@ -35,16 +35,10 @@ public final class SourceProperties {
   /** See {@link EmbeddingSource#in}. */
   public static Optional<EmbeddingSource> read(CollectionSchema schema, String field) {
     return column(schema, field)
-        .filter(
-            any ->
-                schema
-                    .findVectorField(field)
-                    .filter(each -> fault(schema, each).isEmpty())
-                    .isPresent())
-        .map(
-            column ->
-                new EmbeddingSource(
-                    field, column, EmbeddingModel.nameIn(schema, field).orElseThrow()));
+        .filter(any ->
+            schema.findVectorField(field).filter(each -> fault(schema, each).isEmpty()).isPresent())
+        .map(column ->
+            new EmbeddingSource(field, column, EmbeddingModel.nameIn(schema, field).orElseThrow()));
   }
 
   /**
@@ -58,10 +52,9 @@ public final class SourceProperties {
       lenientColumn(schema, field)
           .filter(column -> isText(schema, column))
           .filter(column -> fitsChunking(schema, field, column))
-          .flatMap(
-              column ->
-                  EmbeddingModel.nameIn(schema, field)
-                      .map(model -> new EmbeddingSource(field, column, model)))
+          .flatMap(column ->
+              EmbeddingModel.nameIn(schema, field)
+                  .map(model -> new EmbeddingSource(field, column, model)))
           .ifPresent(sources::add);
     }
     return sources;
@@ -100,10 +93,9 @@ public final class SourceProperties {
   /** The model of each field that keeps a sent vector only if the writer names that model. */
   public static Map<String, String> models(CollectionSchema schema) {
     return all(schema).stream()
-        .filter(
-            source ->
-                read(schema, source.field()).isPresent()
-                    || FieldSuccession.isStandby(schema, source.field()))
+        .filter(source ->
+            read(schema, source.field()).isPresent()
+                || FieldSuccession.isStandby(schema, source.field()))
         .collect(Collectors.toMap(EmbeddingSource::field, EmbeddingSource::model));
   }
 
@@ -243,9 +235,8 @@ public final class SourceProperties {
   private static boolean isText(CollectionSchema schema, String column) {
     return schema
             .findAttribute(column)
-            .filter(
-                each ->
-                    each.type() == ScalarType.STRING || each.type() instanceof AttributeType.Text)
+            .filter(each ->
+                each.type() == ScalarType.STRING || each.type() instanceof AttributeType.Text)
             .isPresent()
         && !schema.key().names().contains(column);
   }

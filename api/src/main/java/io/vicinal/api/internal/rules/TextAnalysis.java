@@ -17,9 +17,8 @@ public record TextAnalysis(TextAnalyzer analyzer, TextNormalization normalizatio
   public static Optional<TextAnalysis> find(String label) {
     return Stream.of(TextAnalyzer.values())
         .filter(analyzer -> label.startsWith(analyzer.label()))
-        .flatMap(
-            analyzer ->
-                Stream.of(TextNormalization.values()).map(each -> new TextAnalysis(analyzer, each)))
+        .flatMap(analyzer ->
+            Stream.of(TextNormalization.values()).map(each -> new TextAnalysis(analyzer, each)))
         .filter(each -> each.label().equals(label))
         .findAny();
   }

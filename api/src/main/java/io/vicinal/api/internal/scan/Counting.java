@@ -148,13 +148,12 @@ public final class Counting {
 
     Facet top(int limit) {
       TopN<ValueCount> top = new TopN<>(limit);
-      counts.forEach(
-          (value, count) -> {
-            byte[] key = sortKey(value, count);
-            if (top.admits(key)) {
-              top.add(key, new ValueCount(value, count), 0);
-            }
-          });
+      counts.forEach((value, count) -> {
+        byte[] key = sortKey(value, count);
+        if (top.admits(key)) {
+          top.add(key, new ValueCount(value, count), 0);
+        }
+      });
       List<ValueCount> values = new ArrayList<>();
       while (!top.isEmpty()) {
         values.add(top.take());

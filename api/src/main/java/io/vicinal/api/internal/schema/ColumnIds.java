@@ -68,14 +68,13 @@ public record ColumnIds(Map<List<String>, Integer> byPath, int last) {
   /** The ids after a column or a field has got another name. */
   ColumnIds renamed(List<String> path, String name) {
     Map<List<String>, Integer> next = new HashMap<>();
-    byPath.forEach(
-        (each, id) -> {
-          List<String> parts = new ArrayList<>(each);
-          if (parts.size() >= path.size() && parts.subList(0, path.size()).equals(path)) {
-            parts.set(path.size() - 1, name);
-          }
-          next.put(List.copyOf(parts), id);
-        });
+    byPath.forEach((each, id) -> {
+      List<String> parts = new ArrayList<>(each);
+      if (parts.size() >= path.size() && parts.subList(0, path.size()).equals(path)) {
+        parts.set(path.size() - 1, name);
+      }
+      next.put(List.copyOf(parts), id);
+    });
     return new ColumnIds(next, last);
   }
 

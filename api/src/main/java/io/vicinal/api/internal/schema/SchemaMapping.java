@@ -92,10 +92,9 @@ public final class SchemaMapping {
   private boolean isReadable(List<String> path, Struct.Field field, Struct parent) {
     return sourceName(path)
         .flatMap(parent::findField)
-        .map(
-            stored ->
-                (field.nullable() || !stored.nullable())
-                    && isReadable(path, field.type(), stored.type()))
+        .map(stored ->
+            (field.nullable() || !stored.nullable())
+                && isReadable(path, field.type(), stored.type()))
         .orElseGet(() -> isAddedLater(path));
   }
 

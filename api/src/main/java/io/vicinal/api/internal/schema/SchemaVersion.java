@@ -170,9 +170,8 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
     Optional<String> column = nameIn(earlier.schema, earlier.ids, source.column());
     return field.isPresent()
         && EmbeddingSource.in(earlier.schema, field.get())
-            .filter(
-                known ->
-                    source.hasModel(known.model()) && column.equals(Optional.of(known.column())))
+            .filter(known ->
+                source.hasModel(known.model()) && column.equals(Optional.of(known.column())))
             .isEmpty();
   }
 

@@ -36,10 +36,9 @@ public final class DefaultFields {
             .toList();
     Optional<String> heir =
         withModel(schema, all).stream()
-            .filter(
-                name ->
-                    FieldSuccession.DROPPED.equals(
-                        schema.layout().properties().get(ColumnProperties.replaces(name))))
+            .filter(name ->
+                FieldSuccession.DROPPED.equals(
+                    schema.layout().properties().get(ColumnProperties.replaces(name))))
             .findFirst();
     if (heir.isPresent()) {
       throw new VicinalException(

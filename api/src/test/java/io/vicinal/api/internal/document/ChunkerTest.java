@@ -127,12 +127,11 @@ class ChunkerTest {
   }
 
   private String paragraph(int mostSentences) {
-    return Stream.generate(
-            () ->
-                random
-                    .ints(random.nextInt(5, 25), 0, 100_000)
-                    .mapToObj(word -> Integer.toString(word, 36))
-                    .collect(Collectors.joining(" ", "The ", ".")))
+    return Stream.generate(() ->
+            random
+                .ints(random.nextInt(5, 25), 0, 100_000)
+                .mapToObj(word -> Integer.toString(word, 36))
+                .collect(Collectors.joining(" ", "The ", ".")))
         .limit(random.nextInt(1, mostSentences + 1))
         .collect(Collectors.joining(" "));
   }

@@ -164,10 +164,9 @@ public record LogEntry(int version, EntryType type, List<ByteBuffer> parts) {
     int code = source.get(EntryDescriptor.TYPE_OFFSET);
     EntryType type =
         EntryType.of(code)
-            .orElseThrow(
-                () ->
-                    new DamagedFileException(
-                        location, EntryDescriptor.TYPE_OFFSET, "a type of entry", "" + code));
+            .orElseThrow(() ->
+                new DamagedFileException(
+                    location, EntryDescriptor.TYPE_OFFSET, "a type of entry", "" + code));
     short reserved = source.getShort(EntryDescriptor.RESERVED_OFFSET);
     require(reserved == 0, location, EntryDescriptor.RESERVED_OFFSET, "zeros", "" + reserved);
     return new LogEntry(version, type, decodeParts(source, location));

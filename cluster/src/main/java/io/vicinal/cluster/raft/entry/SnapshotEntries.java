@@ -108,13 +108,12 @@ public final class SnapshotEntries {
    * sequence number of the snapshot that was made, or zeros.
    */
   public static ByteBuffer result(Optional<Snapshot> done) {
-    return done.map(
-            snapshot ->
-                ByteBuffer.allocate(2 * Long.BYTES)
-                    .order(ByteOrder.LITTLE_ENDIAN)
-                    .putLong(snapshot.records())
-                    .putLong(snapshot.sequenceNumber())
-                    .flip())
+    return done.map(snapshot ->
+            ByteBuffer.allocate(2 * Long.BYTES)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putLong(snapshot.records())
+                .putLong(snapshot.sequenceNumber())
+                .flip())
         .orElseGet(() -> ByteBuffer.allocate(0));
   }
 

@@ -53,11 +53,10 @@ final class CacheEviction extends AwaitToRun {
   public void signal() {
     forgotten = RaftLog.INVALID_LOG_INDEX;
     if (!isSignalled.getAndSet(true)) {
-      later(
-          () -> {
-            isSignalled.set(false);
-            RatisInternals.evictSurplus(log);
-          });
+      later(() -> {
+        isSignalled.set(false);
+        RatisInternals.evictSurplus(log);
+      });
     }
   }
 

@@ -85,18 +85,16 @@ final class PeerService {
 
   private void serve(Traced request, Consumer<ByteBuffer> caller) {
     // What the handler begins must not be cancelled with the call.
-    Context.ROOT.run(
-        () -> {
-          TraceContext trace = request.trace();
-          CompletableFuture<?> unused =
-              CompletableFuture.completedFuture(request.bytes())
-                  .thenCompose(bytes -> trace.call(() -> handler.answer(bytes)))
-                  .whenComplete(
-                      (answer, failure) ->
-                          caller.accept(
-                              failure == null
-                                  ? PeerMessages.answer(answer)
-                                  : trace.call(() -> PeerMessages.error(failure))));
-        });
+    Context.ROOT.run(() -> {
+      TraceContext trace = request.trace();
+      CompletableFuture<?> unused =
+          CompletableFuture.completedFuture(request.bytes())
+              .thenCompose(bytes -> trace.call(() -> handler.answer(bytes)))
+              .whenComplete((answer, failure) ->
+                  caller.accept(
+                      failure == null
+                          ? PeerMessages.answer(answer)
+                          : trace.call(() -> PeerMessages.error(failure))));
+    });
   }
 }

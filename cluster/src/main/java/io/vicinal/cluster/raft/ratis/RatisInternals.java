@@ -247,11 +247,10 @@ final class RatisInternals {
   static void closeOpenFile(RaftLog log) {
     openFile(log)
         .filter(file -> (long) read(SEGMENT_LAST, file) >= (long) read(SEGMENT_FIRST, file))
-        .ifPresent(
-            file -> {
-              invoke(WRITER_CLOSE, writer(log), file);
-              invoke(CACHE_ROLL, read(LOG_CACHE, log), false);
-            });
+        .ifPresent(file -> {
+          invoke(WRITER_CLOSE, writer(log), file);
+          invoke(CACHE_ROLL, read(LOG_CACHE, log), false);
+        });
   }
 
   private static Optional<Object> openFile(RaftLog log) {

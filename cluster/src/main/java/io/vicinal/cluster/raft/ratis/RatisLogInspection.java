@@ -94,9 +94,8 @@ public record RatisLogInspection(
   /** The same without what is particular to Ratis. A forgotten vote is a fault. */
   StoredLog summary() {
     List<VicinalException> all = new ArrayList<>(faults);
-    emptied.ifPresent(
-        file ->
-            all.add(new DamagedFileException(file.toString(), 0, "a term and a vote", "nothing")));
+    emptied.ifPresent(file ->
+        all.add(new DamagedFileException(file.toString(), 0, "a term and a vote", "nothing")));
     return new StoredLog(directory.toString(), first, last, !torn.isEmpty(), all);
   }
 

@@ -308,14 +308,13 @@ final class RatisReplicatedLog implements ReplicatedLog {
     long committed = division.getRaftLog().getLastCommittedIndex();
     return leadership
         .confirm(group, server.getId(), members)
-        .handle(
-            (nothing, failure) -> {
-              DivisionInfo now = division.getInfo();
-              if (failure != null || !now.isLeader() || now.getCurrentTerm() != term) {
-                throw notLeader();
-              }
-              return committed;
-            });
+        .handle((nothing, failure) -> {
+          DivisionInfo now = division.getInfo();
+          if (failure != null || !now.isLeader() || now.getCurrentTerm() != term) {
+            throw notLeader();
+          }
+          return committed;
+        });
   }
 
   @Override
@@ -381,17 +380,16 @@ final class RatisReplicatedLog implements ReplicatedLog {
     } catch (IOException e) {
       changed = CompletableFuture.failedFuture(e);
     }
-    return changed.handle(
-        (reply, failure) -> {
-          Throwable cause = failure == null ? reply.getException() : FutureValue.cause(failure);
-          if (cause != null) {
-            throw new VicinalException(
-                ErrorCode.UNAVAILABLE,
-                "the log of " + name + " is not kept by " + peers + " yet: " + cause.getMessage(),
-                cause);
-          }
-          return null;
-        });
+    return changed.handle((reply, failure) -> {
+      Throwable cause = failure == null ? reply.getException() : FutureValue.cause(failure);
+      if (cause != null) {
+        throw new VicinalException(
+            ErrorCode.UNAVAILABLE,
+            "the log of " + name + " is not kept by " + peers + " yet: " + cause.getMessage(),
+            cause);
+      }
+      return null;
+    });
   }
 
   @Override
@@ -427,11 +425,10 @@ final class RatisReplicatedLog implements ReplicatedLog {
             role.getLeaderInfo().getFollowerInfoList().stream(),
             // Without a leader this is nobody.
             Stream.of(role.getFollowerInfo().getLeaderInfo()).filter(ServerRpcProto::hasId))
-        .forEach(
-            other ->
-                silences.put(
-                    other.getId().getId().toStringUtf8(),
-                    Duration.ofMillis(other.getLastRpcElapsedTimeMs())));
+        .forEach(other ->
+            silences.put(
+                other.getId().getId().toStringUtf8(),
+                Duration.ofMillis(other.getLastRpcElapsedTimeMs())));
     return silences;
   }
 

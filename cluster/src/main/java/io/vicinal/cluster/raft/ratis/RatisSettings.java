@@ -81,12 +81,11 @@ final class RatisSettings {
     TrustManager members =
         credentials
             .trust()
-            .orElseThrow(
-                () ->
-                    new VicinalException(
-                        ErrorCode.INVALID_CONFIGURATION,
-                        "authorities of TLS are not set; expected a file with the certificates of"
-                            + " those who sign the ones of members"));
+            .orElseThrow(() ->
+                new VicinalException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "authorities of TLS are not set; expected a file with the certificates of"
+                        + " those who sign the ones of members"));
     Parameters parameters = new Parameters();
     GrpcConfigKeys.TLS.setConf(
         parameters,

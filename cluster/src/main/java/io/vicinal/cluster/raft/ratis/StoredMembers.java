@@ -91,11 +91,10 @@ final class StoredMembers {
 
   private static Stream<String> described(String role, List<RaftPeerProto> peers) {
     return peers.stream()
-        .map(
-            peer ->
-                role
-                    + Printable.of(peer.getId().toStringUtf8())
-                    + " at "
-                    + Printable.of(peer.getAddress()));
+        .map(peer ->
+            role
+                + Printable.of(peer.getId().toStringUtf8())
+                + " at "
+                + Printable.of(peer.getAddress()));
   }
 }

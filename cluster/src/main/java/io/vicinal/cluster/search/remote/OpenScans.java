@@ -165,12 +165,11 @@ final class OpenScans {
   /** Closes the scans that nobody has read in a while. */
   void endAbandoned() {
     long now = clock.getAsLong();
-    scans.forEach(
-        (name, open) -> {
-          if (open.isAbandoned(now)) {
-            end(name);
-          }
-        });
+    scans.forEach((name, open) -> {
+      if (open.isAbandoned(now)) {
+        end(name);
+      }
+    });
   }
 
   /** Closes all. */

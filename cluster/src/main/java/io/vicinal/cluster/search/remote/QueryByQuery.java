@@ -62,22 +62,16 @@ final class QueryByQuery {
             () -> target.reader().ask(Operation.NEAREST, question, PackedVectors.encode(query));
         last =
             last.thenCompose(before -> context.call(ask))
-                .thenAccept(
-                    answer -> {
-                      meter.requireWanted();
-                      meter.take(answer.message().rest().remaining());
-                      answers.add(
-                          merge ->
-                              merge.add(
-                                  place,
-                                  List.of(decode(answer.message(), batch.request(), target))));
-                    });
+                .thenAccept(answer -> {
+                  meter.requireWanted();
+                  meter.take(answer.message().rest().remaining());
+                  answers.add(merge ->
+                      merge.add(place, List.of(decode(answer.message(), batch.request(), target))));
+                });
       }
     }
-    return last.thenApply(
-        done ->
-            new PeerResults<>(
-                List.of(target), merge -> answers.forEach(each -> each.accept(merge))));
+    return last.thenApply(done ->
+        new PeerResults<>(List.of(target), merge -> answers.forEach(each -> each.accept(merge))));
   }
 
   private static Hits decode(ShardMessage message, SearchRequest request, RemoteTarget target) {

@@ -173,20 +173,18 @@ public final class RemoteSearch<R> {
     CompletableFuture<PeerResults<R>> hedge = new CompletableFuture<>();
     CompletableFuture<?> unused =
         slow.thenCompose(late -> askAlone(target, Set.of(node)))
-            .thenAccept(
-                hits -> {
-                  if (!together.isDone()) {
-                    target.replicas().overtaken(node);
-                  }
-                  hedge.complete(hits);
-                });
+            .thenAccept(hits -> {
+              if (!together.isDone()) {
+                target.replicas().overtaken(node);
+              }
+              hedge.complete(hits);
+            });
     return together
         .applyToEither(hedge, hits -> hits)
-        .exceptionallyCompose(
-            failure ->
-                ReplicaClient.isOfNode(FutureValue.cause(failure))
-                    ? askAlone(target, Set.of())
-                    : together);
+        .exceptionallyCompose(failure ->
+            ReplicaClient.isOfNode(FutureValue.cause(failure))
+                ? askAlone(target, Set.of())
+                : together);
   }
 
   private Request<R> request(List<RemoteTarget> targets) {

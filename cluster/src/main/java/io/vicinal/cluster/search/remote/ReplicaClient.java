@@ -75,19 +75,17 @@ final class ReplicaClient {
     CompletableFuture<Answer> asked = ask(node, request);
     CompletableFuture<Boolean> timer = loads.timer(usual.p95Nanos());
     CompletableFuture<?> unused =
-        timer.thenAccept(
-            isLate -> {
-              if (isLate) {
-                whenSlow.run();
-              }
-            });
-    return asked.whenComplete(
-        (answer, failure) -> {
-          timer.complete(false);
-          if (failure == null) {
-            usual.add(loads.nanoTime() - start);
+        timer.thenAccept(isLate -> {
+          if (isLate) {
+            whenSlow.run();
           }
         });
+    return asked.whenComplete((answer, failure) -> {
+      timer.complete(false);
+      if (failure == null) {
+        usual.add(loads.nanoTime() - start);
+      }
+    });
   }
 
   /** See {@link PeerLoads#overtaken}. */
@@ -158,9 +156,8 @@ final class ReplicaClient {
     CompletableFuture<ByteBuffer> answer = peers.ask(node, request);
     loads.asked(node);
     return answer
-        .whenComplete(
-            (bytes, failure) ->
-                loads.ended(node, failure != null && isOfNode(FutureValue.cause(failure))))
+        .whenComplete((bytes, failure) ->
+            loads.ended(node, failure != null && isOfNode(FutureValue.cause(failure))))
         .thenApply(bytes -> new Answer(node, ShardMessage.decode(bytes)));
   }
 

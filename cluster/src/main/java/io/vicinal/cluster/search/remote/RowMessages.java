@@ -108,11 +108,10 @@ final class RowMessages {
   /** What a row takes in a batch even if its vectors are null. */
   private static long vectorBytes(Schema schema) {
     return schema.getFields().stream()
-        .mapToLong(
-            column ->
-                column.getType() instanceof ArrowType.FixedSizeList vectors
-                    ? (long) vectors.getListSize() * Float.BYTES
-                    : 0)
+        .mapToLong(column ->
+            column.getType() instanceof ArrowType.FixedSizeList vectors
+                ? (long) vectors.getListSize() * Float.BYTES
+                : 0)
         .sum();
   }
 

@@ -219,10 +219,9 @@ public final class ShardRequestHandler implements AutoCloseable {
       case NEAREST -> QueryByQuery.answer(call, rest, shard, reader, schema, memory);
       case RECORDS -> records(call.arguments(ShardRequest.Records.class), schema, reader);
       case SCAN ->
-          scans.begin(
-              () ->
-                  reader.scanBatches(
-                      call.arguments(FlightScanRequest.class).toRequest(), memory.allocator()));
+          scans.begin(() ->
+              reader.scanBatches(
+                  call.arguments(FlightScanRequest.class).toRequest(), memory.allocator()));
       case SCAN_PART -> {
         ShardRequest.PartScan part = call.arguments(ShardRequest.PartScan.class);
         yield scans.begin(
@@ -237,10 +236,9 @@ public final class ShardRequestHandler implements AutoCloseable {
         yield ShardMessage.of(new CountRequest.Answer(count), ShardMessage.NOTHING);
       }
       case DISPLACED ->
-          scans.begin(
-              () ->
-                  shard.scanDisplaced(
-                      call.arguments(PendingCommit.class), state.version(), memory.allocator()));
+          scans.begin(() ->
+              shard.scanDisplaced(
+                  call.arguments(PendingCommit.class), state.version(), memory.allocator()));
       case CHANGES ->
           scans.begin(() -> changes(call.arguments(ShardRequest.Changes.class), shard, reader));
       case COMMITS -> ShardMessage.of(shard.commits(), ShardMessage.NOTHING);

@@ -153,9 +153,8 @@ final class Referrer {
 
   private boolean isLive(SegmentReference reference) {
     return ledger.applied().segments().stream()
-        .anyMatch(
-            each ->
-                each.uuid().equals(reference.segment()) || folder(each).equals(reference.folder()));
+        .anyMatch(each ->
+            each.uuid().equals(reference.segment()) || folder(each).equals(reference.folder()));
   }
 
   /** If the store lacks the live folders too, the fault is the store's. */

@@ -151,10 +151,9 @@ final class ReplicaCopies {
     listedVersion = version;
     boolean isSearched = now - searchedUntil < 0;
     return listed.stream()
-        .flatMap(
-            copy ->
-                copy.reference().evictable().stream()
-                    .map(name -> new File(this, copy, name, isSearched)))
+        .flatMap(copy ->
+            copy.reference().evictable().stream()
+                .map(name -> new File(this, copy, name, isSearched)))
         .toList();
   }
 

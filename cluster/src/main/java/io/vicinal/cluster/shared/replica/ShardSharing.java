@@ -155,13 +155,12 @@ public final class ShardSharing {
   }
 
   private static <T> T required(Optional<T> partOfStore) {
-    return partOfStore.orElseThrow(
-        () ->
-            new VicinalException(
-                ErrorCode.INVALID_ARGUMENT,
-                ("Cannot share segments: this node has no shared.location; set that option on"
-                        + " every node, or leave out the property '%s'")
-                    .formatted(SharingRules.PROPERTY)));
+    return partOfStore.orElseThrow(() ->
+        new VicinalException(
+            ErrorCode.INVALID_ARGUMENT,
+            ("Cannot share segments: this node has no shared.location; set that option on"
+                    + " every node, or leave out the property '%s'")
+                .formatted(SharingRules.PROPERTY)));
   }
 
   private boolean hasNewPurge() {

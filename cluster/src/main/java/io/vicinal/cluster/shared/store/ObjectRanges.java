@@ -37,15 +37,14 @@ final class ObjectRanges implements RemoteFiles {
 
   @Override
   public void read(String path, long position, byte[] into) {
-    breaker.call(
-        () -> {
-          if (keys.isEncrypted()) {
-            decrypted(path).read(position, into);
-          } else {
-            files.read(path, position, into);
-          }
-          return into;
-        });
+    breaker.call(() -> {
+      if (keys.isEncrypted()) {
+        decrypted(path).read(position, into);
+      } else {
+        files.read(path, position, into);
+      }
+      return into;
+    });
   }
 
   /** It takes no lock, behind which the readers of a silent store would time out one by one. */

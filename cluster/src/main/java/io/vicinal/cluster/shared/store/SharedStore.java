@@ -192,9 +192,8 @@ public final class SharedStore {
     String location = objects.location(key);
     return objects
         .get(key)
-        .map(
-            bytes ->
-                decrypted(ObjectInput.of(objects.reader(), key, bytes), storeKeys.forReading()))
+        .map(bytes ->
+            decrypted(ObjectInput.of(objects.reader(), key, bytes), storeKeys.forReading()))
         .map(object -> decoder.apply(object.content(), location));
   }
 

@@ -43,10 +43,9 @@ final class VersionFiles implements RemoteFiles {
     if (keys.isEncrypted()) {
       lengths.replaceAll((name, length) -> EncryptedRanges.contentLength(length));
     }
-    lengths.forEach(
-        (name, length) ->
-            listed.computeIfAbsent(
-                key(folder) + "/" + name, any -> new ObjectRanges(store, keys, breaker, length)));
+    lengths.forEach((name, length) ->
+        listed.computeIfAbsent(
+            key(folder) + "/" + name, any -> new ObjectRanges(store, keys, breaker, length)));
     return lengths;
   }
 

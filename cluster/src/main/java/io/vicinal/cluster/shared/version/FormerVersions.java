@@ -58,11 +58,10 @@ public record FormerVersions(VersionStore versions, MetadataLog metadata) {
             .filter(entry -> VersionPublisher.hasVersions(entry) && isNamed(entry, listing))
             .findAny();
     return listing.all().stream()
-        .filter(
-            version ->
-                present.isEmpty()
-                    || (listing.isPublished(version)
-                        && !versions.isOf(present.get(), listing, version)))
+        .filter(version ->
+            present.isEmpty()
+                || (listing.isPublished(version)
+                    && !versions.isOf(present.get(), listing, version)))
         .toList();
   }
 }

@@ -139,12 +139,11 @@ final class ShardExport {
     return ledger.applied().segments().stream()
         .filter(each -> each.uuid().equals(uuid))
         .findAny()
-        .flatMap(
-            segment -> {
-              JobFolder folder = hold(segment.folder(ledger.shard().group()));
-              return Optional.of(new Upload(folder, segment.descriptor()))
-                  .filter(any -> ledger.confirmed().isLive(segment.job()));
-            });
+        .flatMap(segment -> {
+          JobFolder folder = hold(segment.folder(ledger.shard().group()));
+          return Optional.of(new Upload(folder, segment.descriptor()))
+              .filter(any -> ledger.confirmed().isLive(segment.job()));
+        });
   }
 
   /** The reference among the captured files has kept the folder so far. */

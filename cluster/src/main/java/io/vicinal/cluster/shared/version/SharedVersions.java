@@ -93,11 +93,10 @@ public final class SharedVersions {
       return;
     }
     for (LocalShard shard : open.shards()) {
-      shard.serveVersions(
-          step -> {
-            Parts some = required("publish a version of " + shard.name());
-            return of(open, shard, some).answer(step);
-          });
+      shard.serveVersions(step -> {
+        Parts some = required("publish a version of " + shard.name());
+        return of(open, shard, some).answer(step);
+      });
       parts.ifPresent(some -> of(open, shard, some));
     }
   }

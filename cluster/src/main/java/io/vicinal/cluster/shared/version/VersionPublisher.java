@@ -135,11 +135,10 @@ public final class VersionPublisher {
     return tools.metadata().entries().stream()
         .filter(entry -> entry.uuid().equals(layout) && hasVersions(entry))
         .findAny()
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.CONDITION_FAILED,
-                    "the collection was split, replaced or dropped, or is no longer shared"));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.CONDITION_FAILED,
+                "the collection was split, replaced or dropped, or is no longer shared"));
   }
 
   /** Whether a collection is shared, and neither dropped nor staged. */
@@ -220,13 +219,12 @@ public final class VersionPublisher {
   /** The holds of a standalone node have no lease, and those of a cluster may be renewed. */
   private static void releaseUntil(AtomicBoolean isOver, HeldShards shards) {
     CompletableFuture.delayedExecutor(LEASE_MILLIS, TimeUnit.MILLISECONDS)
-        .execute(
-            () -> {
-              if (!isOver.get()) {
-                shards.of(0).forEach(shards::release);
-                releaseUntil(isOver, shards);
-              }
-            });
+        .execute(() -> {
+          if (!isOver.get()) {
+            shards.of(0).forEach(shards::release);
+            releaseUntil(isOver, shards);
+          }
+        });
   }
 
   /** Returns the answers in the order of the shards. */

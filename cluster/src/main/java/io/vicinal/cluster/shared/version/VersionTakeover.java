@@ -47,17 +47,16 @@ public final class VersionTakeover {
     Optional<VersionFolder> latest = versions.list(collection).latest();
     return latest
         .flatMap(folder -> versions.manifest(folder).map(manifest -> new Version(folder, manifest)))
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.UNKNOWN_COLLECTION,
-                    "shared.location has no version of '%s'; it has versions of %s"
-                        .formatted(
-                            collection,
-                            versions.listAll().stream()
-                                .filter(each -> each.latest().isPresent())
-                                .map(VersionStore.Listing::collection)
-                                .toList())));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.UNKNOWN_COLLECTION,
+                "shared.location has no version of '%s'; it has versions of %s"
+                    .formatted(
+                        collection,
+                        versions.listAll().stream()
+                            .filter(each -> each.latest().isPresent())
+                            .map(VersionStore.Listing::collection)
+                            .toList())));
   }
 
   /** Ends the former owner's uploads and deletes, and returns the version that stays the latest. */

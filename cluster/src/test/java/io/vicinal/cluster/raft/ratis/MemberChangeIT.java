@@ -34,18 +34,17 @@ class MemberChangeIT {
     List<Replica> wanted = List.of(members);
     await()
         .atMost(Replica.PATIENCE)
-        .until(
-            () -> {
-              try {
-                FutureValue.of(
-                    Replica.leader(replicas)
-                        .log()
-                        .changeMembers(wanted.stream().map(each -> each.member).toList()));
-                return true;
-              } catch (VicinalException e) {
-                return false;
-              }
-            });
+        .until(() -> {
+          try {
+            FutureValue.of(
+                Replica.leader(replicas)
+                    .log()
+                    .changeMembers(wanted.stream().map(each -> each.member).toList()));
+            return true;
+          } catch (VicinalException e) {
+            return false;
+          }
+        });
     assertThat(Replica.leader(replicas).log().members())
         .containsExactlyInAnyOrderElementsOf(
             wanted.stream().map(each -> each.member.node()).toList());

@@ -121,11 +121,10 @@ class RatisInternalsTest {
     submit("a");
     Thread applier = LogThreads.named(member.getMemberId() + "-StateMachineUpdater").get(0);
     eventually()
-        .untilAsserted(
-            () ->
-                assertThat(applier.getStackTrace())
-                    .extracting(StackTraceElement::getClassName)
-                    .contains(CommitSignal.class.getName()));
+        .untilAsserted(() ->
+            assertThat(applier.getStackTrace())
+                .extracting(StackTraceElement::getClassName)
+                .contains(CommitSignal.class.getName()));
 
     log.close();
     eventually().until(() -> !applier.isAlive());
@@ -145,12 +144,11 @@ class RatisInternalsTest {
   void aLogThatIsNeverIdleEvictsItsOlderFiles() {
     // A file that is filled, and so has Ratis ask for an eviction, with each look.
     eventually()
-        .until(
-            () -> {
-              submit(FILLER.repeat(2));
-              List<Integer> cached = cachedEntries();
-              return cached.size() > 3 && cached.get(1) == 0;
-            });
+        .until(() -> {
+          submit(FILLER.repeat(2));
+          List<Integer> cached = cachedEntries();
+          return cached.size() > 3 && cached.get(1) == 0;
+        });
   }
 
   @Test
@@ -199,11 +197,10 @@ class RatisInternalsTest {
     ExecutorService writer = writerExecutor();
     writer.shutdown();
     eventually()
-        .until(
-            () -> {
-              member.getStateMachine().close();
-              return writer.isTerminated();
-            });
+        .until(() -> {
+          member.getStateMachine().close();
+          return writer.isTerminated();
+        });
   }
 
   /** In the place of the writer is a thread whose poll does not end by itself. */
@@ -230,10 +227,9 @@ class RatisInternalsTest {
   void anIdleLogKeepsASmallBuffer() {
     submit(FILLER.repeat(3));
     eventually()
-        .until(
-            () ->
-                PrivateField.read(ratis, "fileLogWorker.writeBuffer", ByteBuffer.class).capacity()
-                    == WriteBuffer.IDLE_BYTES);
+        .until(() ->
+            PrivateField.read(ratis, "fileLogWorker.writeBuffer", ByteBuffer.class).capacity()
+                == WriteBuffer.IDLE_BYTES);
     submit("after");
     assertThat(machine.texts()).hasSize(2);
   }

@@ -68,10 +68,8 @@ class RecipientCheckIT {
     // A vote has a short deadline, which a busy machine may miss.
     await()
         .atMost(Replica.PATIENCE)
-        .untilAsserted(
-            () ->
-                assertThatThrownBy(() -> rpc.requestVote(voteOfB()))
-                    .hasMessageContaining(REJECTION));
+        .untilAsserted(() ->
+            assertThatThrownBy(() -> rpc.requestVote(voteOfB())).hasMessageContaining(REJECTION));
   }
 
   /** Votes, questions of readers and entries, and heartbeats each have a stub of their own. */

@@ -121,11 +121,10 @@ class SecureReplicasIT {
     replicas
         .get(0)
         .logs()
-        .answer(
-            request -> {
-              answered.add(PeerRequest.decode(request).kind());
-              return CompletableFuture.completedFuture(ByteBuffer.allocate(1));
-            });
+        .answer(request -> {
+          answered.add(PeerRequest.decode(request).kind());
+          return CompletableFuture.completedFuture(ByteBuffer.allocate(1));
+        });
     Replica caller = replicas.get(1);
 
     caller.start();

@@ -42,11 +42,10 @@ class SingleMemberLogIT {
         .atMost(Replica.PATIENCE)
         .pollInSameThread()
         .pollInterval(Duration.ofMillis(1))
-        .until(
-            () -> {
-              answers.add(only.log().ready().thenApply(none -> only.machine.texts().size()));
-              return answers.get(0).isDone();
-            });
+        .until(() -> {
+          answers.add(only.log().ready().thenApply(none -> only.machine.texts().size()));
+          return answers.get(0).isDone();
+        });
     return answers.stream().map(FutureValue::of).toList();
   }
 }

@@ -92,12 +92,11 @@ class RemoteScanTest {
     for (int i = 0; i < minutes; i++) {
       now.addAndGet(Duration.ofMinutes(1).toNanos());
       Map.copyOf(timers)
-          .forEach(
-              (timer, due) -> {
-                if (due <= now.get()) {
-                  timer.complete(true);
-                }
-              });
+          .forEach((timer, due) -> {
+            if (due <= now.get()) {
+              timer.complete(true);
+            }
+          });
       answers.endAbandoned();
     }
   }

@@ -334,18 +334,17 @@ class RemoteSearchTest {
                 hedgesAtOnce ? CompletableFuture.completedFuture(true) : new CompletableFuture<>());
     Peers network = new Network();
     List<ShardAccess> shards = new ArrayList<>(Layouts.shards(points));
-    REPLICAS.forEach(
-        (shard, nodes) ->
-            shards.set(
-                shard,
-                remote(
-                    new RemoteShardReads(
-                        new RemoteShardReads.Place("shard " + shard, new UUID(0, shard), nodes),
-                        Layouts.of(points).schemas().current(),
-                        network,
-                        loads,
-                        memory,
-                        () -> 0))));
+    REPLICAS.forEach((shard, nodes) ->
+        shards.set(
+            shard,
+            remote(
+                new RemoteShardReads(
+                    new RemoteShardReads.Place("shard " + shard, new UUID(0, shard), nodes),
+                    Layouts.of(points).schemas().current(),
+                    network,
+                    loads,
+                    memory,
+                    () -> 0))));
     return new ShardedReader(
             points.spec(),
             Layouts.of(points).schemas().current(),

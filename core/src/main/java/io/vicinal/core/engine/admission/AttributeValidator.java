@@ -94,9 +94,8 @@ final class AttributeValidator {
     if (type instanceof AttributeType.Struct struct) {
       StructVector structs = (StructVector) values;
       return struct.fields().stream()
-          .anyMatch(
-              field ->
-                  mayBreakRule(field.type(), field.nullable(), structs.getChild(field.name())));
+          .anyMatch(field ->
+              mayBreakRule(field.type(), field.nullable(), structs.getChild(field.name())));
     }
     return !(type instanceof ScalarType
         || type == LogicalType.INT8

@@ -274,11 +274,10 @@ public final class CollectionEngine implements AutoCloseable {
    */
   public List<BatchOutcome> apply(LogPosition position, List<EntryBatch> batches) {
     List<BatchOutcome> outcomes =
-        retryingStore(
-            () -> {
-              batches.forEach(new EvictedRows(state)::fetchFor);
-              return maintenance.withinLimits(() -> state.apply(position, batches));
-            });
+        retryingStore(() -> {
+          batches.forEach(new EvictedRows(state)::fetchFor);
+          return maintenance.withinLimits(() -> state.apply(position, batches));
+        });
     noteUntimed();
     return outcomes;
   }

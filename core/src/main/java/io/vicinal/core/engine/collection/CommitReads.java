@@ -48,12 +48,11 @@ public final class CommitReads {
   /** Tells those who wait for a commit that has been applied. */
   void announce() {
     long visible = state.transactions().visible();
-    awaited.forEach(
-        (commit, event) -> {
-          if (commit <= visible && awaited.remove(commit, event)) {
-            event.complete(null);
-          }
-        });
+    awaited.forEach((commit, event) -> {
+      if (commit <= visible && awaited.remove(commit, event)) {
+        event.complete(null);
+      }
+    });
   }
 
   /**

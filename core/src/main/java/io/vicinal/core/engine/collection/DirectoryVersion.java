@@ -97,10 +97,8 @@ public final class DirectoryVersion implements AutoCloseable {
     return latest(root)
         .map(versionId -> manifest(root, versionId))
         .filter(manifest -> addsCells(manifest, IndexType.AUTO))
-        .filter(
-            manifest ->
-                manifest.segments().isEmpty()
-                    || SegmentLayout.needsRanges(manifest.spec().schema()))
+        .filter(manifest ->
+            manifest.segments().isEmpty() || SegmentLayout.needsRanges(manifest.spec().schema()))
         .isPresent();
   }
 

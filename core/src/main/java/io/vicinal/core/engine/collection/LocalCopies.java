@@ -102,16 +102,15 @@ public final class LocalCopies {
 
   /** The segments of the present records and of the snapshots that have a reference. */
   public List<Copy> list() {
-    return checkpoints.withSaved(
-        saved -> {
-          lifetime.requireOpen();
-          List<Copy> copies = new ArrayList<>();
-          for (ManifestSegment entry : checkpoints.namedSegments()) {
-            copy(entry.id(), present(saved, entry.id()).isPresent()).ifPresent(copies::add);
-          }
-          copies.forEach(copy -> reopenIfChanged(copy.id()));
-          return copies;
-        });
+    return checkpoints.withSaved(saved -> {
+      lifetime.requireOpen();
+      List<Copy> copies = new ArrayList<>();
+      for (ManifestSegment entry : checkpoints.namedSegments()) {
+        copy(entry.id(), present(saved, entry.id()).isPresent()).ifPresent(copies::add);
+      }
+      copies.forEach(copy -> reopenIfChanged(copy.id()));
+      return copies;
+    });
   }
 
   private Optional<Copy> copy(long id, boolean isPresent) {
@@ -139,12 +138,11 @@ public final class LocalCopies {
    */
   public void refer(UUID uuid, JobFolder folder, FileChecksum descriptor) {
     List<Long> ids =
-        checkpoints.withSaved(
-            saved ->
-                sealed(saved)
-                    .filter(each -> each.descriptor().uuid().equals(uuid))
-                    .map(SealedSegment::id)
-                    .toList());
+        checkpoints.withSaved(saved ->
+            sealed(saved)
+                .filter(each -> each.descriptor().uuid().equals(uuid))
+                .map(SealedSegment::id)
+                .toList());
     for (long id : ids) {
       Optional<SortedMap<String, Excerpt.Part>> evictable = examine(id);
       change(
@@ -153,9 +151,8 @@ public final class LocalCopies {
             Optional<Excerpt> known = SegmentReference.find(files).map(SegmentReference::excerpt);
             known
                 .or(() -> evictable.map(parts -> Excerpt.write(files, files, uuid, parts)))
-                .ifPresent(
-                    excerpt ->
-                        new SegmentReference(uuid, folder, descriptor, excerpt).write(files));
+                .ifPresent(excerpt ->
+                    new SegmentReference(uuid, folder, descriptor, excerpt).write(files));
           });
     }
   }
@@ -177,13 +174,12 @@ public final class LocalCopies {
     try (view) {
       return files
           .filter(some -> !(some.directory() instanceof BackedDirectory))
-          .map(
-              some ->
-                  EvictableFiles.of(
-                      some,
-                      entry.orElseThrow().descriptor(),
-                      state.allocator(),
-                      state.budget().blockCache()));
+          .map(some ->
+              EvictableFiles.of(
+                  some,
+                  entry.orElseThrow().descriptor(),
+                  state.allocator(),
+                  state.budget().blockCache()));
     } catch (DamagedFileException e) {
       if (named(id).isPresent()) {
         throw e;
@@ -197,11 +193,10 @@ public final class LocalCopies {
   }
 
   private <T> Optional<T> ifNamed(long id, Function<StorageDirectory, T> work) {
-    return checkpoints.withSaved(
-        saved -> {
-          lifetime.requireOpen();
-          return named(id).map(entry -> work.apply(directory(id)));
-        });
+    return checkpoints.withSaved(saved -> {
+      lifetime.requireOpen();
+      return named(id).map(entry -> work.apply(directory(id)));
+    });
   }
 
   private void change(long id, Consumer<StorageDirectory> work) {
@@ -263,11 +258,10 @@ public final class LocalCopies {
    * checkpoint must read them for an overlay.
    */
   public boolean isBusy(Copy copy) {
-    return checkpoints.withSaved(
-        saved ->
-            present(saved, copy.id())
-                .filter(each -> compactor.isReading(each) || state.hasOverlay(each))
-                .isPresent());
+    return checkpoints.withSaved(saved ->
+        present(saved, copy.id())
+            .filter(each -> compactor.isReading(each) || state.hasOverlay(each))
+            .isPresent());
   }
 
   /**
@@ -337,16 +331,15 @@ public final class LocalCopies {
    * is busy, and the next {@link #list} then tries again.
    */
   private boolean reopenIfChanged(long id) {
-    return checkpoints.withSaved(
-        saved -> {
-          Optional<SealedSegment> changed = present(saved, id).filter(this::hasChanged);
-          if (changed.filter(each -> compactor.isReading(each) || each.isRewritten()).isPresent()) {
-            changes.incrementAndGet();
-            return false;
-          }
-          changed.ifPresent(this::reopen);
-          return true;
-        });
+    return checkpoints.withSaved(saved -> {
+      Optional<SealedSegment> changed = present(saved, id).filter(this::hasChanged);
+      if (changed.filter(each -> compactor.isReading(each) || each.isRewritten()).isPresent()) {
+        changes.incrementAndGet();
+        return false;
+      }
+      changed.ifPresent(this::reopen);
+      return true;
+    });
   }
 
   private boolean hasChanged(SealedSegment segment) {
@@ -371,17 +364,16 @@ public final class LocalCopies {
    * snapshots stay, and so do those that have no purged value.
    */
   Set<JobFolder> awaitedBy(LongPredicate isClean) {
-    return checkpoints.withSaved(
-        saved -> {
-          lifetime.requireOpen();
-          return checkpoints.directory().subdirectories().stream()
-              .mapToLong(SegmentDescriptor::id)
-              .filter(id -> id > 0 && !checkpoints.isInSnapshot(id))
-              .filter(id -> present(saved, id).isEmpty() || !isClean.test(id))
-              .boxed()
-              .flatMap(id -> directory(id).list().stream())
-              .flatMap(file -> SegmentReference.folderOf(file).stream())
-              .collect(Collectors.toSet());
-        });
+    return checkpoints.withSaved(saved -> {
+      lifetime.requireOpen();
+      return checkpoints.directory().subdirectories().stream()
+          .mapToLong(SegmentDescriptor::id)
+          .filter(id -> id > 0 && !checkpoints.isInSnapshot(id))
+          .filter(id -> present(saved, id).isEmpty() || !isClean.test(id))
+          .boxed()
+          .flatMap(id -> directory(id).list().stream())
+          .flatMap(file -> SegmentReference.folderOf(file).stream())
+          .collect(Collectors.toSet());
+    });
   }
 }

@@ -204,13 +204,12 @@ public final class Maintenance {
     long version = checkpoints.manifestVersion();
     // A large segment in the old layout would keep that layout long after an upgrade.
     if (writesNewestIndexes() && isFree && rest.fires(version, state.growingRows(), now)) {
-      mergingAtRest.start(
-          () -> {
-            if (compactor.runAtRest(version)) {
-              // Ordinary merges give way to nobody, so they take turns with purges on one thread.
-              merging.start(() -> compactor.run(() -> false));
-            }
-          });
+      mergingAtRest.start(() -> {
+        if (compactor.runAtRest(version)) {
+          // Ordinary merges give way to nobody, so they take turns with purges on one thread.
+          merging.start(() -> compactor.run(() -> false));
+        }
+      });
     } else if (isFree && hasLeftMerges && !isUnsearchedLoad()) {
       compactLater();
     }
@@ -283,11 +282,10 @@ public final class Maintenance {
   /** Moves the indexes to where a new schema wants them, in the background. */
   void followStorageLater() {
     task(options.executors().merge(), "moving indexes")
-        .start(
-            () -> {
-              state.followStorage();
-              reclaimer.restore();
-            });
+        .start(() -> {
+          state.followStorage();
+          reclaimer.restore();
+        });
   }
 
   /** Runs checks of recall in the background, one at a time; it drops one while another runs. */

@@ -208,19 +208,17 @@ public final class SegmentExchange {
 
   /** The segments of the newest manifest that have all their indexes. */
   public List<Offer> offers() {
-    return checkpoints.withSaved(
-        saved ->
-            sealed(saved.segments())
-                .filter(each -> each.unindexedComponents() == 0)
-                .map(
-                    each ->
-                        new Offer(
-                            each.directory(),
-                            each.descriptor(),
-                            each.descriptorChecksum(),
-                            saved.position().sequenceNumber(),
-                            maintenance.purge().isClean(each.id())))
-                .toList());
+    return checkpoints.withSaved(saved ->
+        sealed(saved.segments())
+            .filter(each -> each.unindexedComponents() == 0)
+            .map(each ->
+                new Offer(
+                    each.directory(),
+                    each.descriptor(),
+                    each.descriptorChecksum(),
+                    saved.position().sequenceNumber(),
+                    maintenance.purge().isClean(each.id())))
+            .toList());
   }
 
   /** Returns when the checkpoint that is being written, if any, has ended. */

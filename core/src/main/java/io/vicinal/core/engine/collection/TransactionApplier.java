@@ -125,10 +125,9 @@ final class TransactionApplier {
   boolean isBulk(Step step) {
     return step instanceof Step.Apply apply
         && apply.decisions().stream()
-            .anyMatch(
-                each ->
-                    each.action() == CommitDecision.Action.REPLACE
-                        || held(each).stream().anyMatch(HeldBatch::isSegment));
+            .anyMatch(each ->
+                each.action() == CommitDecision.Action.REPLACE
+                    || held(each).stream().anyMatch(HeldBatch::isSegment));
   }
 
   private List<HeldBatch> held(CommitDecision decision) {

@@ -159,16 +159,14 @@ public final class Compactor {
   public int runOnRequest() {
     // Enough to rewrite and merge each present segment. Those of a writer must not keep it going.
     int requested = 2 * checkpoints.withSaved(saved -> saved.segments().size());
-    return exclusively(
-        () -> {
-          int all = compactAll(done -> done < requested ? Occasion.REQUEST : Occasion.CHECKPOINT);
-          disk.refusal()
-              .ifPresent(
-                  refusal -> {
-                    throw refusal;
-                  });
-          return all;
-        });
+    return exclusively(() -> {
+      int all = compactAll(done -> done < requested ? Occasion.REQUEST : Occasion.CHECKPOINT);
+      disk.refusal()
+          .ifPresent(refusal -> {
+            throw refusal;
+          });
+      return all;
+    });
   }
 
   /**
@@ -176,16 +174,15 @@ public final class Compactor {
    * allow. Returns the number of merges.
    */
   public int upgradeIndexes() {
-    return exclusively(
-        () -> {
-          int done = 0;
-          // The bound keeps a writer of such segments from keeping it going.
-          int most = checkpoints.withSaved(saved -> saved.segments().size());
-          while (done < most && !lifetime.hasEnded() && compactOnce(this::chooseUpgrade)) {
-            done++;
-          }
-          return done;
-        });
+    return exclusively(() -> {
+      int done = 0;
+      // The bound keeps a writer of such segments from keeping it going.
+      int most = checkpoints.withSaved(saved -> saved.segments().size());
+      while (done < most && !lifetime.hasEnded() && compactOnce(this::chooseUpgrade)) {
+        done++;
+      }
+      return done;
+    });
   }
 
   private Job chooseUpgrade(CheckpointState saved, Reservation reservation) {
@@ -268,10 +265,9 @@ public final class Compactor {
     Set<Integer> columns =
         Set.copyOf(state.schemas().version(saved.schemaId()).ids().byPath().values());
     return saved.segments().stream()
-        .filter(
-            each ->
-                !each.deleted().isEmpty()
-                    || !columns.containsAll(each.segment().schema().ids().byPath().values()))
+        .filter(each ->
+            !each.deleted().isEmpty()
+                || !columns.containsAll(each.segment().schema().ids().byPath().values()))
         .map(each -> each.segment().id())
         .toList();
   }
@@ -312,11 +308,10 @@ public final class Compactor {
     check.run();
     state.damage().requireNone();
     CheckpointState saved =
-        checkpoints.withSaved(
-            newest -> {
-              beginReading(newest.segments());
-              return newest;
-            });
+        checkpoints.withSaved(newest -> {
+          beginReading(newest.segments());
+          return newest;
+        });
     try {
       // A replay may need the columns that a later schema has dropped.
       List<SegmentView> sources =
@@ -369,12 +364,11 @@ public final class Compactor {
       BiFunction<CheckpointState, Reservation, Job> choice, Reservation reservation) {
     state.damage().requireNone();
     Job job =
-        checkpoints.withSaved(
-            saved -> {
-              Job chosen = choice.apply(saved, reservation);
-              beginReading(chosen.compaction().sources());
-              return chosen;
-            });
+        checkpoints.withSaved(saved -> {
+          Job chosen = choice.apply(saved, reservation);
+          beginReading(chosen.compaction().sources());
+          return chosen;
+        });
     return compact(job.compaction(), job.target(), reservation);
   }
 

@@ -45,9 +45,8 @@ record MergeTarget(
   boolean converts(VectorField field, List<SegmentView> sources) {
     return sources.stream()
         .map(each -> (SealedSegment) each.segment())
-        .anyMatch(
-            source ->
-                source.unindexedComponents() > 0
-                    || source.format(version, field.name()).orElse(format(field)) != format(field));
+        .anyMatch(source ->
+            source.unindexedComponents() > 0
+                || source.format(version, field.name()).orElse(format(field)) != format(field));
   }
 }

@@ -260,12 +260,11 @@ final class FieldRecall {
       // What was found for the former queries must not narrow the searches of the new ones.
       all.replaceAll((goal, own) -> own.widening() < last(goal).widening() ? last(goal) : own);
     }
-    observed.forEach(
-        (goal, earlier) -> {
-          if (all.size() < MOST_GOALS) {
-            all.putIfAbsent(goal, earlier);
-          }
-        });
+    observed.forEach((goal, earlier) -> {
+      if (all.size() < MOST_GOALS) {
+        all.putIfAbsent(goal, earlier);
+      }
+    });
     observed = Map.copyOf(all);
     upToDate.addAll(found.keySet());
     upToDate.retainAll(all.keySet());

@@ -104,15 +104,9 @@ public final class RecallFile implements AutoCloseable {
     ObjectNode json = ChecksummedJson.create().put("formatVersion", VERSIONS.newest());
     ArrayNode confirmed = json.putArray("goals");
     ArrayNode unconfirmed = json.putArray(UNCONFIRMED);
-    columns.forEach(
-        (column, goals) ->
-            goals.forEach(
-                (goal, found) ->
-                    add(
-                        found.recall().isPresent() ? confirmed : unconfirmed,
-                        column,
-                        goal,
-                        found)));
+    columns.forEach((column, goals) ->
+        goals.forEach((goal, found) ->
+            add(found.recall().isPresent() ? confirmed : unconfirmed, column, goal, found)));
     try {
       ChecksummedJson.write(directory, FILE, json);
     } catch (VicinalException e) {

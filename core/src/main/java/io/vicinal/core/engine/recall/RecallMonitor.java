@@ -145,16 +145,15 @@ public final class RecallMonitor {
 
   private void checkLater(SchemaVersion schema, String field) {
     FieldRecall recall = of(schema, field);
-    checks.execute(
-        () -> {
-          Map<RecallGoal, Double> before = widenings(recall);
-          recall.check(sample -> check(schema, field, sample));
-          if (!widenings(recall).equals(before)) {
-            Map<Integer, Map<RecallGoal, ObservedRecall>> all = new TreeMap<>();
-            fields.forEach((id, each) -> all.put(id, each.observed()));
-            file.write(all);
-          }
-        });
+    checks.execute(() -> {
+      Map<RecallGoal, Double> before = widenings(recall);
+      recall.check(sample -> check(schema, field, sample));
+      if (!widenings(recall).equals(before)) {
+        Map<Integer, Map<RecallGoal, ObservedRecall>> all = new TreeMap<>();
+        fields.forEach((id, each) -> all.put(id, each.observed()));
+        file.write(all);
+      }
+    });
   }
 
   /** Those above 1: a shard that needs none has no file. */

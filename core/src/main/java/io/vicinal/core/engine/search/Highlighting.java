@@ -112,15 +112,14 @@ public final class Highlighting {
 
   private Map<String, List<Highlight>> in(VectorRecord record) {
     Map<String, List<Highlight>> highlights = new HashMap<>();
-    columns.forEach(
-        (column, highlighter) -> {
-          List<Highlight> ranges =
-              record.attributes().get(column) instanceof String text
-                  ? highlighter.mark(text)
-                  : List.of();
-          RequestMeter.current().take(HIGHLIGHT_BYTES * (1 + ranges.size()));
-          highlights.put(column, ranges);
-        });
+    columns.forEach((column, highlighter) -> {
+      List<Highlight> ranges =
+          record.attributes().get(column) instanceof String text
+              ? highlighter.mark(text)
+              : List.of();
+      RequestMeter.current().take(HIGHLIGHT_BYTES * (1 + ranges.size()));
+      highlights.put(column, ranges);
+    });
     return highlights;
   }
 }

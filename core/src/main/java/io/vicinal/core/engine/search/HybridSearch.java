@@ -65,12 +65,11 @@ public final class HybridSearch {
     int size = request.grouping().get().size();
     List<FusedGroup> groups =
         page(request, rankGroups(request, branches, rows))
-            .map(
-                each ->
-                    new FusedGroup(
-                        each.value(),
-                        each.score(),
-                        read(each.rows().stream().limit(size), highlighting)))
+            .map(each ->
+                new FusedGroup(
+                    each.value(),
+                    each.score(),
+                    read(each.rows().stream().limit(size), highlighting)))
             .toList();
     return FusedResult.ofGroups(groups, statistics(branches));
   }
@@ -85,11 +84,9 @@ public final class HybridSearch {
     List<RankedGroup> groups = new ArrayList<>();
     bestFirst
         .collect(Collectors.groupingBy(HybridHit::group, LinkedHashMap::new, Collectors.toList()))
-        .forEach(
-            (value, rows) ->
-                groups.add(
-                    new RankedGroup(
-                        value, Objects.requireNonNull(scored.get(value)).score(), rows)));
+        .forEach((value, rows) ->
+            groups.add(
+                new RankedGroup(value, Objects.requireNonNull(scored.get(value)).score(), rows)));
     return groups.stream().sorted(Comparator.comparingDouble(RankedGroup::score).reversed());
   }
 

@@ -156,9 +156,8 @@ public final class Checkpoints {
     RoaringBitmap deleted =
         entry
             .deletes()
-            .map(
-                deletes ->
-                    DeletesFile.read(directory, deletes, segment.descriptor().uuid(), entry.rows()))
+            .map(deletes ->
+                DeletesFile.read(directory, deletes, segment.descriptor().uuid(), entry.rows()))
             .orElseGet(RoaringBitmap::new);
     return new SegmentView(segment, segment.rows(), deleted);
   }
@@ -454,11 +453,10 @@ public final class Checkpoints {
                 SegmentWriter.Texts.built(state.indexChoice().texts(growing.schema())));
     SegmentView view = new SegmentView(segment, segment.rows(), frozen.deleted());
     // Before the manifest: whatever becomes of it, the number of the segment is used up.
-    state.replace(
-        present ->
-            present.stream()
-                .map(each -> each.segment() == growing ? each.with(segment, view.rows()) : each)
-                .toList());
+    state.replace(present ->
+        present.stream()
+            .map(each -> each.segment() == growing ? each.with(segment, view.rows()) : each)
+            .toList());
     growing.release();
     segment.chargeTo(state.budget());
     return view;
@@ -472,15 +470,11 @@ public final class Checkpoints {
     SchemaVersion version = state.schemas().version(captured.schemaId());
     OverlayWriter.Replacement written =
         new OverlayWriter(state, room, writers.apply(version), captured, frozen).write(rewrites);
-    state.replace(
-        present ->
-            present.stream()
-                .flatMap(
-                    each ->
-                        each.segment() == frozen.segment()
-                            ? written.of(each).stream()
-                            : Stream.of(each))
-                .toList());
+    state.replace(present ->
+        present.stream()
+            .flatMap(each ->
+                each.segment() == frozen.segment() ? written.of(each).stream() : Stream.of(each))
+            .toList());
     if (written.segment().isPresent() && written.moved().isEmpty()) {
       ((SealedSegment) frozen.segment()).giveWayTo(written.segment().get(), state.budget());
     }

@@ -100,10 +100,9 @@ public record FileVerifier(StorageDirectory directory, ManifestStore manifests, 
             boolean hasSoundFiles = verified.stream().anyMatch(each -> each.id() == entry.id());
             if (!hasSoundFiles) {
               damageBesidePresent(entry)
-                  .ifPresent(
-                      found -> {
-                        throw found.damage();
-                      });
+                  .ifPresent(found -> {
+                    throw found.damage();
+                  });
             } else if (!verified.contains(entry) && entry.deletes().isPresent()) {
               ManifestDeletes deletes = entry.deletes().get();
               deletes.checksum().verifyFramed(directory, deletes.file());
@@ -150,11 +149,10 @@ public record FileVerifier(StorageDirectory directory, ManifestStore manifests, 
         .manifest()
         .tombstones()
         .flatMap(this::damageBesidePresent)
-        .ifPresent(
-            damage -> {
-              requireKept.run();
-              errors.add(state.damage().inSnapshot(damage));
-            });
+        .ifPresent(damage -> {
+          requireKept.run();
+          errors.add(state.damage().inSnapshot(damage));
+        });
     if (!errors.isEmpty()) {
       throw errors.get(0);
     }

@@ -69,20 +69,19 @@ public final class SnapshotReader {
   public void requireAll() {
     manifests
         .unreadableSnapshots()
-        .forEach(
-            (name, cause) -> {
-              throw new VicinalException(
-                  cause.code(),
-                  "snapshot '"
-                      + name
-                      + "' cannot be read: "
-                      + cause.getMessage()
-                      + (cause.code() == ErrorCode.DAMAGED_FILE
-                          ? "; put the file back from a copy and restart, or use another"
-                              + " replica. Deleting the snapshot also deletes its sound replicas"
-                          : ""),
-                  cause);
-            });
+        .forEach((name, cause) -> {
+          throw new VicinalException(
+              cause.code(),
+              "snapshot '"
+                  + name
+                  + "' cannot be read: "
+                  + cause.getMessage()
+                  + (cause.code() == ErrorCode.DAMAGED_FILE
+                      ? "; put the file back from a copy and restart, or use another"
+                          + " replica. Deleting the snapshot also deletes its sound replicas"
+                      : ""),
+              cause);
+        });
   }
 
   /**
@@ -248,11 +247,10 @@ public final class SnapshotReader {
 
   private SavedSnapshot saved(Snapshot wanted) {
     return find(wanted)
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.UNKNOWN_SNAPSHOT,
-                    "snapshot '" + wanted.name() + "' of " + wanted.createdAt() + " was deleted"));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.UNKNOWN_SNAPSHOT,
+                "snapshot '" + wanted.name() + "' of " + wanted.createdAt() + " was deleted"));
   }
 
   private Optional<SavedSnapshot> find(Snapshot wanted) {

@@ -35,12 +35,11 @@ public final class EngineView implements AutoCloseable {
     this.schema = schema;
     this.segments = List.copyOf(segments);
     this.users =
-        new ReferenceCount(
-            () -> {
-              SegmentView.overlays(this.segments).forEach(VectorOverlay::release);
-              this.segments.forEach(segment -> segment.rows().release());
-              freed.run();
-            });
+        new ReferenceCount(() -> {
+          SegmentView.overlays(this.segments).forEach(VectorOverlay::release);
+          this.segments.forEach(segment -> segment.rows().release());
+          freed.run();
+        });
   }
 
   private EngineView(EngineView stored, SchemaVersion schema) {

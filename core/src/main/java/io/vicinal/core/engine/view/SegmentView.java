@@ -90,11 +90,10 @@ public record SegmentView(
   public int unindexedRows(TextField field) {
     return segment
         .storedName(field.name())
-        .map(
-            name ->
-                segment
-                    .textIndexes()
-                    .unindexed(new TextIndexes.Key(name, TextAnalysis.of(field)), rows.count()))
+        .map(name ->
+            segment
+                .textIndexes()
+                .unindexed(new TextIndexes.Key(name, TextAnalysis.of(field)), rows.count()))
         .orElse(0);
   }
 

@@ -107,24 +107,22 @@ public final class DisplacedRecords {
     String partitionKey = schema.partitionKey().orElseThrow();
     Set<RecordId> upserted = new HashSet<>();
     Set<RecordId> candidates = new LinkedHashSet<>();
-    forEachBatch(
-        staged -> {
-          VectorSchemaRoot batch = staged.changes();
-          ChangeColumn changes = ChangeColumn.of(batch);
-          for (int row = 0; row < batch.getRowCount(); row++) {
-            if (!changes.writes(row, partitionKey)) {
-              continue;
-            }
-            StoredRow change = new StoredRow(batch, row);
-            RecordId id = change.id();
-            if (!changes.isPartial(row)) {
-              upserted.add(id);
-            } else if ((upserted.contains(id) || StoredRow.exists(before, id))
-                && isForeign(change)) {
-              candidates.add(id);
-            }
-          }
-        });
+    forEachBatch(staged -> {
+      VectorSchemaRoot batch = staged.changes();
+      ChangeColumn changes = ChangeColumn.of(batch);
+      for (int row = 0; row < batch.getRowCount(); row++) {
+        if (!changes.writes(row, partitionKey)) {
+          continue;
+        }
+        StoredRow change = new StoredRow(batch, row);
+        RecordId id = change.id();
+        if (!changes.isPartial(row)) {
+          upserted.add(id);
+        } else if ((upserted.contains(id) || StoredRow.exists(before, id)) && isForeign(change)) {
+          candidates.add(id);
+        }
+      }
+    });
     return candidates;
   }
 
@@ -160,15 +158,14 @@ public final class DisplacedRecords {
       TombstoneDraft none = new TombstoneDraft(Tombstones.NONE, 0);
       ChangeResolver resolution =
           new ChangeResolver(schema, before, rowGroups, none, allocator, budget);
-      forEachBatch(
-          staged -> {
-            RowGroup changes = takeChanges(candidates, staged.changes());
-            try {
-              resolved.add(resolution.resolve(staged.with(changes.columns()), Set.of()));
-            } finally {
-              changes.release();
-            }
-          });
+      forEachBatch(staged -> {
+        RowGroup changes = takeChanges(candidates, staged.changes());
+        try {
+          resolved.add(resolution.resolve(staged.with(changes.columns()), Set.of()));
+        } finally {
+          changes.release();
+        }
+      });
       candidates.forEach(
           id -> resolution.outcome(id).filter(this::isForeign).ifPresent(displaced::addRecord));
       return displaced.finish();

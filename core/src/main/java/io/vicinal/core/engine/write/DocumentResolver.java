@@ -124,11 +124,10 @@ final class DocumentResolver {
     written.forEach(records::put);
     if (rules == DocumentRules.REPLACEMENTS && schema.tombstoneRetention().isPresent()) {
       ReplaceRules.tombstoneOfRemovedChunk(version, chunks.size())
-          .ifPresent(
-              at ->
-                  former.stream()
-                      .filter(id -> !written.containsKey(id))
-                      .forEach(id -> records.addTombstone(id, at)));
+          .ifPresent(at ->
+              former.stream()
+                  .filter(id -> !written.containsKey(id))
+                  .forEach(id -> records.addTombstone(id, at)));
     }
     return former;
   }

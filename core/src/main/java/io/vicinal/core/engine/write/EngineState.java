@@ -94,11 +94,10 @@ public final class EngineState {
     this.indexer = indexer;
     this.history = new CommitHistory(growing.schema().schema());
     this.memory =
-        new ReferenceCount(
-            () -> {
-              allocator.close();
-              freed.run();
-            });
+        new ReferenceCount(() -> {
+          allocator.close();
+          freed.run();
+        });
 
     this.tombstones = saved.tombstones();
     this.purge = saved.purge();
@@ -177,11 +176,10 @@ public final class EngineState {
     for (SegmentView each : segments) {
       if (each.segment() instanceof SealedSegment sealed) {
         sealed.follow(schemas.history().current());
-        sealed.reportDamageTo(
-            found ->
-                has(sealed)
-                    ? damage.inPresent(found)
-                    : damage.inFormerSegment(sealed.descriptorChecksum(), found));
+        sealed.reportDamageTo(found ->
+            has(sealed)
+                ? damage.inPresent(found)
+                : damage.inFormerSegment(sealed.descriptorChecksum(), found));
       }
     }
   }

@@ -144,11 +144,9 @@ record ExtensionHeader(
       return new byte[0];
     }
     List<byte[]> texts = new ArrayList<>();
-    properties.forEach(
-        (key, value) ->
-            texts.addAll(
-                List.of(
-                    key.getBytes(StandardCharsets.UTF_8), value.getBytes(StandardCharsets.UTF_8))));
+    properties.forEach((key, value) ->
+        texts.addAll(
+            List.of(key.getBytes(StandardCharsets.UTF_8), value.getBytes(StandardCharsets.UTF_8))));
     attempt.ifPresent(text -> texts.add(text.getBytes(StandardCharsets.UTF_8)));
     int most =
         FIXED_BYTES

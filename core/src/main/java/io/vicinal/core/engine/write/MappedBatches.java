@@ -56,13 +56,12 @@ public final class MappedBatches implements AutoCloseable {
     return batch
         .guard()
         .filter(guard -> batch.schemaId() != target.id() && mapped(guard, batch).isEmpty())
-        .map(
-            guard ->
-                new Conflict(
-                    ErrorCode.CONDITION_FAILED,
-                    ("Cannot write by a filter of schema %d: schema %d has dropped or changed"
-                            + " one of its columns; ask the database for the collection again")
-                        .formatted(batch.schemaId(), target.id())));
+        .map(guard ->
+            new Conflict(
+                ErrorCode.CONDITION_FAILED,
+                ("Cannot write by a filter of schema %d: schema %d has dropped or changed"
+                        + " one of its columns; ask the database for the collection again")
+                    .formatted(batch.schemaId(), target.id())));
   }
 
   private Optional<WriteGuard> mapped(WriteGuard guard, EntryBatch batch) {

@@ -88,20 +88,16 @@ final class OverlayDraft implements AutoCloseable {
         .guard()
         .flatMap(WriteGuard::backfill)
         .map(WriteGuard.Backfill::field)
-        .filter(
-            field ->
-                VectorOverlay.isAllowed(version, field, current)
-                    && onlyFills(batch.changes(), field));
+        .filter(field ->
+            VectorOverlay.isAllowed(version, field, current) && onlyFills(batch.changes(), field));
   }
 
   private static boolean onlyFills(VectorSchemaRoot batch, String field) {
     ChangeColumn changes = ChangeColumn.of(batch);
     return batch.getVector(field).getNullCount() == 0
         && IntStream.range(0, batch.getRowCount())
-            .allMatch(
-                row ->
-                    changes.isPartial(row)
-                        && WriteBatches.fields(batch, row).equals(Set.of(field)));
+            .allMatch(row ->
+                changes.isPartial(row) && WriteBatches.fields(batch, row).equals(Set.of(field)));
   }
 
   /** Takes the vectors of the records that have passed the guard; returns the rows it declines. */

@@ -52,12 +52,11 @@ final class ResolvedRows implements AutoCloseable {
    */
   StoredRow append(StoredRow change, StoredRow other, Predicate<String> isOfOther) {
     Set<String> stale = staleVectors(change, other, isOfOther);
-    rows.appendRow(
-        column -> {
-          StoredRow given = isOfOther.test(column) ? other : change;
-          StoredRow source = stale.contains(column) ? nulls() : given;
-          return new RowGroupBuilder.Cell(source.columns(), source.row());
-        });
+    rows.appendRow(column -> {
+      StoredRow given = isOfOther.test(column) ? other : change;
+      StoredRow source = stale.contains(column) ? nulls() : given;
+      return new RowGroupBuilder.Cell(source.columns(), source.row());
+    });
     return last();
   }
 

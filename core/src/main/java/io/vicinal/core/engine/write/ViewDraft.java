@@ -156,13 +156,12 @@ public final class ViewDraft implements AutoCloseable {
           batch
               .transaction()
               .flatMap(this::leftOut)
-              .or(
-                  () ->
-                      batch
-                          .attempt()
-                          .flatMap(fences::conflict)
-                          .or(() -> mapped.conflict(batch))
-                          .map(why -> ResolvedBatch.refused(why.code(), why.message())))
+              .or(() ->
+                  batch
+                      .attempt()
+                      .flatMap(fences::conflict)
+                      .or(() -> mapped.conflict(batch))
+                      .map(why -> ResolvedBatch.refused(why.code(), why.message())))
               .orElseGet(() -> resolution.apply(mapped.map(batch), mapped.laterColumns(batch)));
       resolved.add(next);
       fences = batch.attempt().map(fences::after).orElse(fences);

@@ -141,14 +141,13 @@ final class Partition {
           };
         });
     return Arrays.stream(slots)
-        .flatMap(
-            slot ->
-                IntStream.concat(
-                        IntStream.range(0, nearest.sort(slot))
-                            .map(i -> nearest.node(slot, i))
-                            .filter(row -> row != sample[slot]),
-                        IntStream.generate(() -> sample[slot]))
-                    .limit(NEIGHBORS))
+        .flatMap(slot ->
+            IntStream.concat(
+                    IntStream.range(0, nearest.sort(slot))
+                        .map(i -> nearest.node(slot, i))
+                        .filter(row -> row != sample[slot]),
+                    IntStream.generate(() -> sample[slot]))
+                .limit(NEIGHBORS))
         .toArray();
   }
 

@@ -74,24 +74,23 @@ class PlaceholderValidatorTest {
             List.of("a", UNCHANGED),
             "labels",
             Map.of("a", UNCHANGED))
-        .forEach(
-            (column, value) -> {
-              VectorRecord row = record(7, column, value);
-              for (Mutation change : List.of(new Mutation.Upsert(row), new Mutation.Patch(row))) {
-                Mutation sound = new Mutation.Upsert(record(6, "tags", List.of("b")));
-                assertRefused(
-                    ErrorCode.INVALID_RECORD,
-                    () -> manuals.write(List.of(sound, change)),
-                    "record 7",
-                    "'" + column + "'",
-                    "REPLICA IDENTITY FULL");
-                assertRefused(
-                    ErrorCode.INVALID_RECORD,
-                    () -> validateAsBatch(manuals.schema(), List.of(sound, change)),
-                    "record 7",
-                    "'" + column + "'");
-              }
-            });
+        .forEach((column, value) -> {
+          VectorRecord row = record(7, column, value);
+          for (Mutation change : List.of(new Mutation.Upsert(row), new Mutation.Patch(row))) {
+            Mutation sound = new Mutation.Upsert(record(6, "tags", List.of("b")));
+            assertRefused(
+                ErrorCode.INVALID_RECORD,
+                () -> manuals.write(List.of(sound, change)),
+                "record 7",
+                "'" + column + "'",
+                "REPLICA IDENTITY FULL");
+            assertRefused(
+                ErrorCode.INVALID_RECORD,
+                () -> validateAsBatch(manuals.schema(), List.of(sound, change)),
+                "record 7",
+                "'" + column + "'");
+          }
+        });
 
     assertThat(read(manuals)).containsExactly(stored);
   }

@@ -221,12 +221,10 @@ class MappedStorageTest {
     return new CollectionSchema(
         IdType.INT64,
         Arrays.stream(Metric.values())
-            .map(
-                metric ->
-                    new VectorField(name(metric), DIMENSION, metric, EngineFixture.HNSW)
-                        .with(storage)
-                        .with(
-                            Quantization.of(metric == Metric.MANHATTAN ? Scheme.NONE : Scheme.SQ8)))
+            .map(metric ->
+                new VectorField(name(metric), DIMENSION, metric, EngineFixture.HNSW)
+                    .with(storage)
+                    .with(Quantization.of(metric == Metric.MANHATTAN ? Scheme.NONE : Scheme.SQ8)))
             .toList(),
         List.of(new Attribute("number", ScalarType.INT64)));
   }
@@ -284,12 +282,11 @@ class MappedStorageTest {
       each(CollectionEngine::close);
       inMemory = open("memory", schema(Storage.MEMORY));
       mapped = open("mapped", schema(Storage.MAPPED));
-      each(
-          engine -> {
-            for (long s = engine.durableSequence() + 1; s <= log.size(); s++) {
-              EngineFixture.apply(engine, s, log.get((int) s - 1), allocator);
-            }
-          });
+      each(engine -> {
+        for (long s = engine.durableSequence() + 1; s <= log.size(); s++) {
+          EngineFixture.apply(engine, s, log.get((int) s - 1), allocator);
+        }
+      });
     }
 
     long vectorBytes(CollectionEngine engine) {

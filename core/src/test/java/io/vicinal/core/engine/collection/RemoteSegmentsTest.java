@@ -483,15 +483,14 @@ class RemoteSegmentsTest {
               .mapToObj(i -> nearest(i).withEf(1000).where(FilterParser.parse("year <= " + i)))
               .toList();
       AtomicInteger reads = new AtomicInteger();
-      store.afterEachRead(
-          (path, bytes) -> {
-            int number = reads.incrementAndGet();
-            if (number % 40 == 1) {
-              throw new VicinalException(ErrorCode.UNAVAILABLE, "status 503");
-            } else if (number % 40 == 21) {
-              Arrays.fill(bytes, (byte) 1);
-            }
-          });
+      store.afterEachRead((path, bytes) -> {
+        int number = reads.incrementAndGet();
+        if (number % 40 == 1) {
+          throw new VicinalException(ErrorCode.UNAVAILABLE, "status 503");
+        } else if (number % 40 == 21) {
+          Arrays.fill(bytes, (byte) 1);
+        }
+      });
       Set<ErrorCode> errors = new HashSet<>();
       for (SearchRequest request : requests) {
         try {
@@ -506,11 +505,9 @@ class RemoteSegmentsTest {
       await()
           .pollInSameThread()
           .ignoreExceptionsInstanceOf(VicinalException.class)
-          .untilAsserted(
-              () ->
-                  requests.forEach(
-                      request ->
-                          assertThat(remote.search(request)).isEqualTo(local.search(request))));
+          .untilAsserted(() ->
+              requests.forEach(
+                  request -> assertThat(remote.search(request)).isEqualTo(local.search(request))));
     }
   }
 
@@ -523,12 +520,11 @@ class RemoteSegmentsTest {
       List<SearchRequest> requests =
           IntStream.range(0, 8).mapToObj(RemoteSegmentsTest::nearest).toList();
       remote.search(nearest(99));
-      store.afterEachRead(
-          (path, bytes) -> {
-            if (path.endsWith("rows.arrow")) {
-              Arrays.fill(bytes, (byte) 1);
-            }
-          });
+      store.afterEachRead((path, bytes) -> {
+        if (path.endsWith("rows.arrow")) {
+          Arrays.fill(bytes, (byte) 1);
+        }
+      });
       assertThatThrownBy(() -> remote.reader.searchAll(requests)).hasMessageContaining("CRC32C");
       store.afterEachRead((path, bytes) -> {});
 

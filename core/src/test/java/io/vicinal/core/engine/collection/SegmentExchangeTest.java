@@ -240,12 +240,11 @@ class SegmentExchangeTest {
     Uploaded uploaded = upload().get(0);
     SegmentExchange exchange = exchange(follower);
 
-    exchange.transfer(
-        () -> {
-          long entry = follower.maintenance().purge().begin();
-          assertThat(exchange.isPurged(entry)).isFalse();
-          assertThatThrownBy(() -> download(uploaded)).hasMessageContaining("purge");
-        });
+    exchange.transfer(() -> {
+      long entry = follower.maintenance().purge().begin();
+      assertThat(exchange.isPurged(entry)).isFalse();
+      assertThatThrownBy(() -> download(uploaded)).hasMessageContaining("purge");
+    });
 
     assertThat(exchange.isPurged(follower.maintenance().purge().lastEntry())).isTrue();
     assertThat(exchange.sealed()).doesNotContain(uploaded.segment().uuid());

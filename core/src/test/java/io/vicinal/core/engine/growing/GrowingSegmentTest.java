@@ -56,33 +56,30 @@ class GrowingSegmentTest {
   /** Ten times as many bytes as were counted made nodes run out of memory before they sealed. */
   @Test
   void countsTheListsOfSparseIndexes() {
-    withSegment(
-        segment -> {
-          long lists = ROWS * COMPONENTS;
-          assertThat(segment.bytes()).isGreaterThan(lists * 90);
-        });
+    withSegment(segment -> {
+      long lists = ROWS * COMPONENTS;
+      assertThat(segment.bytes()).isGreaterThan(lists * 90);
+    });
   }
 
   @Test
   void acceptedRowsAreFoundOnceForAllSearchesOfAView() {
-    withSegment(
-        segment -> {
-          SegmentView view =
-              new SegmentView(segment, segment.rows(), RoaringBitmap.bitmapOf(0, 41, 42));
-          RowFilter filter =
-              RowFilter.of(FilterBinding.bind(FilterParser.parse("number >= 40"), SCHEMA));
-          AcceptedRows accepted =
-              new AcceptedRows(
-                  Optional.of(new FilterPlanner(filter, MemoryBudget.shared())),
-                  new FilterCache(0).open());
+    withSegment(segment -> {
+      SegmentView view =
+          new SegmentView(segment, segment.rows(), RoaringBitmap.bitmapOf(0, 41, 42));
+      RowFilter filter =
+          RowFilter.of(FilterBinding.bind(FilterParser.parse("number >= 40"), SCHEMA));
+      AcceptedRows accepted =
+          new AcceptedRows(
+              Optional.of(new FilterPlanner(filter, MemoryBudget.shared())),
+              new FilterCache(0).open());
 
-          SegmentMatches found = Objects.requireNonNull(accepted.of(view));
+      SegmentMatches found = Objects.requireNonNull(accepted.of(view));
 
-          assertThat(found.live().stream()).containsExactly(40, 43, 44, 45, 46, 47, 48, 49);
-          assertThat(accepted.of(view)).isSameAs(found);
-          assertThat(new AcceptedRows(Optional.empty(), new FilterCache(0).open()).of(view))
-              .isNull();
-        });
+      assertThat(found.live().stream()).containsExactly(40, 43, 44, 45, 46, 47, 48, 49);
+      assertThat(accepted.of(view)).isSameAs(found);
+      assertThat(new AcceptedRows(Optional.empty(), new FilterCache(0).open()).of(view)).isNull();
+    });
   }
 
   /** With rows whose indices are all different. */

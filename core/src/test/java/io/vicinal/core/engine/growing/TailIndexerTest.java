@@ -96,21 +96,19 @@ class TailIndexerTest {
     append(50);
     runTasks();
     append(200);
-    atNextTask.set(
-        () -> {
-          throw new OutOfMemoryError("in a test");
-        });
+    atNextTask.set(() -> {
+      throw new OutOfMemoryError("in a test");
+    });
     tasks.remove().run();
 
     assertThat(indexer.tailRows()).isEqualTo(250);
     assertThat(graph(index).search(new float[4], 1000, 10, null).size()).isEqualTo(250);
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () -> {
-              runTasks();
-              return indexer.tailRows() == 0;
-            });
+        .until(() -> {
+          runTasks();
+          return indexer.tailRows() == 0;
+        });
     assertThat(graph(index).linked()).isEqualTo(250);
   }
 
@@ -150,11 +148,10 @@ class TailIndexerTest {
   void aLongRunIsChargedToTheBudgetUntilItEnds() {
     append(20_000);
     AtomicReference<Long> charged = new AtomicReference<>(0L);
-    atNextTask.set(
-        () -> {
-          charged.set(budget.used(MemoryPart.MERGES));
-          lifetime.end(CloseReason.CLOSED);
-        });
+    atNextTask.set(() -> {
+      charged.set(budget.used(MemoryPart.MERGES));
+      lifetime.end(CloseReason.CLOSED);
+    });
     runTasks();
     assertThat(charged.get()).isPositive();
     assertThat(budget.used(MemoryPart.MERGES)).isZero();
@@ -229,14 +226,13 @@ class TailIndexerTest {
   }
 
   private void append(int rows) {
-    indexer.append(
-        () -> {
-          index.append(
-              (row, into, at) ->
-                  System.arraycopy(EngineFixture.vector(4, random).toArray(), 0, into, at, 4),
-              rows);
-          return rows;
-        });
+    indexer.append(() -> {
+      index.append(
+          (row, into, at) ->
+              System.arraycopy(EngineFixture.vector(4, random).toArray(), 0, into, at, 4),
+          rows);
+      return rows;
+    });
   }
 
   private static HnswIndex graph(GrowingIndex index) {

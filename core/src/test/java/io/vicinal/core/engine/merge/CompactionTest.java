@@ -161,14 +161,13 @@ class CompactionTest {
       delete(i * 30L, i * 30L + 4);
       engine.checkpoint();
     }
-    duringTheMerge(
-        () -> {
-          delete(5, 9);
-          upsert(40, 45);
-          engine.checkpoint();
-          delete(41, 43);
-          upsert(100, 130);
-        });
+    duringTheMerge(() -> {
+      delete(5, 9);
+      upsert(40, 45);
+      engine.checkpoint();
+      delete(41, 43);
+      upsert(100, 130);
+    });
     assertThat(engine.maintenance().compact()).as("also with the new segment").isEqualTo(2);
     assertUnchanged();
     engine.checkpoint();
@@ -182,23 +181,22 @@ class CompactionTest {
       upsert(i * 10L, i * 10L + 10);
       engine.checkpoint();
     }
-    duringTheMerge(
-        () -> {
-          // Sealed, but its manifest is not written: the next checkpoint will name the segment.
-          upsert(50, 60);
-          AtomicBoolean failed = new AtomicBoolean();
-          directory.before(
-              Operation.CREATE,
-              () -> {
-                if (directory.subdirectories().contains("segment-5")
-                    && directory.subdirectory("segment-5").exists("segment.json")
-                    && failed.compareAndSet(false, true)) {
-                  directory.failNext(Operation.CREATE, "Input/output error");
-                }
-              });
-          assertThatThrownBy(() -> engine.checkpoint()).isInstanceOf(VicinalException.class);
-          assertThat(failed).isTrue();
-        });
+    duringTheMerge(() -> {
+      // Sealed, but its manifest is not written: the next checkpoint will name the segment.
+      upsert(50, 60);
+      AtomicBoolean failed = new AtomicBoolean();
+      directory.before(
+          Operation.CREATE,
+          () -> {
+            if (directory.subdirectories().contains("segment-5")
+                && directory.subdirectory("segment-5").exists("segment.json")
+                && failed.compareAndSet(false, true)) {
+              directory.failNext(Operation.CREATE, "Input/output error");
+            }
+          });
+      assertThatThrownBy(() -> engine.checkpoint()).isInstanceOf(VicinalException.class);
+      assertThat(failed).isTrue();
+    });
     assertThat(engine.maintenance().compact()).isEqualTo(1);
     engine.checkpoint();
     reopen();
@@ -211,11 +209,10 @@ class CompactionTest {
       upsert(i * 10L, i * 10L + 10);
       engine.checkpoint();
     }
-    duringTheMerge(
-        () -> {
-          delete(0, 40);
-          engine.checkpoint();
-        });
+    duringTheMerge(() -> {
+      delete(0, 40);
+      engine.checkpoint();
+    });
     assertThat(engine.maintenance().compact()).isEqualTo(1);
     assertUnchanged();
     engine.checkpoint();
@@ -254,14 +251,13 @@ class CompactionTest {
       engine.checkpoint();
     }
     Thread closing = new Thread(engine::close);
-    duringTheMerge(
-        () -> {
-          closing.start();
-          // It waits for the merge, which has been told by then.
-          while (closing.getState() != Thread.State.WAITING) {
-            Thread.onSpinWait();
-          }
-        });
+    duringTheMerge(() -> {
+      closing.start();
+      // It waits for the merge, which has been told by then.
+      while (closing.getState() != Thread.State.WAITING) {
+        Thread.onSpinWait();
+      }
+    });
     assertThatThrownBy(() -> engine.maintenance().compact())
         .isInstanceOfSatisfying(
             VicinalException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE))

@@ -63,78 +63,72 @@ class RowGroupLimitsTest {
   @Test
   void endRowGroupsThatAreGatheredFromWrites() {
     Seed.ofRun()
-        .run(
-            random -> {
-              List<VectorRecord> records = records(random);
-              List<Mutation> mutations = new ArrayList<>();
-              for (VectorRecord record : records) {
-                mutations.add(EngineFixture.upsert(record));
-                if (random.nextInt(5) == 0) {
-                  mutations.add(EngineFixture.delete(record.id()));
-                }
-              }
-              List<RowGroup> rowGroups = gather(mutations);
-              assertFilled(rowGroups);
-              assertThat(read(rowGroups)).isEqualTo(records);
-              rowGroups.forEach(RowGroup::release);
-            });
+        .run(random -> {
+          List<VectorRecord> records = records(random);
+          List<Mutation> mutations = new ArrayList<>();
+          for (VectorRecord record : records) {
+            mutations.add(EngineFixture.upsert(record));
+            if (random.nextInt(5) == 0) {
+              mutations.add(EngineFixture.delete(record.id()));
+            }
+          }
+          List<RowGroup> rowGroups = gather(mutations);
+          assertFilled(rowGroups);
+          assertThat(read(rowGroups)).isEqualTo(records);
+          rowGroups.forEach(RowGroup::release);
+        });
   }
 
   @Test
   void endRowGroupsThatAreMerged() {
     Seed.ofRun()
-        .run(
-            random -> {
-              List<VectorRecord> records = records(random);
-              Rows rows = SegmentFixture.rows(SCHEMA, records, 7, allocator);
-              GrowingSegment segment =
-                  GrowingSegment.create(
-                      1,
-                      SchemaVersion.first(SCHEMA),
-                      RowGroupLimits.of(SCHEMA),
-                      IndexFormats::of,
-                      allocator);
-              RoaringBitmap deleted = RoaringBitmap.bitmapOf(3, 4, 50, 51, 52, 199);
-              List<VectorRecord> live = new ArrayList<>(records);
-              deleted.forEach((int row) -> live.remove(records.get(row)));
-              Compaction merge = new Compaction(List.of(new SegmentView(segment, rows, deleted)));
+        .run(random -> {
+          List<VectorRecord> records = records(random);
+          Rows rows = SegmentFixture.rows(SCHEMA, records, 7, allocator);
+          GrowingSegment segment =
+              GrowingSegment.create(
+                  1,
+                  SchemaVersion.first(SCHEMA),
+                  RowGroupLimits.of(SCHEMA),
+                  IndexFormats::of,
+                  allocator);
+          RoaringBitmap deleted = RoaringBitmap.bitmapOf(3, 4, 50, 51, 52, 199);
+          List<VectorRecord> live = new ArrayList<>(records);
+          deleted.forEach((int row) -> live.remove(records.get(row)));
+          Compaction merge = new Compaction(List.of(new SegmentView(segment, rows, deleted)));
 
-              List<RowGroup> rowGroups = new ArrayList<>();
-              try (LiveRows merged =
-                  new LiveRows(merge.sources(), SegmentSchema.of(SCHEMA), LIMITS, allocator)) {
-                merged.forEachRemaining(
-                    rowGroup -> {
-                      rowGroup.retain();
-                      rowGroups.add(rowGroup);
-                    });
-              }
-              assertFilled(rowGroups);
-              assertThat(read(rowGroups)).isEqualTo(live);
-              rowGroups.forEach(RowGroup::release);
-              rows.release();
-              segment.release();
+          List<RowGroup> rowGroups = new ArrayList<>();
+          try (LiveRows merged =
+              new LiveRows(merge.sources(), SegmentSchema.of(SCHEMA), LIMITS, allocator)) {
+            merged.forEachRemaining(rowGroup -> {
+              rowGroup.retain();
+              rowGroups.add(rowGroup);
             });
+          }
+          assertFilled(rowGroups);
+          assertThat(read(rowGroups)).isEqualTo(live);
+          rowGroups.forEach(RowGroup::release);
+          rows.release();
+          segment.release();
+        });
   }
 
   @Test
   void endTheMergingOfSmallRowGroups() {
     Seed.ofRun()
-        .run(
-            random -> {
-              List<VectorRecord> records = records(random);
-              GrowingSegment segment =
-                  GrowingSegment.create(
-                      1, SchemaVersion.first(SCHEMA), LIMITS, IndexFormats::of, allocator);
-              for (VectorRecord record : records) {
-                segment.append(gather(List.of(EngineFixture.upsert(record))));
-              }
-              List<RowGroup> rowGroups = segment.rows().rowGroups();
-              assertThat(rowGroups)
-                  .hasSizeLessThan(ROWS / 2)
-                  .allMatch(RowGroupLimitsTest::isWithin);
-              assertThat(read(rowGroups)).isEqualTo(records);
-              segment.release();
-            });
+        .run(random -> {
+          List<VectorRecord> records = records(random);
+          GrowingSegment segment =
+              GrowingSegment.create(
+                  1, SchemaVersion.first(SCHEMA), LIMITS, IndexFormats::of, allocator);
+          for (VectorRecord record : records) {
+            segment.append(gather(List.of(EngineFixture.upsert(record))));
+          }
+          List<RowGroup> rowGroups = segment.rows().rowGroups();
+          assertThat(rowGroups).hasSizeLessThan(ROWS / 2).allMatch(RowGroupLimitsTest::isWithin);
+          assertThat(read(rowGroups)).isEqualTo(records);
+          segment.release();
+        });
   }
 
   /** No row group is over its limits, and none is so small that the next row would have fitted. */

@@ -110,12 +110,10 @@ class FieldRecallTest {
   @Test
   void checksTheNextWindowAfterAFailure() {
     queriesUntilCheck(GOAL);
-    assertThatThrownBy(
-            () ->
-                field.check(
-                    sample -> {
-                      throw new IllegalStateException("no disk");
-                    }))
+    assertThatThrownBy(() ->
+            field.check(sample -> {
+              throw new IllegalStateException("no disk");
+            }))
         .hasMessage("no disk");
     assertThat(queriesUntilCheck(GOAL)).hasValue(FieldRecall.WINDOW);
   }
@@ -169,14 +167,13 @@ class FieldRecallTest {
     queriesUntilCheck(GOAL);
     center++;
 
-    field.check(
-        sample -> {
-          for (int i = 0; i < FieldRecall.WINDOW; i++) {
-            queriesUntilCheck(GOAL);
-          }
-          assertThat(field.observed(GOAL).widening()).isEqualTo(FieldRecall.PRECAUTION);
-          return Map.of(GOAL, new ObservedRecall(1, Optional.empty(), false));
-        });
+    field.check(sample -> {
+      for (int i = 0; i < FieldRecall.WINDOW; i++) {
+        queriesUntilCheck(GOAL);
+      }
+      assertThat(field.observed(GOAL).widening()).isEqualTo(FieldRecall.PRECAUTION);
+      return Map.of(GOAL, new ObservedRecall(1, Optional.empty(), false));
+    });
 
     assertThat(field.observed(GOAL))
         .isEqualTo(new ObservedRecall(FieldRecall.PRECAUTION, Optional.empty()));
@@ -186,11 +183,10 @@ class FieldRecallTest {
   @Test
   void takesThePrecautionWhenLongChecksHaveSpentTheBudget() {
     queriesUntilCheck(GOAL);
-    field.check(
-        sample -> {
-          now.addAndGet(CheckBudget.MOST_UNPAID_TIME.toNanos());
-          return Map.of(GOAL, new ObservedRecall(1, Optional.empty(), false));
-        });
+    field.check(sample -> {
+      now.addAndGet(CheckBudget.MOST_UNPAID_TIME.toNanos());
+      return Map.of(GOAL, new ObservedRecall(1, Optional.empty(), false));
+    });
 
     center++;
     assertThat(queriesUntilCheck(GOAL)).isEmpty();
@@ -240,22 +236,19 @@ class FieldRecallTest {
   }
 
   private void failAfter(int searches) {
-    field.check(
-        sample -> {
-          for (int i = 0; i < searches; i++) {
-            field.countSearchOfCheck();
-          }
-          return Map.of();
-        });
+    field.check(sample -> {
+      for (int i = 0; i < searches; i++) {
+        field.countSearchOfCheck();
+      }
+      return Map.of();
+    });
   }
 
   private void check(double widening) {
-    field.check(
-        sample -> {
-          now.addAndGet(CHECK_NANOS);
-          return Map.of(
-              GOAL,
-              new ObservedRecall(widening, Optional.of(new CheckedRecall(0.93, Instant.EPOCH))));
-        });
+    field.check(sample -> {
+      now.addAndGet(CHECK_NANOS);
+      return Map.of(
+          GOAL, new ObservedRecall(widening, Optional.of(new CheckedRecall(0.93, Instant.EPOCH))));
+    });
   }
 }

@@ -35,13 +35,12 @@ class RecordDigestTest {
   @Test
   void isTheSameInGrowingSealedAndMergedSegmentsOfAnySchema(@TempDir Path folder) {
     Seed.ofRun()
-        .run(
-            random -> {
-              compareLayouts(SchemaGenerator.everyColumn(), folder.resolve("every"), random);
-              for (int i = 0; i < Sample.of(1, 60); i++) {
-                compareLayouts(SchemaGenerator.any(random), folder.resolve("any-" + i), random);
-              }
-            });
+        .run(random -> {
+          compareLayouts(SchemaGenerator.everyColumn(), folder.resolve("every"), random);
+          for (int i = 0; i < Sample.of(1, 60); i++) {
+            compareLayouts(SchemaGenerator.any(random), folder.resolve("any-" + i), random);
+          }
+        });
   }
 
   private static void compareLayouts(

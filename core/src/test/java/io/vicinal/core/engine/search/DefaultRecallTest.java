@@ -204,9 +204,8 @@ class DefaultRecallTest {
             allocator);
     List<Mutation> records =
         IntStream.range(0, rows)
-            .mapToObj(
-                id ->
-                    VectorRecord.of(RecordId.of(id), "v", EngineFixture.vector(dimension, random)))
+            .mapToObj(id ->
+                VectorRecord.of(RecordId.of(id), "v", EngineFixture.vector(dimension, random)))
             .map(EngineFixture::upsert)
             .toList();
     EngineFixture.apply(engine, 1, records, allocator);

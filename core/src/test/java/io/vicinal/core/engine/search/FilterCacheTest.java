@@ -126,12 +126,11 @@ class FilterCacheTest {
 
   private static RowSet get(FilterCache.RowSets sets, String sql) {
     return sets.find(SEGMENT, SchemaRef.FIRST, filter(sql))
-        .orElseGet(
-            () -> {
-              RowSet rows = RowSet.copyOf(RoaringBitmap.bitmapOfRange(0, SET_BYTES * Byte.SIZE));
-              sets.put(SEGMENT, SchemaRef.FIRST, filter(sql), rows);
-              return rows;
-            });
+        .orElseGet(() -> {
+          RowSet rows = RowSet.copyOf(RoaringBitmap.bitmapOfRange(0, SET_BYTES * Byte.SIZE));
+          sets.put(SEGMENT, SchemaRef.FIRST, filter(sql), rows);
+          return rows;
+        });
   }
 
   private static RowFilter filter(String sql) {

@@ -184,17 +184,16 @@ class BulkLinkerTest {
       builder.append(VectorSource.of(rows), ROWS);
       builder.link(50, ALONE, row -> {});
       AtomicInteger calls = new AtomicInteger();
-      assertThatThrownBy(
-              () ->
-                  builder.link(
-                      ROWS,
-                      ALONE,
-                      row -> {
-                        assertThat(row >= 50 && row < ROWS).isTrue();
-                        if (calls.incrementAndGet() == last) {
-                          throw new VicinalException(ErrorCode.UNAVAILABLE, "closed");
-                        }
-                      }))
+      assertThatThrownBy(() ->
+              builder.link(
+                  ROWS,
+                  ALONE,
+                  row -> {
+                    assertThat(row >= 50 && row < ROWS).isTrue();
+                    if (calls.incrementAndGet() == last) {
+                      throw new VicinalException(ErrorCode.UNAVAILABLE, "closed");
+                    }
+                  }))
           .hasMessage("closed");
       assertThat(calls).hasValue(last);
       assertThat(HnswVerifier.unreachable(index.graph(), 50, row -> true)).isZero();

@@ -187,13 +187,12 @@ class RecallCalibrationTest {
         HnswFixture.builderOf(PARAMETERS, Metric.EUCLIDEAN, Arrays.copyOf(rows, first));
     HnswIndex index = builder.index();
     Thread writer =
-        new Thread(
-            () ->
-                builder.addAll(
-                    (row, into, at) -> System.arraycopy(rows[first + row], 0, into, at, 4),
-                    rows.length - first,
-                    Runnable::run,
-                    1));
+        new Thread(() ->
+            builder.addAll(
+                (row, into, at) -> System.arraycopy(rows[first + row], 0, into, at, 4),
+                rows.length - first,
+                Runnable::run,
+                1));
     writer.start();
     index.calibrate(first, () -> {});
     writer.join();

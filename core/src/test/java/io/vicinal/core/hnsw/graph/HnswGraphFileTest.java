@@ -149,13 +149,10 @@ class HnswGraphFileTest {
             Map.entry("seed", HnswGraphFormat.SEED_OFFSET),
             Map.entry("tables", HnswGraphFormat.TABLES_OFFSET));
     List<String> lines = page.lines().toList();
-    offsets.forEach(
-        (name, offset) ->
-            assertThat(lines)
-                .anyMatch(
-                    line ->
-                        line.startsWith("| " + offset + " |")
-                            && line.contains("| `" + name + "` |")));
+    offsets.forEach((name, offset) ->
+        assertThat(lines)
+            .anyMatch(line ->
+                line.startsWith("| " + offset + " |") && line.contains("| `" + name + "` |")));
 
     HnswFixture.writeGraph(
         HnswFixture.indexOf(HnswParameters.of(2, 8, 8), Metric.EUCLIDEAN, new float[] {1, 0}),

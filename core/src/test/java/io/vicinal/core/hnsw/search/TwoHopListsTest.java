@@ -76,9 +76,8 @@ class TwoHopListsTest {
   private static List<IndexResult> search(MarkedRows live, Matches matches) {
     return Stream.of(QUERIES)
         .parallel()
-        .map(
-            query ->
-                INDEX.search(query, K, EF, INDEX.prepare(live, matches), SearchPlan.TWO_HOP_WALK))
+        .map(query ->
+            INDEX.search(query, K, EF, INDEX.prepare(live, matches), SearchPlan.TWO_HOP_WALK))
         .toList();
   }
 

@@ -88,7 +88,8 @@ class ReplayIT {
         {"name": "package", "type": ["null", "string"]},
         {"name": "summary", "type": ["null", "string"]},
         {"name": "withdrawn", "type": ["null", "string"]},
-        {"name": "aliases", "type": ["null", {"type": "array", "items": "string"}]}]}""";
+        {"name": "aliases", "type": ["null", {"type": "array", "items": "string"}]}]}\
+      """;
   private static final Schema EVENT_SCHEMA = new Schema.Parser().parse(EVENT);
 
   private final Map<RecordId, VectorRecord> live = new HashMap<>();
@@ -168,12 +169,11 @@ class ReplayIT {
     List<RecordId> ids = last.values().stream().map(VectorRecord::id).toList();
     await()
         .atMost(Duration.ofMinutes(2))
-        .untilAsserted(
-            () ->
-                assertThat(collection.get(ids, Projection.ALL))
-                    .extracting(record -> record.attributes().get(SEQUENCE))
-                    .containsExactlyInAnyOrderElementsOf(
-                        last.values().stream().map(e -> e.attributes().get(SEQUENCE)).toList()));
+        .untilAsserted(() ->
+            assertThat(collection.get(ids, Projection.ALL))
+                .extracting(record -> record.attributes().get(SEQUENCE))
+                .containsExactlyInAnyOrderElementsOf(
+                    last.values().stream().map(e -> e.attributes().get(SEQUENCE)).toList()));
   }
 
   private void assertRows(VectorCollection collection, Checkpoint checkpoint) {

@@ -106,9 +106,8 @@ class SynsetJobIT {
         job("localhost:9092", Extent.UNBOUNDED).getStreamGraph().getJobGraph().getVertices()) {
       vertex
           .getOperatorIDs()
-          .forEach(
-              ids ->
-                  claimed.add(ids.getUserDefinedOperatorID().orElse(ids.getGeneratedOperatorID())));
+          .forEach(ids ->
+              claimed.add(ids.getUserDefinedOperatorID().orElse(ids.getGeneratedOperatorID())));
     }
 
     try (DataInputStream file = new DataInputStream(Files.newInputStream(savepoint()))) {
@@ -143,10 +142,9 @@ class SynsetJobIT {
       try {
         await()
             .atMost(Duration.ofMinutes(2))
-            .until(
-                () ->
-                    FollowedCollection.RECORDS.containsKey(RecordId.of(id(2)))
-                        && FollowedCollection.RECORDS.containsKey(RecordId.of(id(3))));
+            .until(() ->
+                FollowedCollection.RECORDS.containsKey(RecordId.of(id(2)))
+                    && FollowedCollection.RECORDS.containsKey(RecordId.of(id(3))));
         assertThat(FollowedCollection.RECORDS).hasSize(2);
       } finally {
         running.cancel().get();

@@ -41,7 +41,8 @@ final class NearDuplicates {
       LEFT JOIN LATERAL TABLE(vicinal_search(
         MAP['uri', '%s', 'collection', '%s', 'field', 'embedding', 'columns', 'id STRING',
             'max-distance', '%s'],
-        p.embedding, 1, 'forum = ?', p.forum)) AS o ON TRUE""";
+        p.embedding, 1, 'forum = ?', p.forum)) AS o ON TRUE\
+      """;
 
   private NearDuplicates() {}
 

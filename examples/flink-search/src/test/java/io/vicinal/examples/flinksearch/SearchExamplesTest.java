@@ -77,7 +77,8 @@ public final class SearchExamplesTest {
     sql.executeSql(
         """
         CREATE VIEW tickets (ticket_id, embedding) AS
-        VALUES (1, CAST(ARRAY[1, 0] AS ARRAY<FLOAT>)), (2, CAST(ARRAY[-1, 0] AS ARRAY<FLOAT>))""");
+        VALUES (1, CAST(ARRAY[1, 0] AS ARRAY<FLOAT>)), (2, CAST(ARRAY[-1, 0] AS ARRAY<FLOAT>))\
+        """);
 
     assertThat(CollectionUtil.iteratorToList(run("enrichment.sql").collect()))
         .extracting(row -> row.getField("ticket_id") + " " + row.getField("title"))

@@ -66,25 +66,25 @@ final class NearestNouns {
 
   private String nearest() {
     return """
-        SELECT a.adjective, a.gloss, n.lemmas[0] AS noun, n.text AS meaning,
-               round(vector_cosine_similarity(a.embedding, n.embedding), 3) AS similarity
-        FROM adjectives a
-        JOIN %s n
-          APPROX NEAREST 1 BY SIMILARITY vector_cosine_similarity(a.embedding, n.embedding)
-        ORDER BY similarity DESC
-        """
+    SELECT a.adjective, a.gloss, n.lemmas[0] AS noun, n.text AS meaning,
+           round(vector_cosine_similarity(a.embedding, n.embedding), 3) AS similarity
+    FROM adjectives a
+    JOIN %s n
+      APPROX NEAREST 1 BY SIMILARITY vector_cosine_similarity(a.embedding, n.embedding)
+    ORDER BY similarity DESC
+    """
         .formatted(table);
   }
 
   private String nearestFeelings() {
     return """
-        SELECT a.adjective, a.gloss, n.lemmas[0] AS feeling,
-               round(vector_cosine_similarity(a.embedding, n.embedding), 3) AS similarity
-        FROM adjectives a
-        JOIN (SELECT * FROM %s WHERE lexical_file = 'noun.feeling') n
-          APPROX NEAREST 1 BY SIMILARITY vector_cosine_similarity(a.embedding, n.embedding)
-        ORDER BY similarity DESC
-        """
+    SELECT a.adjective, a.gloss, n.lemmas[0] AS feeling,
+           round(vector_cosine_similarity(a.embedding, n.embedding), 3) AS similarity
+    FROM adjectives a
+    JOIN (SELECT * FROM %s WHERE lexical_file = 'noun.feeling') n
+      APPROX NEAREST 1 BY SIMILARITY vector_cosine_similarity(a.embedding, n.embedding)
+    ORDER BY similarity DESC
+    """
         .formatted(table);
   }
 

@@ -44,13 +44,11 @@ class WordNetTest {
     assertThat(synsets).hasSize(COUNTS.getOrDefault(partOfSpeech, 0));
     assertThat(synsets).extracting(Synset::id).isSorted().doesNotHaveDuplicates();
     assertThat(synsets)
-        .allSatisfy(
-            synset -> {
-              assertThat(synset.lexicalFileName())
-                  .startsWith(TOPICS.getOrDefault(partOfSpeech, "?"));
-              assertThat(synset.lemmas()).isNotEmpty().noneMatch(lemma -> lemma.contains("_"));
-              assertThat(synset.gloss()).isNotBlank();
-            });
+        .allSatisfy(synset -> {
+          assertThat(synset.lexicalFileName()).startsWith(TOPICS.getOrDefault(partOfSpeech, "?"));
+          assertThat(synset.lemmas()).isNotEmpty().noneMatch(lemma -> lemma.contains("_"));
+          assertThat(synset.gloss()).isNotBlank();
+        });
   }
 
   @Test

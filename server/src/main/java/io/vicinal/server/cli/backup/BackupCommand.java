@@ -61,13 +61,12 @@ public final class BackupCommand extends CommandGroup {
   /** A name without a collection may be meant for the same command of cluster backups. */
   private static SnapshotAddress address(NodeTarget target, String text) {
     return SnapshotAddress.parse(text)
-        .orElseThrow(
-            () ->
-                new ParameterException(
-                    target.commandLine(),
-                    ("backup '%s'; expected COLLECTION@SNAPSHOT, as in books@monday. For a cluster"
-                            + " backup, run 'vicinal backup cluster %s %s'")
-                        .formatted(text, target.commandLine().getCommandName(), text)));
+        .orElseThrow(() ->
+            new ParameterException(
+                target.commandLine(),
+                ("backup '%s'; expected COLLECTION@SNAPSHOT, as in books@monday. For a cluster"
+                        + " backup, run 'vicinal backup cluster %s %s'")
+                    .formatted(text, target.commandLine().getCommandName(), text)));
   }
 
   private static String line(BackupResponse backup) {

@@ -44,11 +44,10 @@ final class MoveWait {
     String first =
         moving.stream()
             .limit(MOVES_NAMED)
-            .map(
-                each ->
-                    ("'" + each.collection() + "' shard " + each.shard())
-                        + (each.leaving() == null ? "" : " from " + each.leaving())
-                        + (each.joining() == null ? "" : " to " + each.joining()))
+            .map(each ->
+                ("'" + each.collection() + "' shard " + each.shard())
+                    + (each.leaving() == null ? "" : " from " + each.leaving())
+                    + (each.joining() == null ? "" : " to " + each.joining()))
             .collect(Collectors.joining(", "));
     int more = moving.size() - MOVES_NAMED;
     return "waiting for " + first + (more > 0 ? " and " + more + " more" : "");

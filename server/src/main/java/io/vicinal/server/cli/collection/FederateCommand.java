@@ -40,10 +40,8 @@ final class FederateCommand extends NodeCommand {
   @Override
   public void run() {
     FederationRequest document =
-        target.usage(
-            () ->
-                new FederationRequest(
-                    name, members.stream().map(FederateCommand::member).toList()));
+        target.usage(() ->
+            new FederationRequest(name, members.stream().map(FederateCommand::member).toList()));
     target.client().post("/v1/federations", document, CollectionDefinition.class);
     target.print("created " + name);
   }

@@ -37,10 +37,8 @@ final class PurgeCommand extends NamedCollectionCommand {
     target.print("purged " + result.collection());
     target.print(
         result.holders().stream()
-            .map(
-                each ->
-                    Printable.of(
-                        "may still hold deleted values: " + each.kind() + " " + each.name()))
+            .map(each ->
+                Printable.of("may still hold deleted values: " + each.kind() + " " + each.name()))
             .toList());
   }
 }

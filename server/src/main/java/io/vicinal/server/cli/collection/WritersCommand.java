@@ -104,9 +104,8 @@ final class WritersCommand extends CommandGroup {
               writers.stream().filter(writer -> !deleted.contains(writer)),
               prefixes.stream()
                   .filter(prefix -> deleted.stream().noneMatch(id -> id.startsWith(prefix))))
-          .forEach(
-              given ->
-                  target.warn("'" + given + "' selects no writer; see 'collections writers list'"));
+          .forEach(given ->
+              target.warn("'" + given + "' selects no writer; see 'collections writers list'"));
     }
   }
 }

@@ -30,10 +30,9 @@ public final class CallAdmission implements ServerInterceptor {
     if (!call.getMethodDescriptor().getType().clientSendsOneMessage()) {
       AbortableCall<Q, A> stream = new AbortableCall<>(call);
       ReadAhead<Q, A> readAhead = new ReadAhead<>(stream, admission, memory);
-      memory.onOversize(
-          reason ->
-              stream.abort(
-                  memory.isWrite() && readAhead.hasUnfinished() ? amidWrites(reason) : reason));
+      memory.onOversize(reason ->
+          stream.abort(
+              memory.isWrite() && readAhead.hasUnfinished() ? amidWrites(reason) : reason));
       return InboundMessages.watch(readAhead, headers, next, maxMessageBytes);
     }
     ServerCall.Listener<Q> listener = next.startCall(call, headers);

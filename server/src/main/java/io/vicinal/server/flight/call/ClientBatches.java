@@ -98,10 +98,8 @@ public final class ClientBatches implements AutoCloseable {
     if (more) {
       permit.requireValid();
       InboundMessages.current()
-          .ifPresent(
-              messages ->
-                  dictionaries.update(
-                      loaded(), messages.takeDictionaryUpdates(), messages.maxBytes()));
+          .ifPresent(messages ->
+              dictionaries.update(loaded(), messages.takeDictionaryUpdates(), messages.maxBytes()));
     }
     return more;
   }

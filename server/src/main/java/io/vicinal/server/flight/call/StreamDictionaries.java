@@ -27,26 +27,25 @@ final class StreamDictionaries implements DictionaryProvider, AutoCloseable {
    * @param maxBytes of a dictionary that has deltas; a message limits any other
    */
   void update(MapDictionaryProvider loaded, Map<Long, DictionaryUpdate> updates, long maxBytes) {
-    updates.forEach(
-        (id, update) -> {
-          if (update == DictionaryUpdate.OVERWRITTEN) {
-            throw refusal(ErrorCode.INVALID_ARGUMENT, "a dictionary delta with no batch before it");
-          }
-          Dictionary received = take(loaded, id);
-          ChunkedDictionary earlier = dictionaries.get(id);
-          if (earlier != null && update == DictionaryUpdate.DELTA) {
-            earlier.append(received.getVector());
-            if (earlier.bytes() > maxBytes) {
-              throw refusal(
-                  ErrorCode.TOO_LARGE, "dictionary deltas of more than " + maxBytes + " bytes");
-            }
-            return;
-          }
-          dictionaries.put(id, new ChunkedDictionary(received));
-          if (earlier != null) {
-            earlier.close();
-          }
-        });
+    updates.forEach((id, update) -> {
+      if (update == DictionaryUpdate.OVERWRITTEN) {
+        throw refusal(ErrorCode.INVALID_ARGUMENT, "a dictionary delta with no batch before it");
+      }
+      Dictionary received = take(loaded, id);
+      ChunkedDictionary earlier = dictionaries.get(id);
+      if (earlier != null && update == DictionaryUpdate.DELTA) {
+        earlier.append(received.getVector());
+        if (earlier.bytes() > maxBytes) {
+          throw refusal(
+              ErrorCode.TOO_LARGE, "dictionary deltas of more than " + maxBytes + " bytes");
+        }
+        return;
+      }
+      dictionaries.put(id, new ChunkedDictionary(received));
+      if (earlier != null) {
+        earlier.close();
+      }
+    });
   }
 
   /** Charges those that it has, when the messages that brought them are charged no longer. */

@@ -103,11 +103,10 @@ final class QueryColumns {
         .flatMap(name -> ColumnNames.match(name, present).stream())
         .findFirst()
         .map(batch::getVector)
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.UNKNOWN_FIELD,
-                    "a batch of queries with the columns %s; expected %s in '%s'"
-                        .formatted(present, content, String.join("' or '", names))));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.UNKNOWN_FIELD,
+                "a batch of queries with the columns %s; expected %s in '%s'"
+                    .formatted(present, content, String.join("' or '", names))));
   }
 }

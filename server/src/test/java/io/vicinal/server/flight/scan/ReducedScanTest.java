@@ -107,14 +107,12 @@ final class ReducedScanTest {
             "0..4095",
             "{'fields': [], 'embedded': {'title': null}}",
             "embedded")
-        .forEach(
-            (json, message) ->
-                assertThatThrownBy(
-                        () ->
-                            points.planDigests(
-                                Json.read(json.replace('\'', '"'), DigestJson.class, "digests")))
-                    .isInstanceOf(VicinalException.class)
-                    .hasMessageContaining(message));
+        .forEach((json, message) ->
+            assertThatThrownBy(() ->
+                    points.planDigests(
+                        Json.read(json.replace('\'', '"'), DigestJson.class, "digests")))
+                .isInstanceOf(VicinalException.class)
+                .hasMessageContaining(message));
   }
 
   @Test

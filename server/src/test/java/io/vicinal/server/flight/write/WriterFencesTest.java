@@ -105,14 +105,12 @@ final class WriterFencesTest {
   private CompletableFuture<Boolean> applySlowly(WriterFences.Fence fence, CountDownLatch finish) {
     CountDownLatch applying = new CountDownLatch(1);
     CompletableFuture<Boolean> slow =
-        CompletableFuture.supplyAsync(
-            () ->
-                fence.apply(
-                    () -> {
-                      applying.countDown();
-                      awaitLatch(finish);
-                      return applied.add("slow");
-                    }));
+        CompletableFuture.supplyAsync(() ->
+            fence.apply(() -> {
+              applying.countDown();
+              awaitLatch(finish);
+              return applied.add("slow");
+            }));
     awaitLatch(applying);
     return slow;
   }

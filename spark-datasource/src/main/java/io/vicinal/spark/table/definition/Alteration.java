@@ -404,19 +404,18 @@ public final class Alteration {
     schema().layout().properties().keySet().stream()
         .flatMap(key -> VectorProperties.columnOf(key).stream())
         .collect(Collectors.toCollection(() -> new TreeSet<>(String.CASE_INSENSITIVE_ORDER)))
-        .forEach(
-            column -> {
-              VectorProperties pending = new VectorProperties(column);
-              String dimension = pending.key(VectorProperties.DIMENSION);
-              if (settings.unread().keySet().stream().noneMatch(dimension::equalsIgnoreCase)) {
-                settings.fault(
-                    ("the properties 'vector.%s.…' fit no column of %s; for a column"
-                            + " that is yet to be added, expected '%s' too")
-                        .formatted(column, schema().layout().order(), dimension));
-              } else {
-                pending.read(settings, ElementType.FLOAT32, OptionalInt::empty);
-              }
-            });
+        .forEach(column -> {
+          VectorProperties pending = new VectorProperties(column);
+          String dimension = pending.key(VectorProperties.DIMENSION);
+          if (settings.unread().keySet().stream().noneMatch(dimension::equalsIgnoreCase)) {
+            settings.fault(
+                ("the properties 'vector.%s.…' fit no column of %s; for a column"
+                        + " that is yet to be added, expected '%s' too")
+                    .formatted(column, schema().layout().order(), dimension));
+          } else {
+            pending.read(settings, ElementType.FLOAT32, OptionalInt::empty);
+          }
+        });
     settings.check();
   }
 

@@ -47,12 +47,11 @@ record ColumnPath(String shown, List<String> names, Optional<AttributeType> type
   /** As {@link #find}, for a path that has to be there. */
   static ColumnPath of(CollectionSchema schema, List<String> parts) {
     return find(schema, parts)
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.UNKNOWN_FIELD,
-                    "Cannot find '%s' among the columns %s"
-                        .formatted(String.join(".", parts), SparkTypes.table(schema).toDDL())));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.UNKNOWN_FIELD,
+                "Cannot find '%s' among the columns %s"
+                    .formatted(String.join(".", parts), SparkTypes.table(schema).toDDL())));
   }
 
   private Optional<ColumnPath> descend(AttributeType reached, List<String> parts) {
@@ -65,11 +64,9 @@ record ColumnPath(String shown, List<String> names, Optional<AttributeType> type
     if (reached instanceof AttributeType.Struct struct) {
       return struct
           .findField(part)
-          .flatMap(
-              field ->
-                  new ColumnPath(
-                          shown, ColumnNames.child(names, part), Optional.of(field.type()), 0)
-                      .descend(field.type(), rest));
+          .flatMap(field ->
+              new ColumnPath(shown, ColumnNames.child(names, part), Optional.of(field.type()), 0)
+                  .descend(field.type(), rest));
     }
     if (reached instanceof AttributeType.Map map) {
       if (!part.equals("value")) {
@@ -95,10 +92,8 @@ record ColumnPath(String shown, List<String> names, Optional<AttributeType> type
     if (type.isEmpty()) {
       ElementType elements =
           StoredTypes.vectorElements(depth == 0 ? wanted : DataTypes.createArrayType(wanted))
-              .orElseThrow(
-                  () ->
-                      refusal(
-                          "a vector cannot hold " + wanted.sql() + "; expected FLOAT or DOUBLE"));
+              .orElseThrow(() ->
+                  refusal("a vector cannot hold " + wanted.sql() + "; expected FLOAT or DOUBLE"));
       return new SchemaChange.WidenVector(names.get(0), elements);
     }
     AttributeType stored = TableDefinition.stored(DataTypes.createStructField(shown, wanted, true));

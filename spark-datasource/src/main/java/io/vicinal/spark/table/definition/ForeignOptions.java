@@ -108,13 +108,12 @@ public final class ForeignOptions {
   public static void refuseInWrite(CaseInsensitiveStringMap options) {
     options
         .asCaseSensitiveMap()
-        .forEach(
-            (name, value) -> {
-              String remedy = REFUSED.get(plain(name));
-              if (remedy != null && !HONOURED.contains(plain(name + "=" + value))) {
-                throw refusal(name, value, remedy);
-              }
-            });
+        .forEach((name, value) -> {
+          String remedy = REFUSED.get(plain(name));
+          if (remedy != null && !HONOURED.contains(plain(name + "=" + value))) {
+            throw refusal(name, value, remedy);
+          }
+        });
   }
 
   /**

@@ -89,11 +89,9 @@ record Inheritance(CollectionSpec earlier, Declaration declared) {
   private boolean hasPropertiesOf(CollectionSpec spec) {
     Map<String, String> present = TableProperties.of(earlier);
     Map<String, String> wanted = TableProperties.of(spec);
-    present.forEach(
-        (key, value) ->
-            wanted.computeIfPresent(
-                key,
-                (same, other) -> VectorProperties.standsFor(key, value, other) ? value : other));
+    present.forEach((key, value) ->
+        wanted.computeIfPresent(
+            key, (same, other) -> VectorProperties.standsFor(key, value, other) ? value : other));
     return wanted.equals(present);
   }
 

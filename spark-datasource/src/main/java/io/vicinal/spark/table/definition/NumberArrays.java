@@ -44,10 +44,9 @@ public final class NumberArrays {
     List<StructField> possible =
         Arrays.stream(columns.fields())
             .filter(column -> isVector(column) || element(column) instanceof DecimalType)
-            .filter(
-                column ->
-                    properties.stream()
-                        .noneMatch(TableProperties.sparse(column.name())::equalsIgnoreCase))
+            .filter(column ->
+                properties.stream()
+                    .noneMatch(TableProperties.sparse(column.name())::equalsIgnoreCase))
             .toList();
     return possible.size() == 1 ? possible : List.of();
   }

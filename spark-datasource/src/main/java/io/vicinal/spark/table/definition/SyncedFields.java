@@ -58,11 +58,10 @@ public record SyncedFields(Map<String, List<String>> paths) {
 
   private SyncedFields within(List<String> path, UnaryOperator<List<String>> change) {
     Map<String, List<String>> next = new HashMap<>(paths);
-    next.replaceAll(
-        (id, each) ->
-            each.size() >= path.size() && each.subList(0, path.size()).equals(path)
-                ? change.apply(each)
-                : each);
+    next.replaceAll((id, each) ->
+        each.size() >= path.size() && each.subList(0, path.size()).equals(path)
+            ? change.apply(each)
+            : each);
     return new SyncedFields(next);
   }
 }

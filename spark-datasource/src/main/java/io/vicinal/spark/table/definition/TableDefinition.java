@@ -187,12 +187,11 @@ public final class TableDefinition {
 
   static AttributeType stored(StructField column) {
     return StoredTypes.attribute(column.dataType())
-        .orElseThrow(
-            () ->
-                new VicinalException(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "column '%s' has type %s; expected %s"
-                        .formatted(column.name(), column.dataType().sql(), StoredTypes.SUPPORTED)));
+        .orElseThrow(() ->
+            new VicinalException(
+                ErrorCode.INVALID_ARGUMENT,
+                "column '%s' has type %s; expected %s"
+                    .formatted(column.name(), column.dataType().sql(), StoredTypes.SUPPORTED)));
   }
 
   /** What {@code attribute.COLUMN.type} makes of a type, if it fits that. */

@@ -143,11 +143,10 @@ record VectorProperties(String column) {
         Objects.requireNonNullElse(
             settings.choice(own.key(INDEX), IndexType.values()), field.index());
     return settings
-        .attempt(
-            () ->
-                field
-                    .with(index)
-                    .withSearchDefaults(ef, recall.map(RecallTarget::new).or(field::recallTarget)))
+        .attempt(() ->
+            field
+                .with(index)
+                .withSearchDefaults(ef, recall.map(RecallTarget::new).or(field::recallTarget)))
         .orElse(field);
   }
 

@@ -56,20 +56,19 @@ public final class DryRun {
     rows.queryExecution()
         .toRdd()
         .toJavaRDD()
-        .foreachPartition(
-            some -> {
-              CollectionSchema schema = target.read().schema();
-              try (InvalidRowWriter writer =
-                  new InvalidRowWriter(
-                      new Checking(new RowCheck(schema, columns)), failing, "rehearsal")) {
-                NumberedJob.Task task =
-                    tasks.open(new NumberedJob.Output(writer, schema, columns, CommitMode.REPLACE));
-                while (some.hasNext()) {
-                  task.accept(some.next());
-                }
-                task.finish();
-              }
-            });
+        .foreachPartition(some -> {
+          CollectionSchema schema = target.read().schema();
+          try (InvalidRowWriter writer =
+              new InvalidRowWriter(
+                  new Checking(new RowCheck(schema, columns)), failing, "rehearsal")) {
+            NumberedJob.Task task =
+                tasks.open(new NumberedJob.Output(writer, schema, columns, CommitMode.REPLACE));
+            while (some.hasNext()) {
+              task.accept(some.next());
+            }
+            task.finish();
+          }
+        });
   }
 
   /** Refuses what a real writer would, and keeps nothing. */

@@ -65,10 +65,8 @@ final class SortedRowsWriter<T extends Serializable> implements DeltaWriter<Inte
     this.bufferBytes = job.settings().bufferBytes();
     this.check = new RowCheck(spec.schema(), job.columns());
     this.rows =
-        new RowBuffer(
-            () ->
-                RowBatch.create(
-                    spec.schema(), job.columns(), job.settings().batchRows(), allocator));
+        new RowBuffer(() ->
+            RowBatch.create(spec.schema(), job.columns(), job.settings().batchRows(), allocator));
     this.segments = new TaskSegments<>(spec, job, TemporaryFolder.create(), allocator);
   }
 

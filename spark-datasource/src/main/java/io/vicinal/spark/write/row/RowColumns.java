@@ -97,9 +97,8 @@ public final class RowColumns {
     if (type instanceof StructType struct) {
       return DataTypes.createStructType(
           Arrays.stream(struct.fields())
-              .map(
-                  field ->
-                      DataTypes.createStructField(field.name(), layout(field.dataType()), true))
+              .map(field ->
+                  DataTypes.createStructField(field.name(), layout(field.dataType()), true))
               .toList());
     }
     if (Spark41.isTime(type)) {
