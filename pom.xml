@@ -142,8 +142,9 @@
     <spring.boot.protobuf.version>4.36.2</spring.boot.protobuf.version>
     <zstd.version>1.6.0-3</zstd.version>
 
-    <!-- Flags that every JVM of ours runs with: Arrow reads java.nio's address field. -->
-    <vicinal.jvm.flags>--add-opens=java.base/java.nio=ALL-UNNAMED --add-modules=jdk.incubator.vector</vicinal.jvm.flags>
+    <!-- Flags that every JVM of ours runs with: Arrow reads java.nio's address field, and needs
+         Netty to use Unsafe. -->
+    <vicinal.jvm.flags>--add-opens=java.base/java.nio=ALL-UNNAMED -Dio.netty.noUnsafe=false --enable-native-access=ALL-UNNAMED --add-modules=jdk.incubator.vector</vicinal.jvm.flags>
     <vicinal.test.heap>1g</vicinal.test.heap>
     <vicinal.test.flags></vicinal.test.flags>
     <!-- With this, bin/test asks for huge pages where the machine has them. -->

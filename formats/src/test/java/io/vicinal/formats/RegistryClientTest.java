@@ -149,6 +149,7 @@ class RegistryClientTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
+      quoteCharacter = '`',
       textBlock =
           """
           url=http://a,                                      | is no plain HTTP URL

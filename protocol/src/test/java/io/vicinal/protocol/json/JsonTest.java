@@ -20,6 +20,7 @@ class JsonTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
+      quoteCharacter = '`',
       value = {
         "{'vektor': [1], 'k': 1}              | unknown key 'vektor'; did you mean 'vector'?",
         "{'vector': [1], 'k': 1, 'efs': 4}    | unknown key 'efs'; did you mean 'ef'?",
