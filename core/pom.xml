@@ -119,6 +119,19 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <!-- The class Linearizability says why its tests need a new JVM. -->
+          <execution>
+            <id>integration-test</id>
+            <configuration>
+              <reuseForks>false</reuseForks>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The class path of the tests, for bin/torture. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

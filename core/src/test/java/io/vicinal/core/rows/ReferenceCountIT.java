@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-class ReferenceCountTest {
+class ReferenceCountIT {
   @Test
   // MappedStorageTest.searchesWhileSegmentsAreMergedAndTheCollectionIsClosed frees rows beside
   // their readers.

@@ -6,7 +6,7 @@ import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.Param;
 import org.junit.jupiter.api.Test;
 
-class DurableSequenceTest {
+class DurableSequenceIT {
   @Test
   void whoeverSyncsARecordIsOnTheDiskAfterItsCommit() {
     Linearizability.check(Commits.class, Disk.class);

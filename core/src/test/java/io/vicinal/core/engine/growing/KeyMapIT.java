@@ -12,7 +12,7 @@ import org.jetbrains.lincheck.datastructures.Param;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-class KeyMapTest {
+class KeyMapIT {
   /** So many rows and keys that the next few make both arrays grow. */
   private static final int ROWS = 62;
 

@@ -8,7 +8,7 @@ import org.jetbrains.lincheck.datastructures.Operation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-class RowClaimsTest {
+class RowClaimsIT {
   private static final int ROWS = 9;
 
   @Test
@@ -23,7 +23,7 @@ class RowClaimsTest {
 
   /** Threads that claim rows. */
   public static class Claims {
-    private final RowClaims claims = new RowClaims(ROWS, RowClaimsTest::isAccepted);
+    private final RowClaims claims = new RowClaims(ROWS, RowClaimsIT::isAccepted);
 
     @Operation
     public List<Integer> claimTwo() {
